@@ -11,9 +11,9 @@ namespace Holdfast.Embedded.Backup;
 /// <summary>
 /// Copies the running store as of one moment. RocksDB first links its files into a folder beside the data, which is fast and needs almost
 /// no space. The files are then copied to the backup folder, if there is room for them
-/// (docs/internals/decisions/0006-backups-are-copies-and-must-fit.md).
+/// (docs/internals/decisions/disk-failures.md).
 /// </summary>
-internal static class StoreBackup
+public static class StoreBackup
 {
     private const string StagingName = "backup-in-progress";
 
@@ -21,7 +21,7 @@ internal static class StoreBackup
     /// <param name="directory">The folder for the backup: absent or empty.</param>
     /// <param name="progress">Gets the number of bytes copied.</param>
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
-    public static async Task WriteAsync(
+    internal static async Task WriteAsync(
         CurrentDatabase slot, string storeFolder, long minFreeBytes, string directory, IProgress<BackupProgress> progress,
         CancellationToken cancellationToken)
     {
@@ -51,11 +51,43 @@ internal static class StoreBackup
         }
     }
 
+    /// <summary>Makes a store from a backup. Locks the target folder, which must be absent or empty, and verifies every file.</summary>
+    /// <param name="directory">The backup.</param>
+    /// <param name="options">Contains the path of the new store.</param>
+    /// <param name="cancellationToken">Stops the restore. The folder is then not a store and must be emptied.</param>
+    /// <exception cref="IOException">The backup is unfinished or damaged, or does not fit, or the target holds something.</exception>
+    /// <exception cref="StoreOpenException">Another process holds the target.</exception>
+    public static async Task RestoreAsync(string directory, EmbeddedStoreOptions options, CancellationToken cancellationToken)
+    {
+        BackupManifest manifest = BackupManifest.Read(directory);
+        string target = Path.GetFullPath(options.Path);
+        using DataDirectory folder = DataDirectory.Claim(target);
+        if (DiskSpace.FindShortage(manifest.BytesTotal, DiskSpace.FreeBytes(target), 0) is { } shortage)
+        {
+            throw new IOException($"{target}: no room for what is to be restored: {shortage}.");
+        }
+
+        string database = folder.DatabaseOf(manifest.Format);
+        AtomicFile.MakePrivateFolder(database);
+        foreach ((string name, (long length, string sha256)) in manifest.Files)
+        {
+            if (await VerifiedCopy.CopyAsync(Path.Combine(directory, name), Path.Combine(database, name), _ => { }, cancellationToken) != (length, sha256))
+            {
+                throw new IOException(
+                    $"{Path.Combine(directory, name)}: is not what was backed up (length or SHA-256 differ). "
+                    + $"{target} is not a store; empty it before the next try.");
+            }
+        }
+
+        AtomicFile.SyncFolder(database);
+        folder.WriteFormat(manifest.Format); // the first start converts an old store
+    }
+
     /// <summary>
     /// Removes the links of a backup. They would keep the disk space of deleted files in use. Also removes the folder in which RocksDB
     /// prepares the checkpoint.
     /// </summary>
-    public static void RemoveLeftovers(string storeFolder)
+    internal static void RemoveLeftovers(string storeFolder)
     {
         foreach (string name in new[] { StagingName, StagingName + ".tmp" })
         {
@@ -143,54 +175,6 @@ internal static class StoreBackup
 }
 
 /// <summary>
-/// Makes a store from a backup. The target folder must be absent or empty. The folder is locked during the restore, so that no server and
-/// no second restore can use it.
-/// </summary>
-public static class StoreRestore
-{
-    /// <summary>Copies and verifies every file, then makes the folder a store.</summary>
-    /// <param name="directory">The backup.</param>
-    /// <param name="options">Contains the path of the new store.</param>
-    /// <param name="progress">Gets the number of bytes copied.</param>
-    /// <param name="cancellationToken">Stops the restore. The folder is then not a store and must be emptied.</param>
-    /// <exception cref="IOException">The backup is unfinished or damaged, or does not fit, or the target holds something.</exception>
-    /// <exception cref="StoreOpenException">Another process holds the target.</exception>
-    public static async Task RestoreAsync(
-        string directory, EmbeddedStoreOptions options, IProgress<BackupProgress> progress, CancellationToken cancellationToken)
-    {
-        BackupManifest manifest = BackupManifest.Read(directory);
-        string target = Path.GetFullPath(options.Path);
-        using DataDirectory folder = DataDirectory.Claim(target);
-        if (DiskSpace.FindShortage(manifest.BytesTotal, DiskSpace.FreeBytes(target), 0) is { } shortage)
-        {
-            throw new IOException($"{target}: no room for what is to be restored: {shortage}.");
-        }
-
-        string database = folder.DatabaseOf(manifest.Format);
-        AtomicFile.MakePrivateFolder(database);
-        long done = 0;
-        progress.Report(new BackupProgress(0, manifest.BytesTotal));
-        foreach ((string name, (long length, string sha256)) in manifest.Files)
-        {
-            (long Length, string Sha256) copied = await VerifiedCopy.CopyAsync(
-                Path.Combine(directory, name),
-                Path.Combine(database, name),
-                read => progress.Report(new BackupProgress(done += read, manifest.BytesTotal)),
-                cancellationToken);
-            if (copied != (length, sha256))
-            {
-                throw new IOException(
-                    $"{Path.Combine(directory, name)}: is not what was backed up (length or SHA-256 differ). "
-                    + $"{target} is not a store; empty it before the next try.");
-            }
-        }
-
-        AtomicFile.SyncFolder(database);
-        folder.WriteFormat(manifest.Format); // the first start converts an old store
-    }
-}
-
-/// <summary>
 /// The list of a backup's files with their lengths and SHA-256, in the file <c>BACKUP</c>. This file is written last: a folder without it
 /// is not a backup. Without the first line and the lengths, <c>sha256sum -c</c> accepts the list.
 /// </summary>
@@ -216,7 +200,7 @@ internal sealed class BackupManifest
             text.Append(CultureInfo.InvariantCulture, $"{sha256} {length} {name}\n");
         }
 
-        AtomicFile.Write(Path.Combine(directory, FileName), text.ToString());
+        AtomicFile.Write(Path.Combine(directory, FileName), Encoding.UTF8.GetBytes(text.ToString()));
     }
 
     /// <summary>Reads the list of a backup.</summary>

@@ -12,7 +12,7 @@ namespace Holdfast.Embedded.Commit;
 /// </summary>
 /// <remarks>
 /// This is not a thread of the pool, because fsync blocks. A batch never waits to become larger: writes that arrive during one fsync form
-/// the next batch (docs/internals/decisions/0002-group-commit.md).
+/// the next batch (docs/internals/decisions/group-commit.md).
 /// </remarks>
 internal sealed class CommitThread(
     CurrentDatabase slot, DatabaseRecovery reopener, ValueCache cache, BlockingCollection<WriteRequest> queue, DiskSpaceMonitor space,

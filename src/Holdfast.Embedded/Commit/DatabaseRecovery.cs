@@ -12,7 +12,7 @@ namespace Holdfast.Embedded.Commit;
 /// <remarks>
 /// The failed database serves reads until the next attempt to reopen it. If that attempt fails, the database is opened read-only. A damaged
 /// database stays closed, because reads would miss entries without an error
-/// (docs/internals/decisions/0005-reopening-checks-the-logs-too.md).
+/// (docs/internals/decisions/disk-failures.md).
 /// </remarks>
 /// <param name="open">Checks the database's files and opens the database. Throws the exceptions of <c>DataDirectory.Reopen</c>.</param>
 internal sealed class DatabaseRecovery(
@@ -230,7 +230,10 @@ internal sealed class LogCopies(string folder)
             {
                 foreach (string log in _copies.Count == 0 ? Directory.GetFiles(folder, "*.log") : [])
                 {
-                    TakeOne(log);
+                    if (TryRead(log) is { } bytes && WalVerifier.FindDamage(new MemoryStream(bytes)) is null)
+                    {
+                        _copies.Add((log, bytes));
+                    }
                 }
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
@@ -246,14 +249,14 @@ internal sealed class LogCopies(string folder)
     {
         lock (_copies)
         {
-            foreach ((string path, byte[] bytes) in _copies)
+            foreach ((string path, byte[] bytes) in _copies.Where(copy => File.Exists(copy.Path)))
             {
-                if (!File.Exists(path))
+                if (TryRead(path) is not { } now)
                 {
+                    AtomicFile.Write(path, bytes); // the filesystem may have lost the list of the file's blocks, so only a new file helps
                     continue;
                 }
 
-                byte[] now = File.ReadAllBytes(path);
                 int length = Math.Min(now.Length, bytes.Length); // RocksDB may have cut off an unfinished record
                 if (!now.AsSpan(0, length).SequenceEqual(bytes.AsSpan(0, length)))
                 {
@@ -272,19 +275,15 @@ internal sealed class LogCopies(string folder)
         }
     }
 
-    private void TakeOne(string log)
+    private static byte[]? TryRead(string log)
     {
         try
         {
-            byte[] bytes = File.ReadAllBytes(log);
-            if (WalVerifier.FindDamage(new MemoryStream(bytes)) is null)
-            {
-                _copies.Add((log, bytes));
-            }
+            return File.ReadAllBytes(log);
         }
         catch (IOException)
         {
-            // RocksDB has just deleted it, or the disk cannot read it either.
+            return null; // RocksDB has just deleted the log, or the disk cannot read it
         }
     }
 }

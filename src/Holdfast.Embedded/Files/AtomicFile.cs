@@ -1,14 +1,13 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Embedded.Files;
 
-/// <summary>Writes small files so that a power cut leaves the old file or the new file, and never a part of a file.</summary>
+/// <summary>Writes files so that a power cut leaves the old file or the new file, and never a part of a file.</summary>
 internal static partial class AtomicFile
 {
     /// <summary>Writes a temporary file, syncs it, renames it, and syncs the folder.</summary>
-    public static void Write(string path, string text)
+    public static void Write(string path, ReadOnlySpan<byte> content)
     {
         string temporary = path + ".tmp";
         try
@@ -16,7 +15,7 @@ internal static partial class AtomicFile
             File.Delete(temporary);
             using (FileStream stream = CreatePrivate(temporary))
             {
-                stream.Write(Encoding.UTF8.GetBytes(text));
+                stream.Write(content);
                 stream.Flush(flushToDisk: true);
             }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Embedded.RocksDb;
 using Microsoft.Extensions.Logging;
 
@@ -109,7 +110,7 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
     public string DatabaseOf(int format) => System.IO.Path.Combine(Path, format == 1 ? "db" : "sessions");
 
     /// <summary>Makes the folder a store: the last step of making, converting or restoring one.</summary>
-    public void WriteFormat(int format) => AtomicFile.Write(Format, FormatPrefix + format + "\n");
+    public void WriteFormat(int format) => AtomicFile.Write(Format, Encoding.UTF8.GetBytes(FormatPrefix + format + "\n"));
 
     public void Dispose() => held.Dispose();
 
@@ -208,7 +209,7 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
     private RocksDatabase Create(TimeProvider time)
     {
         Remove(Database); // CREATING stands beside it: nothing was ever acknowledged from it
-        AtomicFile.Write(Creating, "a store is being made here\n");
+        AtomicFile.Write(Creating, "a store is being made here\n"u8);
         try
         {
             return RocksDatabase.Open(Database, time, create: true);

@@ -9,7 +9,7 @@ namespace Holdfast.Embedded.RocksDb;
 
 /// <summary>
 /// The database's key for a session, and the secret that encrypts the session's value. Both are halves of the SHA-512 of the id, so only the
-/// id opens the value. The id itself is never written (docs/internals/decisions/0009-sessions-are-encrypted-with-their-id.md).
+/// id opens the value. The id itself is never written (docs/internals/decisions/encryption.md).
 /// </summary>
 /// <remarks>An entry has the header, a random nonce, the encrypted value and a tag. The tag authenticates the header, too.</remarks>
 internal readonly ref struct EntryKey
@@ -25,12 +25,17 @@ internal readonly ref struct EntryKey
     private const int TagBytes = 16;
     private const int ValueAt = EntryHeader.Length + NonceBytes;
 
+    [ThreadStatic]
+    private static IncrementalHash? _hash; // reused, because OpenSSL needs more time to set up a hash than to compute it
+
     private readonly ReadOnlySpan<byte> _digest;
 
     /// <param name="digest">Memory for the hash. It must not change while this key is in use.</param>
     public EntryKey(ReadOnlySpan<byte> id, Span<byte> digest)
     {
-        _ = SHA512.HashData(id, digest);
+        IncrementalHash hash = _hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA512);
+        hash.AppendData(id);
+        _ = hash.GetHashAndReset(digest);
         _digest = digest;
     }
 

@@ -59,7 +59,7 @@ internal static class BackupCommands
         var target = Path.GetFullPath(storage.Embedded.Path);
         try
         {
-            await StoreRestore.RestoreAsync(directory, storage.Embedded, new Progress<BackupProgress>(), cancellation);
+            await StoreBackup.RestoreAsync(directory, storage.Embedded, cancellation);
             terminal.Output.MarkupLineInterpolated($"[green]restored[/] {directory} to {target}");
             return ExitCode.Success;
         }

@@ -20,7 +20,7 @@ public sealed class ConversionRoomTests : IDisposable
         using LoopMount disk = LoopMount.Make(_folder.FullName, mebibytes: 64);
         EmbeddedStoreOptions options = new() { Path = Path.Combine(disk.Folder, "data"), MinFreeBytes = 0 };
         string backup = RepositoryRoot.Combine("tests", "Unit", "Embedded", "Files", "backup-of-0.1");
-        await StoreRestore.RestoreAsync(backup, options, new Progress<BackupProgress>(), CancellationToken.None);
+        await StoreBackup.RestoreAsync(backup, options, CancellationToken.None);
         string ballast = disk.Fill();
 
         StoreOpenException refusal = Assert.Throws<StoreOpenException>(() => Open(options));

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Holdfast.Embedded.Backup;
 using Holdfast.Embedded.Files;
 using Microsoft.Extensions.Time.Testing;
@@ -31,7 +32,7 @@ public sealed class BackupTests : IDisposable
         await store.BackupAsync(Target, progress, CancellationToken.None);
         await store.Set("key6", "after the backup");
         _time.Advance(TimeSpan.FromSeconds(100));
-        await StoreRestore.RestoreAsync(Target, Elsewhere, progress, CancellationToken.None);
+        await StoreBackup.RestoreAsync(Target, Elsewhere, CancellationToken.None);
 
         await using EmbeddedSessionStore restored = _folder.Open(_time, options => options.Path = Elsewhere.Path);
         for (int i = 0; i < 1_000; i++)
@@ -65,7 +66,7 @@ public sealed class BackupTests : IDisposable
         await done.CancelAsync();
         await writer;
 
-        await StoreRestore.RestoreAsync(Target, Elsewhere, new Collected(), CancellationToken.None);
+        await StoreBackup.RestoreAsync(Target, Elsewhere, CancellationToken.None);
         await using EmbeddedSessionStore restored = _folder.Open(_time, options => options.Path = Elsewhere.Path);
 
         // The second is written after the first: at any one moment it is the same or one behind.
@@ -90,7 +91,7 @@ public sealed class BackupTests : IDisposable
         Directory.CreateDirectory(Elsewhere.Path);
         File.WriteAllText(Path.Combine(Elsewhere.Path, "thesis.txt"), "the only copy");
         await Assert.ThrowsAsync<IOException>(
-            () => StoreRestore.RestoreAsync(good, Elsewhere, new Collected(), CancellationToken.None));
+            () => StoreBackup.RestoreAsync(good, Elsewhere, CancellationToken.None));
         Assert.Equal(["thesis.txt"], Directory.GetFileSystemEntries(Elsewhere.Path).Select(Path.GetFileName));
     }
 
@@ -109,14 +110,14 @@ public sealed class BackupTests : IDisposable
         bytes[^20] ^= 1;
         File.WriteAllBytes(log, bytes);
         IOException changed = await Assert.ThrowsAsync<IOException>(
-            () => StoreRestore.RestoreAsync(Target, Elsewhere, new Collected(), CancellationToken.None));
+            () => StoreBackup.RestoreAsync(Target, Elsewhere, CancellationToken.None));
         Assert.Contains(log, changed.Message, StringComparison.Ordinal);
         Assert.Throws<StoreOpenException>(() => _folder.Open(_time, options => options.Path = Elsewhere.Path));
 
         File.Delete(Path.Combine(Target, "BACKUP"));
         Directory.Delete(Elsewhere.Path, recursive: true);
         IOException unfinished = await Assert.ThrowsAsync<IOException>(
-            () => StoreRestore.RestoreAsync(Target, Elsewhere, new Collected(), CancellationToken.None));
+            () => StoreBackup.RestoreAsync(Target, Elsewhere, CancellationToken.None));
         Assert.Contains("not a finished backup", unfinished.Message, StringComparison.Ordinal);
     }
 
@@ -276,18 +277,26 @@ public sealed class BackupTests : IDisposable
         using (DataDirectory.Claim(Elsewhere.Path))
         {
             StoreOpenException second = await Assert.ThrowsAsync<StoreOpenException>(
-                () => StoreRestore.RestoreAsync(Target, Elsewhere, new Collected(), CancellationToken.None));
+                () => StoreBackup.RestoreAsync(Target, Elsewhere, CancellationToken.None));
             Assert.Contains("another process", second.Message, StringComparison.Ordinal);
             Assert.Throws<StoreOpenException>(() => _folder.Open(_time, options => options.Path = Elsewhere.Path));
             Assert.Equal(["LOCK"], Directory.GetFileSystemEntries(Elsewhere.Path).Select(Path.GetFileName));
         }
 
-        bool held = false;
-        Collected progress = new(() => held = !CanTake(Path.Combine(Elsewhere.Path, "LOCK")));
+        // A named pipe in place of one file holds the restore in the middle.
+        string file = Path.Combine(Target, "CURRENT");
+        byte[] content = await File.ReadAllBytesAsync(file);
+        File.Delete(file);
+        using Process mkfifo = Process.Start("mkfifo", [file]);
+        await mkfifo.EndAsync();
+        Task restoring = Task.Run(() => StoreBackup.RestoreAsync(Target, Elsewhere, CancellationToken.None));
+        await using (FileStream pipe = await Task.Run(() => new FileStream(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite)).WithinLimitAsync())
+        {
+            Assert.False(CanTake(Path.Combine(Elsewhere.Path, "LOCK")), "a restore does not hold the folder");
+            await pipe.WriteAsync(content);
+        }
 
-        await StoreRestore.RestoreAsync(Target, Elsewhere, progress, CancellationToken.None);
-
-        Assert.True(held, "a restore does not hold the folder");
+        await restoring;
         await using EmbeddedSessionStore restored = _folder.Open(_time, options => options.Path = Elsewhere.Path);
         Assert.Equal("value", await restored.Get("key"));
     }

@@ -60,8 +60,10 @@ public sealed class ReopeningTests : IDisposable
         await slot.EmptyAsync();
     }
 
-    [Fact]
-    public async Task What_the_kernel_forgot_of_the_log_since_the_failure_is_put_back()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_log_that_the_disk_lost_after_a_failed_sync_is_restored_from_memory(bool isReadable)
     {
         (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
         using DataDirectory held = folder;
@@ -72,6 +74,11 @@ public sealed class ReopeningTests : IDisposable
             new LogCopies(folder.Database), _metrics, () => long.MaxValue, () => { }, NullLogger.Instance));
         string log = _folder.NewestLog();
         File.WriteAllBytes(log, new byte[new FileInfo(log).Length]);
+        if (!isReadable)
+        {
+            File.Delete(log);
+            File.CreateSymbolicLink(log, "/proc/self/mem"); // a read of its first byte fails with EIO
+        }
 
         reopener.TryReopen(slot, Later);
 

@@ -78,7 +78,7 @@ public sealed class ConversionTests : IDisposable
     }
 
     private Task RestoreAsync() =>
-        StoreRestore.RestoreAsync(Backup, _folder.Options, new Progress<BackupProgress>(), CancellationToken.None);
+        StoreBackup.RestoreAsync(Backup, _folder.Options, CancellationToken.None);
 
     private async Task AssertConvertedAsync(string folder)
     {

@@ -1,0 +1,133 @@
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sessions;
+
+namespace Holdfast.Embedded;
+
+/// <summary>
+/// A part of the cache with one lock. If it is full, a hand goes around the entries. It removes the first one that was not read since the hand
+/// last came by.
+/// </summary>
+internal sealed class ValueCacheShard(long capacityBytes)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<SessionKey, CacheEntry> _entries = [];
+    private readonly List<CacheEntry> _clock = [];
+    private readonly List<SessionKey> _committing = [];
+    private int _hand;
+    private long _bytes;
+    private long _version;
+
+    /// <summary>Larger entries are not cached, because one of them would displace many small ones.</summary>
+    public long EntryMaxBytes => capacityBytes / 8;
+
+    public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>Returns the entry for a key. If there is no entry, pass the version to <see cref="AddIfUnchanged"/>.</summary>
+    public CacheEntry? Find(in SessionKey key, out long version)
+    {
+        lock (_lock)
+        {
+            version = _version;
+            if (_entries.TryGetValue(key, out CacheEntry? found))
+            {
+                found.Visited = true;
+            }
+
+            return found;
+        }
+    }
+
+    /// <summary>
+    /// Call this before the commit of a write. Removes the key's old value. Keeps the key out of the cache until <see cref="EndWrite"/>.
+    /// During the commit, reads may already return the new value. The old value must not be returned after that.
+    /// </summary>
+    /// <param name="key">Must not change until <see cref="EndWrite"/>.</param>
+    public void BeginWrite(SessionKey key)
+    {
+        lock (_lock)
+        {
+            _committing.Add(key);
+            if (_entries.TryGetValue(key, out CacheEntry? old))
+            {
+                RemoveUnderLock(old);
+            }
+        }
+    }
+
+    /// <summary>Call this after the commit, even if it failed. Values that are being read from disk now will not be cached.</summary>
+    public void EndWrite(SessionKey key)
+    {
+        lock (_lock)
+        {
+            _version++;
+            _committing.Remove(key);
+        }
+    }
+
+    /// <summary>
+    /// Caches a value that was read from disk. If the shard had a commit since the read began, the value may be old and is not cached.
+    /// </summary>
+    public void AddIfUnchanged(CacheEntry entry, long version)
+    {
+        lock (_lock)
+        {
+            if (version != _version || entry.CostBytes > EntryMaxBytes || _committing.Contains(entry.Key) || !_entries.TryAdd(entry.Key, entry))
+            {
+                return;
+            }
+
+            while (_bytes + entry.CostBytes > capacityBytes)
+            {
+                _hand = _hand < _clock.Count ? _hand : 0;
+                CacheEntry next = _clock[_hand++];
+                if (!next.Visited)
+                {
+                    RemoveUnderLock(next);
+                }
+
+                next.Visited = false;
+            }
+
+            entry.Place = _clock.Count;
+            _clock.Add(entry);
+            _bytes += entry.CostBytes;
+        }
+    }
+
+    /// <summary>Removes all entries. Values that are being read from disk now will not be cached.</summary>
+    public void Clear()
+    {
+        lock (_lock)
+        {
+            _version++;
+            _entries.Clear();
+            _clock.Clear();
+            _bytes = 0;
+        }
+    }
+
+    /// <summary>The last entry takes the place of the removed one.</summary>
+    private void RemoveUnderLock(CacheEntry entry)
+    {
+        _ = _entries.Remove(entry.Key);
+        _bytes -= entry.CostBytes;
+        _clock[^1].Place = entry.Place;
+        _clock[entry.Place] = _clock[^1];
+        _clock.RemoveAt(_clock.Count - 1);
+    }
+}
+
+/// <summary>An entry of the cache. Leases on its value stay valid after the entry is removed.</summary>
+internal sealed record CacheEntry(SessionKey Key, byte[] Value, EntryHeader Header)
+{
+    // The memory of an entry besides its bytes: this object, its place in the list, two array headers, and a slot in the dictionary.
+    private const int OverheadBytes = 192;
+
+    public int CostBytes => Key.Utf8.Length + Value.Length + OverheadBytes;
+
+    /// <summary>True if the entry was read since the hand last came by.</summary>
+    public bool Visited { get; set; }
+
+    /// <summary>The index in the list that the hand goes around.</summary>
+    public int Place { get; set; }
+}
