@@ -114,8 +114,9 @@ internal sealed class AccessControl
             return;
         }
 
-        var certificate = access is null ? "" : " with a certificate of tls.client_ca";
-        logger.AccessOpen($"{string.Join(" or ", listeners)}{certificate}");
+        var reached = string.Join(" or ", listeners) + (access is null ? "" : " with a certificate of tls.client_ca");
+        var isExposed = access is null && listeners.Any(listener => !IPAddress.IsLoopback(listener.Address));
+        logger.AccessOpen(isExposed ? LogLevel.Warning : LogLevel.Information, reached);
     }
 }
 
@@ -197,7 +198,7 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
         // An editor may have emptied the file to write it again.
         if (callers.Count + errors.Count == 0)
         {
-            errors.Add((Math.Max(number, 1), "the file lists no caller, so nobody could use the sessions"));
+            errors.Add((Math.Max(number, 1), "the file lists no caller, so nobody could use the sessions; to revoke the last token, replace its line with a new one"));
         }
 
         return new(callers);

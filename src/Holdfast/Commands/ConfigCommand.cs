@@ -53,7 +53,7 @@ internal static class ConfigCommand
 
     private static Command Check(Terminal terminal)
     {
-        Command check = new("check", "Says everything that is wrong with a file, as serve would find it in this environment.");
+        Command check = new("check", "Lists all errors in the settings and in the access file.");
         var readFile = AddFile(check);
         check.SetAction(parsed =>
         {
@@ -115,6 +115,13 @@ internal static class TokenCommand
             Description = "The start of the keys that the caller may use; all keys without it. Can be given several times.",
             HelpName = "PREFIX",
         };
+        prefixes.Validators.Add(result =>
+        {
+            if (result.Tokens.Any(prefix => prefix.Value.Contains(',', StringComparison.Ordinal)))
+            {
+                result.AddError("a prefix cannot contain a comma; give --prefix once for each prefix");
+            }
+        });
         Command command = new("token", "Prints a new token for a client, and its line for access.file.") { name, rights, prefixes };
         command.SetAction(parsed =>
         {

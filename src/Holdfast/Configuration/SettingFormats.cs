@@ -97,6 +97,10 @@ internal static class SettingFormat
         isText: true,
         isPrivate: true);
 
+    /// <summary>Text that may be missing, but not empty. An unset variable in a template must not turn a protection off.</summary>
+    public static SettingFormat<string?> NonEmptyText(string description) => Scalar<string?>(
+        description, (text, out value) => (value = text).Length > 0, value => value is null ? null : Quote(value), isText: true, isPrivate: true);
+
     /// <summary>An address without credentials: they belong into a header.</summary>
     public static SettingFormat<Uri?> HttpUri() => Scalar<Uri?>(
         "an http:// or https:// address without a user, a query or a fragment",

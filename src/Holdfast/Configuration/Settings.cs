@@ -82,9 +82,9 @@ internal static class Settings
 
     private static IEnumerable<Setting> Access() =>
     [
-        Create("tls.client_ca", OptionalText("a PEM file's path"), o => ref o.Service.TlsClientCaPath,
+        Create("tls.client_ca", NonEmptyText("a PEM file's path"), o => ref o.Service.TlsClientCaPath,
             "The authority of client certificates. If it is set, sessions need one, over HTTP and Redis. Health checks do not."),
-        Create("access.file", OptionalText("a file's path"), o => ref o.AccessFile,
+        Create("access.file", NonEmptyText("a file's path"), o => ref o.AccessFile,
             "The [callers](security.md#callers) that may use sessions, with their rights. Without it, every client may."),
     ];
 

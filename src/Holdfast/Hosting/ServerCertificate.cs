@@ -73,9 +73,9 @@ internal sealed class ServerCertificate
                 setting = $"tls.client_ca ({_clientCaPath})";
                 X509Certificate2Collection authorities = [];
                 authorities.ImportFromPemFile(_clientCaPath);
-                if (authorities.Count == 0)
+                if (!authorities.Any(authority => authority.Subject == authority.Issuer))
                 {
-                    throw new CryptographicException("it has no certificate");
+                    throw new CryptographicException(authorities.Count == 0 ? "it has no certificate" : "it has no root certificate, so no client could connect");
                 }
 
                 // Clients without a certificate can connect, because health checks have none. Requests for sessions are refused later.
@@ -93,7 +93,7 @@ internal sealed class ServerCertificate
 
             return options;
         }
-        catch (Exception failure) when (failure is CryptographicException or IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is CryptographicException or ArgumentException or IOException or UnauthorizedAccessException)
         {
             throw new IOException($"{setting} cannot be used: {failure.Message}", failure);
         }

@@ -154,6 +154,7 @@ internal readonly record struct RedisCommand(RedisAction Action, SessionKey Key 
                 {
                     "EVAL" or "EVALSHA" or "SCRIPT" => "Holdfast has no scripts and no locks",
                     "KEYS" or "SCAN" or "FLUSHDB" or "FLUSHALL" or "DBSIZE" => "Holdfast does not list sessions",
+                    "CLIENT" => "Holdfast has only CLIENT SETNAME and CLIENT SETINFO",
                     "MULTI" or "EXEC" or "WATCH" => "Holdfast has no transactions",
                     _ => "Holdfast has only the commands for sessions",
                 };

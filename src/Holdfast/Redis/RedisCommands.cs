@@ -21,6 +21,8 @@ internal sealed class RedisCommands(
 {
     public static readonly string Version = BuildInfo.Version.Split('+')[0];
 
+    private long? _lockWarned;
+
     public RedisCommand Parse(RespReader arguments) => RedisCommand.Parse(arguments, options);
 
     /// <summary>Writes the reply. Returns the number of bytes that the reply reserves in the budget. Release them after sending.</summary>
@@ -95,7 +97,8 @@ internal sealed class RedisCommands(
             case RedisAction.AnswerValue:
                 reply.WriteString(command.Value);
                 return;
-            case RedisAction.RefuseLock:
+            case RedisAction.RefuseLock when _lockWarned is not { } warned || time.GetElapsedTime(warned) >= TimeSpan.FromMinutes(1):
+                _lockWarned = time.GetTimestamp(); // PHP asks dozens of times for each page
                 logger.RedisLockRefused();
                 goto default;
             default:

@@ -46,6 +46,7 @@ internal sealed class RedisConnection(
         // When the service stops, the client gets the replies to all commands that have arrived.
         var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
         await using var registration = stopping.UnsafeRegister(static input => ((PipeReader)input!).CancelPendingRead(), _input);
+        await using var loginDeadline = _login.StartDeadline(time);
         try
         {
             await ServeAsync();
@@ -181,7 +182,7 @@ internal sealed class RedisConnection(
         return !flushed.IsCompleted;
     }
 
-    /// <summary>Counts the received part of a command in the budget. Returns false when there is no room, or before the _login.</summary>
+    /// <summary>Counts the received part of a command in the budget. Returns false when there is no room, or before the login.</summary>
     private bool TryReserveInput(long bytes)
     {
         var reserved = bytes > FreeCommandBytes ? bytes : 0;
@@ -221,6 +222,17 @@ internal sealed class RedisLogin(AccessControl? access, ConnectionContext connec
 
     /// <summary>Whether the client may send commands for sessions.</summary>
     public bool IsComplete => access is null || access.Find(_token, _certificate) is not null;
+
+    /// <summary>Closes the connection unless the client logs in within ten seconds. Otherwise strangers could hold all connections for ever.</summary>
+    public ITimer? StartDeadline(TimeProvider time) => IsComplete ? null : time.CreateTimer(
+        _ =>
+        {
+            if (!IsComplete)
+            {
+                connection.Abort();
+            }
+        },
+        null, TimeSpan.FromSeconds(10), Timeout.InfiniteTimeSpan);
 
     /// <summary>Returns the command, or an error if the client may not use it.</summary>
     public RedisCommand Check(in RedisCommand command)

@@ -89,8 +89,8 @@ internal static partial class Log
     [LoggerMessage(1123, LogLevel.Information, "An operator took this instance back into use")]
     public static partial void Pooled(this ILogger logger);
 
-    [LoggerMessage(1118, LogLevel.Information, "Anybody who reaches {Listeners} can read and change every session")]
-    public static partial void AccessOpen(this ILogger logger, string listeners);
+    [LoggerMessage(EventId = 1118, Message = "Anybody who reaches {Listeners} can read and change every session")]
+    public static partial void AccessOpen(this ILogger logger, LogLevel level, string listeners);
 
     [LoggerMessage(1119, LogLevel.Information, "Only the callers in {File} can use sessions (lines: {Callers})")]
     public static partial void AccessGiven(this ILogger logger, string file, int callers);

@@ -35,6 +35,16 @@ public sealed class TokenCommandTests : IDisposable
         Assert.Contains(expected, error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_prefix_with_a_comma_is_refused_because_it_would_become_two_prefixes()
+    {
+        var (exitCode, output, error) = await HoldfastProcess.RunAsync(_folder.Path, ["token", "wiki", "--rights", "read", "--prefix", "a,b"]);
+
+        Assert.NotEqual(0, exitCode);
+        Assert.DoesNotContain("sha256:", output, StringComparison.Ordinal);
+        Assert.Contains("comma", error, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("config", "check", "f.yaml")]
     [InlineData("serve", "--config", "f.yaml")]

@@ -24,6 +24,12 @@ public sealed class SecretFileTests : IDisposable
         Assert.DoesNotContain("MARKER", shown, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("HOLDFAST__ACCESS__FILE")]
+    [InlineData("HOLDFAST__TLS__CLIENT_CA")]
+    public void An_empty_variable_does_not_turn_access_control_off(string variable) => Assert.StartsWith(
+        variable, Assert.Single(Reading.Problems("access: {file: a}\ntls: {cert: c, key: k, client_ca: ca}", (variable, ""))), StringComparison.Ordinal);
+
     [Fact]
     public void A_file_that_cannot_be_read_is_an_error_of_its_setting()
     {

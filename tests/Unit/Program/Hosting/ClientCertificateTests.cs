@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Holdfast.Configuration;
@@ -56,7 +57,7 @@ public sealed class ClientCertificateTests : IDisposable
     public async Task An_access_file_gives_rights_by_certificate_name_and_a_token_needs_a_certificate_too()
     {
         var options = Options();
-        var hash = Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData("secret"u8));
+        var hash = Convert.ToHexStringLower(SHA256.HashData("secret"u8));
         options.AccessFile = _folder.Write("access", $"wiki cert:wiki read k\ntoken sha256:{hash} read *\n");
         await using var server = await TestServer.StartAsync(options);
         using var listed = _pki.ClientCertificate("wiki");
@@ -91,6 +92,39 @@ public sealed class ClientCertificateTests : IDisposable
         server.Server.Reload();
         await server.LogLineAsync($"The certificates cannot be reloaded (tls.client_ca ({path}) cannot be used: it has no certificate)");
         Assert.Equal(("", Answered), (await GetAsync(server, Session, oldClient), await GetAsync(server, Session, newClient)));
+    }
+
+    [Fact]
+    public async Task A_key_that_does_not_match_the_certificate_is_not_reloaded()
+    {
+        var options = Options();
+        await using var server = await TestServer.StartAsync(options);
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256), other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var renewed = new CertificateRequest("CN=holdfast.test", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+        File.WriteAllText(options.Service.TlsCertificatePath!, renewed.ExportCertificatePem());
+        File.WriteAllText(options.Service.TlsKeyPath!, other.ExportPkcs8PrivateKeyPem());
+
+        server.Server.Reload();
+
+        await server.LogLineAsync("The certificates cannot be reloaded (tls.cert");
+        Assert.Equal("HTTP/1.1 200 OK", await GetAsync(server, "/healthz", null));
+    }
+
+    [Fact]
+    public async Task An_authority_without_its_root_certificate_is_refused()
+    {
+        var options = Options();
+        var (client, intermediate) = _pki.ClientOfIntermediate("wiki");
+        using (client)
+        using (intermediate)
+        {
+            options.Service.TlsClientCaPath = _folder.Write("ca.pem", intermediate.ExportCertificatePem());
+        }
+
+        var refused = await Assert.ThrowsAsync<IOException>(() => TestServer.StartAsync(options));
+
+        Assert.Contains("it has no root certificate", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -147,6 +147,7 @@ public sealed class AccessTests
 
         var line = await server.LogLineAsync("Anybody who reaches ");
 
+        Assert.Equal("WARNING", line["level"]!.GetValue<string>());
         Assert.Equal(
             $"Anybody who reaches 0.0.0.0:{server.Address.Port} or 127.0.0.1:{server.Server.RedisAddress!.Port} can read and change every session",
             line["msg"]!.GetValue<string>());

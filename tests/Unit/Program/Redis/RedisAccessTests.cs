@@ -1,5 +1,7 @@
 using Holdfast.Sessions;
 using Holdfast.Tests.Access;
+using Holdfast.Tests.Http;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Holdfast.Tests.Redis;
@@ -95,6 +97,23 @@ public sealed class RedisAccessTests
             await client.AskAsync("AUTH", $"{name}-token");
             Assert.StartsWith("-NOPERM", await client.AskAsync("GETEX", "k", "EX", "5"), StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task A_client_that_does_not_log_in_within_ten_seconds_is_disconnected()
+    {
+        FakeTimeProvider time = new();
+        using Callers callers = new(("wiki", "read", []));
+        await using var server = await TestServer.StartAsync(callers.ApplyTo(RedisCommandTests.Options()), time);
+        await using var stranger = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
+        await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
+        Assert.Equal(NoLogin, await stranger.AskAsync("PING"));
+        Assert.Equal(Ok, await client.AskAsync("AUTH", "wiki-token"));
+
+        time.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.True(await stranger.IsClosedAsync());
+        Assert.Equal("+PONG\r\n", await client.AskAsync("PING"));
     }
 
     [Fact]
