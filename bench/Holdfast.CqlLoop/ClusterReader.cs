@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.CqlLoop;
 
-/// <summary>The client as a service uses it: health, routing, probes, hedging, retries; metrics where there is a factory.</summary>
+/// <summary>The client as a service uses it: health, routing, probes, speculative attempts, retries; metrics where there is a factory.</summary>
 internal sealed class ClusterReader : IReader, IAsyncDisposable
 {
     private readonly CqlCluster _cluster;

@@ -102,9 +102,9 @@ internal sealed class FixedReader : IReader, IConnectionOwner, IAsyncDisposable
 
         public short Version => _source.Version;
 
-        public override void Answered(CqlConnection connection, in Envelope answer)
+        public override void OnResponse(CqlConnection connection, in Envelope response)
         {
-            _rows = ResponseReader.ReadResult(answer, connection.Prepared[0]);
+            _rows = ResponseReader.ReadResult(response, connection.Prepared[0]);
             reader._core.Defer(this);
         }
 

@@ -1,6 +1,6 @@
 # Prometheus for Holdfast. Nothing here needs a change for a new site: who is asked stands in targets/.
 # Every 5 s: a coordinator that fails everything is then told in half a minute, at 15 s in more than a whole one
-# (docs/internals/decisions/0100-scrape-every-five-seconds.md says what a scrape costs).
+# (docs/internals/decisions/monitoring.md says what a scrape costs).
 global:
   scrape_interval: 5s
   scrape_timeout: 4s

@@ -79,6 +79,18 @@ public sealed class CassandraSessionStore : ISessionStore
             await Cluster.ExecuteAsync(_statements.Set, values, Cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false), cancellationToken);
     }
 
+    /// <summary>As <see cref="GetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
+    public async ValueTask<ReadResult> GetAtQuorumAsync(SessionKey key, CancellationToken cancellationToken) => ToReadResult(
+        await Cluster.ExecuteAsync(_statements.GetAtQuorum, new SessionValues(key), null, cancellationToken).ConfigureAwait(false), cancellationToken);
+
+    /// <summary>As <see cref="SetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
+    public async ValueTask<WriteResult> SetAtQuorumAsync(SessionKey key, byte[] value, SessionTtl ttl, CancellationToken cancellationToken)
+    {
+        SessionValues values = new(key, new ReadOnlySequence<byte>(value), ttl);
+        return ToWriteResult(
+            await Cluster.ExecuteAsync(_statements.SetAtQuorum, values, Cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false), cancellationToken);
+    }
+
     /// <inheritdoc/>
     public ValueTask<WriteResult> SetIfAbsentAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
@@ -144,7 +156,7 @@ public sealed class CassandraSessionStore : ISessionStore
 
         if (SessionRow.WriteTime(rows) is { } written)
         {
-            Cluster.SawTimestamp(written);
+            Cluster.ObserveTimestamp(written);
         }
 
         return ReadResult.Found(new ReceivedSessionValue(rows));

@@ -17,10 +17,12 @@ internal sealed class SessionStatements
         Get = new CqlStatement("get", $"SELECT value, TTL(value), WRITETIME(value) FROM {table} WHERE key = ?", options.GetConsistency) { Columns = 3 };
         GetWriteTime = new CqlStatement("get_write_time", $"SELECT WRITETIME(value) FROM {table} WHERE key = ?", options.GetConsistency) { Columns = 1 };
         Set = new CqlStatement("set", $"INSERT INTO {table} (key, value) VALUES (?, ?) USING TTL ?", options.SetConsistency);
+        GetAtQuorum = AtQuorum(Get);
+        SetAtQuorum = AtQuorum(Set);
         DeleteFallsBack = options.DeleteFallback && options.DeleteConsistency == ConsistencyLevel.EachQuorum;
         Delete = new CqlStatement("delete", delete, options.DeleteConsistency)
         {
-            Patient = !DeleteFallsBack,
+            WaitsInOutage = !DeleteFallsBack,
             Deadline = DeleteFallsBack ? s_deleteEverywhereMax : null,
         };
         DeleteLocally = new CqlStatement("delete_locally", delete, ConsistencyLevel.LocalQuorum);
@@ -39,7 +41,15 @@ internal sealed class SessionStatements
 
     public CqlStatement DeleteLocally { get; }
 
-    public IReadOnlyList<CqlStatement> All => [Get, GetWriteTime, Set, Delete, DeleteLocally];
+    public CqlStatement GetAtQuorum { get; }
+
+    public CqlStatement SetAtQuorum { get; }
+
+    public IReadOnlyList<CqlStatement> All => [.. new[] { Get, GetWriteTime, Set, Delete, DeleteLocally, GetAtQuorum, SetAtQuorum }.Distinct()];
+
+    private static CqlStatement AtQuorum(CqlStatement statement) => statement.Consistency == ConsistencyLevel.LocalQuorum
+        ? statement
+        : new($"{statement.Name}_at_quorum", statement.Cql, ConsistencyLevel.LocalQuorum) { Columns = statement.Columns };
 }
 
 /// <summary>The values of one request: a key, and for a write also a value and a TTL.</summary>

@@ -50,17 +50,32 @@ internal static class StartupChecks
     private static readonly TimeSpan s_clockPatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_pollEvery = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Waits until the cluster answers, and logs the findings.</summary>
+    /// <summary>Waits until the cluster answers, and logs the findings. If the table is missing, checks again when it exists.</summary>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public static async Task RunAsync(
         CqlCluster cluster, CassandraStoreOptions options, TimeProvider time, ILogger logger, CancellationToken cancellationToken)
     {
-        ClusterFacts facts = await ReadAsync(cluster, options, time, cancellationToken).ConfigureAwait(false);
-        List<Finding> findings = [.. Judge(facts, options, time.GetUtcNow())];
-        findings.ForEach(finding => logger.Found(finding.Check, finding.Text));
-        if (findings.Count == 0)
+        if ((await CheckAsync().ConfigureAwait(false)).Exists(finding => finding.Check == Check.Schema))
         {
-            logger.FoundNothing();
+            while (!cluster.CanServe || cluster.Topology?.Replication is null)
+            {
+                await Task.Delay(s_pollEvery, time, cancellationToken);
+            }
+
+            await CheckAsync().ConfigureAwait(false);
+        }
+
+        async Task<List<Finding>> CheckAsync()
+        {
+            ClusterFacts facts = await ReadAsync(cluster, options, time, cancellationToken).ConfigureAwait(false);
+            List<Finding> findings = [.. Judge(facts, options, time.GetUtcNow())];
+            findings.ForEach(finding => logger.Found(finding.Check, finding.Text));
+            if (findings.Count == 0)
+            {
+                logger.FoundNothing();
+            }
+
+            return findings;
         }
     }
 

@@ -87,7 +87,7 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
     /// <summary>Null until it is known.</summary>
     public ClusterTopology? Topology => _hosts.Hosts.Count == 0 ? null : new(
         [.. _hosts.Hosts.Select(host => host.DataCenter).Distinct().Order(StringComparer.Ordinal)],
-        _hosts.Hosts.Count(host => host.DataCenter == LocalDataCenter), _hosts.Replication);
+        _hosts.Replication);
 
     public string? LocalDataCenter { get; private set; }
 
@@ -267,7 +267,7 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
         }
 
         _outOfService.HostsFound();
-        TokenRing ring = LocalRing.Of(members, local, _hosts.Replication);
+        TokenMap ring = LocalRing.Of(members, local, _hosts.Replication);
         Pool.Apply(local, members, ring, _version, first);
         DataCenters.ApplyRemote(local, _hosts, _version, first);
         Telemetry.Keep(DataCenters.All.SelectMany(pool => pool.All));

@@ -43,6 +43,10 @@ public sealed record CoordinatorStatus(
 
 /// <summary>The topology of the cluster.</summary>
 /// <param name="DataCenters">Every data centre's name.</param>
-/// <param name="LocalHosts">How many hosts the local data centre has.</param>
 /// <param name="Replication">The keyspace's; null when it does not exist, or is replicated in a way that is not known here.</param>
-public sealed record ClusterTopology(IReadOnlyList<string> DataCenters, int LocalHosts, Replication? Replication);
+public sealed record ClusterTopology(IReadOnlyList<string> DataCenters, Replication? Replication);
+
+/// <summary>Whether the peers of a host keep their quorum without this host.</summary>
+/// <param name="Dependent">The address of a peer that reaches fewer replicas than the host; null if there is none.</param>
+/// <param name="IsProven">True if every peer has read from all replicas, in all data centres.</param>
+public sealed record PeerCheckResult(string? Dependent, bool IsProven);

@@ -116,7 +116,7 @@ public sealed class CqlCluster : IAsyncDisposable
     public long NextTimestamp() => Core.Timestamps.Next();
 
     /// <summary>A read returned a value with this write time. The next writes get later timestamps.</summary>
-    public void SawTimestamp(long writeTime) => Core.Timestamps.Observe(writeTime);
+    public void ObserveTimestamp(long writeTime) => Core.Timestamps.Observe(writeTime);
 
     /// <summary>Executes a prepared statement within its deadline. Errors of the cluster are in the result, not thrown.</summary>
     /// <param name="statement">A statement that the constructor got.</param>
@@ -147,7 +147,7 @@ public sealed class CqlCluster : IAsyncDisposable
 
         Request request = _pool.Rent();
         request.Begin(statement, number, values, Murmur3Partitioner.Of(values.PartitionKey), timestamp, within);
-        request.Caller = AttemptSpans.Caller();
+        request.Caller = RequestTracing.Caller();
         Core.Lock.Enter();
         try
         {
@@ -208,7 +208,7 @@ public sealed class CqlCluster : IAsyncDisposable
     /// <param name="cql">The text.</param>
     /// <param name="level">Its consistency level.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>The rows of the answer. Dispose of them after a success.</returns>
+    /// <returns>The rows of the response. Dispose of them after a success.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public Task<CqlResult> QueryAsync(string cql, ConsistencyLevel level, CancellationToken cancellationToken) =>
         AdHocQuery.RunAsync(Core, core => core.Control.Connection, cql, level, _time, _options.CompleteInline, cancellationToken);
@@ -223,6 +223,13 @@ public sealed class CqlCluster : IAsyncDisposable
     public Task<CqlResult> QueryThroughAsync(HostId coordinator, string cql, ConsistencyLevel level, CancellationToken cancellationToken) =>
         AdHocQuery.RunAsync(
             Core, core => core.DataCenters.Find(coordinator)?.Connection, cql, level, _time, _options.CompleteInline, cancellationToken);
+
+    /// <summary>Tests whether the hosts that share keys with a host reach each other. Takes up to <see cref="CqlClusterOptions.Deadline"/>.</summary>
+    /// <param name="address">The <see cref="CoordinatorStatus.Address"/> of a local host that is about to stop.</param>
+    public Task<PeerCheckResult> CheckPeersAsync(string address) => Read(core =>
+        _options.Probe is { } probe && Array.Find(core.Pool.All, one => one.Host.EndPoint.ToString() == address) is { } host
+            ? new PeerCheck(core.Lock, core.Direct, _options, (probe, NumberOf(probe))).RunAsync(host)
+            : Task.FromResult(new PeerCheckResult(null, IsProven: false)));
 
     /// <summary>Sends a coordinator no more requests until <see cref="Undrain"/>. The caller checks that the others can serve.</summary>
     /// <param name="address">Its IP address, with or without its port.</param>

@@ -99,11 +99,8 @@ public sealed record CqlClusterOptions
     /// <summary>True sends requests to all connected coordinators in turn, whatever their load and latency.</summary>
     internal bool RoundRobin { get; init; }
 
-    /// <summary>False only in a test, which shows the harm.</summary>
-    internal bool Heartbeats { get; init; } = true;
-
-    /// <summary>True only in a test, which shows the harm: see <see cref="Connections.StreamIdTable{T}"/>.</summary>
-    internal bool ReuseOrphans { get; init; }
+    /// <summary>After this time without a response, a connection sends a heartbeat.</summary>
+    internal TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The same cluster without protection: each request goes once to one connected coordinator, even if that is sick. For tests that show the harm

@@ -4,7 +4,11 @@ namespace Holdfast.Cql;
 /// <param name="Outcome">How it ended.</param>
 /// <param name="Rows">The rows of a read, present only with <see cref="CqlOutcome.Success"/>; dispose of them.</param>
 /// <param name="Reason">The reason of a failure, often the error message of the last coordinator. Never contains a value.</param>
-public readonly record struct CqlResult(CqlOutcome Outcome, CqlRows? Rows, string? Reason);
+public readonly record struct CqlResult(CqlOutcome Outcome, CqlRows? Rows, string? Reason)
+{
+    /// <summary>If a direct request ended with Cassandra's error Unavailable: how many replicas its coordinator can reach.</summary>
+    internal int? ReplicasAlive { get; init; }
+}
 
 /// <summary>How a request ended.</summary>
 public enum CqlOutcome

@@ -20,7 +20,7 @@ public sealed class CqlStatement(string name, string cql, ConsistencyLevel consi
     public int Columns { get; init; }
 
     /// <summary>True lets requests wait while no coordinator serves their range. False fails them at once.</summary>
-    public bool Patient { get; init; } = true;
+    public bool WaitsInOutage { get; init; } = true;
 
     /// <summary>The time limit of a request. The deadline of the cluster also applies.</summary>
     public TimeSpan? Deadline { get; init; }

@@ -86,6 +86,14 @@ public abstract class SessionValue : IDisposable
     /// <summary>Copies the value to <paramref name="destination"/>, which then has advanced by <see cref="Length"/>.</summary>
     public abstract void CopyTo(IBufferWriter<byte> destination);
 
+    /// <summary>Copies the value into new memory.</summary>
+    public ReadOnlySpan<byte> Copy()
+    {
+        ArrayBufferWriter<byte> copy = new();
+        CopyTo(copy);
+        return copy.WrittenSpan;
+    }
+
     /// <summary>Gives the bytes back to the store.</summary>
     public void Dispose()
     {

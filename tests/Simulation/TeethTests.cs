@@ -32,8 +32,7 @@ public sealed class TeethTests(ITestOutputHelper output)
         ["second attempts"] = ("paused", options => options with { SpeculativeDelayMin = null }),
         ["waiting"] = ("everybody refuses for a second", options => options with { QueueRequests = false }),
         ["fast reconnects"] = ("everybody loses power", With(health => health with { ReconnectInNeed = TimeSpan.FromHours(1) })),
-        ["heartbeats"] = ("loses power", options => options with { Heartbeats = false }),
-        ["stream ids stay taken"] = ("everybody answers late", options => options with { ReuseOrphans = true }),
+        ["heartbeats"] = ("loses power", options => options with { HeartbeatInterval = TimeSpan.FromHours(1) }),
         ["topology from nodes in service"] = ("a reimaged host that sees nobody is left alone", options => options with { TopologyFrom = Enum.GetValues<CoordinatorState>() }),
     };
 

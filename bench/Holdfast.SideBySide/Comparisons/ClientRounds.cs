@@ -105,7 +105,7 @@ internal static class ClientRounds
         document.Paragraph(string.Create(
             CultureInfo.InvariantCulture,
             $"Everything on beside one fixed connection with everything off, in one process that takes turns, {pairs.Count} pairs: "
-            + $"{median[0]:F2} µs of processor time a read with health, metrics, routing, deadlines and hedging, {median[1]:F2} µs without."));
+            + $"{median[0]:F2} µs of processor time a read with health, metrics, routing, deadlines and speculative attempts, {median[1]:F2} µs without."));
         document.BeginIntervals();
         document.Interval(
             "all on / all off, CPU a read", Interval.OfRatios(pairs.Select(pair => pair[0] / ((pair[1] + pair[2]) / 2))), atMost: 1.1);

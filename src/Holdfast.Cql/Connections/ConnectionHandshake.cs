@@ -32,32 +32,32 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
 
     public void Begin() => Send(Step.Startup, (output, version, stream) => RequestWriter.Startup(output, version, stream, s_startup));
 
-    public override void Answered(CqlConnection from, in Envelope answer)
+    public override void OnResponse(CqlConnection from, in Envelope response)
     {
-        if (answer.Opcode == Opcode.Error)
+        if (response.Opcode == Opcode.Error)
         {
-            Refused(ErrorResponse.Read(answer));
+            Refused(ErrorResponse.Read(response));
             return;
         }
 
         switch (_step)
         {
             case Step.Startup:
-                Started(answer);
+                Started(response);
                 break;
             case Step.Authenticate:
-                Require(answer, Opcode.AuthSuccess); // PLAIN has no second round
+                Require(response, Opcode.AuthSuccess); // PLAIN has no second round
                 Identify();
                 break;
             case Step.Identify:
-                Identified(answer);
+                Identified(response);
                 break;
             case Step.Register:
-                Require(answer, Opcode.Ready);
+                Require(response, Opcode.Ready);
                 connection.BecomeReady();
                 break;
             default:
-                connection.Prepared[_statement++] = ResponseReader.ReadPrepared(answer);
+                connection.Prepared[_statement++] = ResponseReader.ReadPrepared(response);
                 PrepareNext();
                 break;
         }
@@ -82,20 +82,20 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
         connection.Close($"{refused}: {error.Message}");
     }
 
-    private void Started(in Envelope answer)
+    private void Started(in Envelope response)
     {
         if (connection.Version == ProtocolVersion.V5)
         {
             connection.UseSegments();
         }
 
-        if (answer.Opcode == Opcode.Ready)
+        if (response.Opcode == Opcode.Ready)
         {
             Identify();
             return;
         }
 
-        Require(answer, Opcode.Authenticate);
+        Require(response, Opcode.Authenticate);
         if (options.Cluster.Username is null || options.Cluster.Password is null)
         {
             connection.Close("the cluster asks for a password and none is configured");
@@ -110,9 +110,9 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
     private void Identify() => Send(
         Step.Identify, (output, version, stream) => RequestWriter.Query(output, version, stream, HostIdQuery, ConsistencyLevel.One));
 
-    private void Identified(in Envelope answer)
+    private void Identified(in Envelope response)
     {
-        using CqlRows rows = ResponseReader.ReadRows(answer);
+        using CqlRows rows = ResponseReader.ReadRows(response);
         if (!rows.Read() || rows.IsNull(0))
         {
             connection.Close("the host has no host_id");
@@ -153,11 +153,11 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
         connection.Flush();
     }
 
-    private static void Require(in Envelope answer, Opcode expected)
+    private static void Require(in Envelope response, Opcode expected)
     {
-        if (answer.Opcode != expected)
+        if (response.Opcode != expected)
         {
-            throw new ProtocolException($"{answer.Opcode} where {expected} was expected");
+            throw new ProtocolException($"{response.Opcode} where {expected} was expected");
         }
     }
 }

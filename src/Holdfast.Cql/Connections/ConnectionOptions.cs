@@ -7,9 +7,6 @@ namespace Holdfast.Cql.Connections;
 /// <param name="Statements">Prepared on every connection except the control connection.</param>
 internal sealed record ConnectionOptions(CqlClusterOptions Cluster, IReadOnlyList<CqlStatement> Statements)
 {
-    /// <summary>After this time without a response, a heartbeat is sent.</summary>
-    public static readonly TimeSpan HeartbeatAfter = TimeSpan.FromSeconds(5);
-
     /// <summary>The time for the response to a heartbeat. So a dead host is noticed within 7 s.</summary>
     public static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(2);
 

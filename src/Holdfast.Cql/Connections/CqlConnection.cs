@@ -5,33 +5,6 @@ using Holdfast.Cql.Transport;
 
 namespace Holdfast.Cql.Connections;
 
-/// <summary>Owns connections. Called under the cluster's lock.</summary>
-internal interface IConnectionOwner
-{
-    /// <summary>The connection may take requests.</summary>
-    void Ready(CqlConnection connection);
-
-    void Pushed(CqlConnection connection, ServerEvent pushed);
-
-    /// <summary>A request was served after the client had given it up.</summary>
-    void AnsweredLate(TimeSpan now)
-    {
-    }
-
-    /// <summary>The connection has ended, or could not be made. Its requests have been told.</summary>
-    void Closed(CqlConnection connection, string reason);
-}
-
-/// <summary>Waits for the response under one stream id. Called under the cluster's lock.</summary>
-internal abstract class PendingResponse
-{
-    /// <exception cref="ProtocolException">The response is not valid. The connection is closed.</exception>
-    public abstract void Answered(CqlConnection connection, in Envelope answer);
-
-    /// <summary>The connection has ended before the response.</summary>
-    public abstract void Lost(CqlConnection connection, string reason);
-}
-
 /// <summary>
 /// One connection to a coordinator: its output, and the requests that wait for a response. Invalid data from the server ends the connection.
 /// </summary>
@@ -47,6 +20,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     private readonly EnvelopeReader _reader;
     private readonly StreamIdTable<PendingResponse> _streams;
     private readonly OutputBuffer _unframed = new();
+    private readonly WriteCoalescing _coalescing = new();
     private readonly ConnectionHandshake _handshake;
     private readonly Preparations _preparations;
     private volatile ITransportConnection? _transport;
@@ -63,7 +37,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
         _owner = owner;
         Purpose = purpose;
         _reader = new EnvelopeReader(options.Cluster.EnvelopeBytesMax);
-        _streams = new StreamIdTable<PendingResponse>(options.Cluster.InFlightMax + StreamIdTable<PendingResponse>.OrphansMax, options.Cluster.ReuseOrphans);
+        _streams = new StreamIdTable<PendingResponse>(options.Cluster.InFlightMax + StreamIdTable<PendingResponse>.OrphansMax);
         _handshake = new ConnectionHandshake(this, options);
         _preparations = new Preparations(this, core, options);
         Prepared = new PreparedStatement?[options.Statements.Count];
@@ -147,10 +121,28 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     /// <summary>Sends the output after the lock is released.</summary>
     public void Flush()
     {
+        _coalescing.Sent(_core.Now);
         if (!_isFlushDeferred && !IsClosed)
         {
             _isFlushDeferred = true;
             _core.Defer(this);
+        }
+    }
+
+    /// <summary>As <see cref="Flush"/>, but under load the request waits for a response or for <see cref="FlushDelayed"/>.</summary>
+    public void FlushOrDelay()
+    {
+        if (!_coalescing.TryDelay(_core.Now))
+        {
+            Flush();
+        }
+    }
+
+    public void FlushDelayed()
+    {
+        if (_coalescing.HasWaiting)
+        {
+            Flush();
         }
     }
 
@@ -186,7 +178,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     /// <summary>Called regularly: sends a heartbeat on a silent connection, and closes it if there is no response.</summary>
     public void CheckHeartbeat()
     {
-        if (!IsReady || !_options.Cluster.Heartbeats)
+        if (!IsReady)
         {
             return;
         }
@@ -202,7 +194,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
                 Close($"no answer to a heartbeat in {ConnectionOptions.HeartbeatTimeout.TotalSeconds:0} s");
             }
         }
-        else if (_core.Now - LastHeard >= ConnectionOptions.HeartbeatAfter)
+        else if (_core.Now - LastHeard >= _options.Cluster.HeartbeatInterval)
         {
             AskHeartbeat();
         }
@@ -340,6 +332,11 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
         }
 
         LastHeard = _core.Now;
+        if (_coalescing.Received())
+        {
+            FlushDelayed();
+        }
+
         if (envelope.WarnsOfDisk)
         {
             _options.DiskWarned();
@@ -354,19 +351,19 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
         if (envelope.Stream < 0)
         {
             // The server could not read a request.
-            string said = envelope.Opcode == Opcode.Error ? ErrorResponse.Read(envelope).Message : envelope.Opcode.ToString();
-            throw new ProtocolException($"an answer to no request: {said}");
+            string message = envelope.Opcode == Opcode.Error ? ErrorResponse.Read(envelope).Message : envelope.Opcode.ToString();
+            throw new ProtocolException($"an answer to no request: {message}");
         }
 
-        switch (_streams.Answer(envelope.Stream, out PendingResponse? request))
+        switch (_streams.Complete(envelope.Stream, out PendingResponse? request))
         {
-            case StreamAnswer.Completes:
+            case ResponseKind.Completes:
                 Complete(request!, envelope);
                 break;
-            case StreamAnswer.Late when envelope.Opcode == Opcode.Result:
-                _owner.AnsweredLate(_core.Now);
+            case ResponseKind.Late when envelope.Opcode == Opcode.Result:
+                _owner.OnLateResponse(_core.Now);
                 break;
-            case StreamAnswer.Late:
+            case ResponseKind.Late:
                 break;
             default:
                 throw new ProtocolException($"an answer under stream id {envelope.Stream}, which is not out");
@@ -378,7 +375,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     {
         try
         {
-            request.Answered(this, envelope);
+            request.OnResponse(this, envelope);
         }
         catch (ProtocolException failure)
         {
@@ -392,7 +389,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     {
         public TimeSpan Sent => sent;
 
-        public override void Answered(CqlConnection from, in Envelope answer) => connection._heartbeat = null;
+        public override void OnResponse(CqlConnection from, in Envelope response) => connection._heartbeat = null;
 
         public override void Lost(CqlConnection from, string reason) => connection._heartbeat = null;
     }

@@ -82,12 +82,12 @@ internal sealed class Preparation(int statement, TimeSpan sent, int waitersMax, 
         return hasRoom;
     }
 
-    public override void Answered(CqlConnection connection, in Envelope answer)
+    public override void OnResponse(CqlConnection connection, in Envelope response)
     {
-        ErrorResponse? refusal = answer.Opcode == Opcode.Error ? ErrorResponse.Read(answer) : null;
+        ErrorResponse? refusal = response.Opcode == Opcode.Error ? ErrorResponse.Read(response) : null;
         if (refusal is null)
         {
-            connection.Prepared[statement] = ResponseReader.ReadPrepared(answer);
+            connection.Prepared[statement] = ResponseReader.ReadPrepared(response);
         }
 
         End(connection, refusal);

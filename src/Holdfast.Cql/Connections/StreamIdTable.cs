@@ -1,7 +1,7 @@
 namespace Holdfast.Cql.Connections;
 
 /// <summary>The meaning of a response, by its stream id.</summary>
-internal enum StreamAnswer
+internal enum ResponseKind
 {
     /// <summary>It belongs to the request that was sent with this id.</summary>
     Completes,
@@ -31,14 +31,11 @@ internal sealed class StreamIdTable<T>
 
     private readonly object?[] _slots;
     private readonly short[] _free;
-    private readonly bool _reuseOrphans;
     private int _freeCount;
 
     /// <param name="capacity">The number of stream ids, 1 to 32,768.</param>
-    /// <param name="reuseOrphans">True only in a test, which shows the harm: an id is free once its request is given up.</param>
-    public StreamIdTable(int capacity, bool reuseOrphans = false)
+    public StreamIdTable(int capacity)
     {
-        _reuseOrphans = reuseOrphans;
         ArgumentOutOfRangeException.ThrowIfLessThan(capacity, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(capacity, short.MaxValue + 1);
         _slots = new object?[capacity];
@@ -80,25 +77,18 @@ internal sealed class StreamIdTable<T>
             return false;
         }
 
-        if (_reuseOrphans)
-        {
-            _slots[stream] = null;
-            _free[_freeCount++] = stream;
-            return true;
-        }
-
         _slots[stream] = Orphan;
         Orphans++;
         return true;
     }
 
     /// <summary>A response has come.</summary>
-    public StreamAnswer Answer(short stream, out T? request)
+    public ResponseKind Complete(short stream, out T? request)
     {
         request = null;
         if ((uint)stream >= (uint)_slots.Length || _slots[stream] is not { } occupant)
         {
-            return StreamAnswer.Unexpected;
+            return ResponseKind.Unexpected;
         }
 
         _slots[stream] = null;
@@ -106,11 +96,11 @@ internal sealed class StreamIdTable<T>
         if (ReferenceEquals(occupant, Orphan))
         {
             Orphans--;
-            return StreamAnswer.Late;
+            return ResponseKind.Late;
         }
 
         request = (T)occupant;
-        return StreamAnswer.Completes;
+        return ResponseKind.Completes;
     }
 
     /// <summary>The connection has ended: returns the requests that still wait.</summary>

@@ -40,15 +40,15 @@ internal sealed class ClockOffsetReader(ClusterLock core, TimeProvider time)
     {
         private readonly DateTimeOffset _sent = time.GetUtcNow();
 
-        public override void Answered(CqlConnection connection, in Envelope answer)
+        public override void OnResponse(CqlConnection connection, in Envelope response)
         {
             TimeSpan roundTrip = time.GetUtcNow() - _sent;
-            if (answer.Opcode != Opcode.Result)
+            if (response.Opcode != Opcode.Result)
             {
                 return;
             }
 
-            using CqlRows rows = ResponseReader.ReadRows(answer);
+            using CqlRows rows = ResponseReader.ReadRows(response);
             if (rows.Read() && rows.Column(0).Length == 16 && roundTrip >= TimeSpan.Zero && roundTrip <= s_roundTripMax)
             {
                 coordinator.ClockOffset = TimeOf(rows.Column(0)) - _sent - (roundTrip / 2);

@@ -92,10 +92,10 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     /// <param name="level">The consistency level. A read of one replica does not show that there is a quorum.</param>
     /// <param name="latency">How long it took.</param>
     /// <param name="now">The time.</param>
-    public void Answered(ReplicaSetId set, ConsistencyLevel level, TimeSpan latency, TimeSpan now)
+    public void OnResponse(ReplicaSetId set, ConsistencyLevel level, TimeSpan latency, TimeSpan now)
     {
-        LastAnswer = now;
-        Limit.Answered(now);
+        LastResponse = now;
+        Limit.OnResponse(now);
         pool.Health.Succeeded(Id, set, level.IsLocal() ? latency : null, now);
         if (level is not (ConsistencyLevel.One or ConsistencyLevel.LocalOne))
         {
@@ -104,7 +104,7 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     }
 
     /// <summary>When it last served an attempt.</summary>
-    public TimeSpan LastAnswer { get; private set; }
+    public TimeSpan LastResponse { get; private set; }
 
     /// <summary>It did not serve an attempt.</summary>
     /// <param name="set">The replicas that it asked.</param>
@@ -149,9 +149,9 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
 
     void IConnectionOwner.Ready(CqlConnection connection) => pool.Connected(this, connection);
 
-    void IConnectionOwner.AnsweredLate(TimeSpan now)
+    void IConnectionOwner.OnLateResponse(TimeSpan now)
     {
-        Limit.Answered(now);
+        Limit.OnResponse(now);
         pool.Served(); // its data centre is slow, and not lost
     }
 

@@ -54,7 +54,7 @@ internal sealed class CoordinatorPool(
     public string? Name { get; private set; }
 
     /// <summary>The data centre's ring; empty until the topology is known.</summary>
-    public TokenRing Ring { get; private set; } = TokenRing.Empty;
+    public TokenMap Ring { get; private set; } = TokenMap.Empty;
 
     /// <summary>In the order of their ids.</summary>
     public Coordinator[] All { get; private set; } = [];
@@ -120,7 +120,7 @@ internal sealed class CoordinatorPool(
     /// <param name="ring">Their ring.</param>
     /// <param name="version">The protocol version to begin with.</param>
     /// <param name="atStart">True for the first topology of the process.</param>
-    public void Apply(string name, IReadOnlyList<HostInfo> hosts, TokenRing ring, ProtocolVersion version, bool atStart)
+    public void Apply(string name, IReadOnlyList<HostInfo> hosts, TokenMap ring, ProtocolVersion version, bool atStart)
     {
         Name = name;
         HashSet<HostId> wanted = [.. hosts.Select(host => host.Id)];

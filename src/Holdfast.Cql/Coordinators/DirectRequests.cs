@@ -84,16 +84,16 @@ internal sealed class DirectRequest(CqlStatement statement, int number, Consiste
         }
     }
 
-    public override void Answered(CqlConnection connection, in Envelope answer)
+    public override void OnResponse(CqlConnection connection, in Envelope response)
     {
         _stream = -1;
-        if (answer.Opcode != Opcode.Error)
+        if (response.Opcode != Opcode.Error)
         {
-            End(CqlOutcome.Success, null, ResponseReader.ReadResult(answer, connection.Prepared[number], statement.Columns));
+            End(CqlOutcome.Success, null, ResponseReader.ReadResult(response, connection.Prepared[number], statement.Columns));
             return;
         }
 
-        ErrorResponse error = ErrorResponse.Read(answer);
+        ErrorResponse error = ErrorResponse.Read(response);
         if (error.Code == ErrorCode.Unprepared && ++_unprepared <= UnpreparedMax)
         {
             connection.PrepareAgain(number, this);
@@ -133,7 +133,8 @@ internal sealed class DirectRequest(CqlStatement statement, int number, Consiste
             AttemptOutcome.OutOfSpace => CqlOutcome.OutOfSpace,
             _ => CqlOutcome.Unavailable,
         };
-        End(outcome, error.Required > 0 ? $"{result} ({error.Alive} of {error.Required})" : $"{result}: {error.Message}");
+        End(outcome, error.Required > 0 ? $"{result} ({error.Alive} of {error.Required})" : $"{result}: {error.Message}",
+            alive: result == AttemptOutcome.Unavailable ? error.Alive : null);
     }
 
     private bool TrySend(CqlConnection connection)
@@ -149,7 +150,7 @@ internal sealed class DirectRequest(CqlStatement statement, int number, Consiste
         return true;
     }
 
-    private void End(CqlOutcome outcome, string? reason, CqlRows? rows = null)
+    private void End(CqlOutcome outcome, string? reason, CqlRows? rows = null, int? alive = null)
     {
         if (_isOver)
         {
@@ -158,6 +159,6 @@ internal sealed class DirectRequest(CqlStatement statement, int number, Consiste
         }
 
         _isOver = true;
-        Ended(new CqlResult(outcome, rows, reason));
+        Ended(new CqlResult(outcome, rows, reason) { ReplicasAlive = alive });
     }
 }

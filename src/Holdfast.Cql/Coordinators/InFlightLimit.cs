@@ -18,22 +18,22 @@ internal sealed class InFlightLimit(TimeSpan deadline)
     /// <summary>The share of the deadline that responses may take. Cassandra drops requests that wait for 2 s.</summary>
     private const double DeadlineShare = 2.0 / 3;
 
-    /// <summary>After this time without an answer, a coordinator hangs and is not busy.</summary>
+    /// <summary>After this time without a response, a coordinator hangs and is not busy.</summary>
     private static readonly TimeSpan s_hangsAfter = TimeSpan.FromMilliseconds(500);
 
-    private readonly SlidingWindow _answers = new(TimeSpan.FromSeconds(3));
-    private TimeSpan _lastAnswer;
+    private readonly SlidingWindow _responses = new(TimeSpan.FromSeconds(3));
+    private TimeSpan _lastResponse;
 
     /// <summary>A request was answered.</summary>
-    public void Answered(TimeSpan now)
+    public void OnResponse(TimeSpan now)
     {
-        _answers.Add(now);
-        _lastAnswer = now;
+        _responses.Add(now);
+        _lastResponse = now;
     }
 
     /// <summary>The limit, by the best moment of the last three seconds. A short pause does not lower it.</summary>
     /// <param name="now">The time.</param>
     /// <param name="isPrompt">False while the coordinator answers late.</param>
     public int Read(TimeSpan now, bool isPrompt) => Math.Max(
-        isPrompt || now - _lastAnswer >= s_hangsAfter ? Min : MinWhenBusy, (int)(_answers.MaxRate(now) * deadline.TotalSeconds * DeadlineShare));
+        isPrompt || now - _lastResponse >= s_hangsAfter ? Min : MinWhenBusy, (int)(_responses.MaxRate(now) * deadline.TotalSeconds * DeadlineShare));
 }

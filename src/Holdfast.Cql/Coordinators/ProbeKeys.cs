@@ -16,7 +16,7 @@ internal sealed class ProbeKeys
 
     public static ProbeKeys None { get; } = new([]);
 
-    public static ProbeKeys For(TokenRing ring, string instance)
+    public static ProbeKeys For(TokenMap ring, string instance)
     {
         byte[]?[] keys = new byte[]?[ring.ReplicaSets];
         int missing = keys.Length;
@@ -35,4 +35,13 @@ internal sealed class ProbeKeys
     }
 
     public byte[]? Of(ReplicaSetId set) => set.Value < _keys.Length ? _keys[set.Value] : null;
+}
+
+internal sealed class ProbeValues(byte[] key) : ICqlValues
+{
+    public ReadOnlySpan<byte> PartitionKey => key;
+
+    public int Count => 1;
+
+    public void Write(CqlValueWriter writer) => writer.WriteBytes(key);
 }

@@ -13,7 +13,7 @@ internal sealed class ProbeRunner(
     ClusterLock core, CqlClusterOptions options, (CqlStatement Statement, int Number) read, CoordinatorPool pool, Random random, ICoordinatorListener listener)
 {
     private readonly DirectRequests _requests = new(core);
-    private TokenRing? _ring;
+    private TokenMap? _ring;
     private ProbeKeys _keys = ProbeKeys.None;
 
     /// <summary>Probes always use this level. A response of a single replica does not show that the coordinator reaches the others.</summary>
@@ -52,7 +52,7 @@ internal sealed class ProbeRunner(
         }
 
         long attempts = coordinator.Served + coordinator.Failed - coordinator.AtLastProbe.Attempts;
-        bool isIdle = coordinator.Served == coordinator.AtLastProbe.Served || core.Now - coordinator.LastAnswer >= options.Health.ProbeIntervalMax;
+        bool isIdle = coordinator.Served == coordinator.AtLastProbe.Served || core.Now - coordinator.LastResponse >= options.Health.ProbeIntervalMax;
         return isIdle ? 1 : (int)Math.Min(int.MaxValue, attempts / options.Health.RequestsPerProbe);
     }
 
@@ -191,14 +191,5 @@ internal sealed class ProbeRunner(
         public int Open { get; set; }
 
         public (ReplicaSetId Set, byte[] Key)? Failed { get; set; }
-    }
-
-    private sealed class ProbeValues(byte[] key) : ICqlValues
-    {
-        public ReadOnlySpan<byte> PartitionKey => key;
-
-        public int Count => 1;
-
-        public void Write(CqlValueWriter writer) => writer.WriteBytes(key);
     }
 }

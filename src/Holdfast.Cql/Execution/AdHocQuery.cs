@@ -12,7 +12,7 @@ internal sealed class AdHocQuery(bool completeInline) : PendingResponse
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromMilliseconds(20);
 
     /// <summary>A change of the schema may take some seconds.</summary>
-    private static readonly TimeSpan s_answerMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_responseMax = TimeSpan.FromSeconds(30);
 
     private readonly TaskCompletionSource<CqlResult> _done =
         new(completeInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
@@ -37,12 +37,12 @@ internal sealed class AdHocQuery(bool completeInline) : PendingResponse
 
         try
         {
-            return await query._done.Task.WaitAsync(s_answerMax, time, cancellationToken);
+            return await query._done.Task.WaitAsync(s_responseMax, time, cancellationToken);
         }
         catch (TimeoutException)
         {
             await query.GiveUpAsync(core);
-            return new CqlResult(CqlOutcome.DeadlineExceeded, null, $"no answer in {s_answerMax.TotalSeconds:0} s");
+            return new CqlResult(CqlOutcome.DeadlineExceeded, null, $"no answer in {s_responseMax.TotalSeconds:0} s");
         }
         catch (OperationCanceledException)
         {
@@ -51,23 +51,23 @@ internal sealed class AdHocQuery(bool completeInline) : PendingResponse
         }
     }
 
-    public override void Answered(CqlConnection connection, in Envelope answer)
+    public override void OnResponse(CqlConnection connection, in Envelope response)
     {
-        if (answer.Opcode == Opcode.Error)
+        if (response.Opcode == Opcode.Error)
         {
-            ErrorResponse error = ErrorResponse.Read(answer);
+            ErrorResponse error = ErrorResponse.Read(response);
             CqlOutcome outcome = ErrorTable.Read(error) == AttemptOutcome.Refused ? CqlOutcome.Refused : CqlOutcome.Unavailable;
             _done.TrySetResult(new CqlResult(outcome, null, error.Message));
             return;
         }
 
-        _done.TrySetResult(new CqlResult(CqlOutcome.Success, ResponseReader.ReadResult(answer, null), null));
+        _done.TrySetResult(new CqlResult(CqlOutcome.Success, ResponseReader.ReadResult(response, null), null));
     }
 
     public override void Lost(CqlConnection connection, string reason) =>
         _done.TrySetResult(new CqlResult(CqlOutcome.Unavailable, null, reason));
 
-    /// <summary>From now on the connection drops the answer. If the answer has just come, its rows are given back.</summary>
+    /// <summary>From now on the connection drops the response. If the response has just come, its rows are given back.</summary>
     private async Task GiveUpAsync(ClusterCore core)
     {
         core.Lock.Enter();

@@ -103,18 +103,18 @@ internal sealed class Attempt(RequestExecutor executor) : PendingResponse, IPrep
     {
         RequestWriter.Execute(
             Connection.Output, Connection.Version, Stream, prepared, Level, request.Timestamp, request.ValueBytes);
-        Connection.Flush();
+        Connection.FlushOrDelay();
     }
 
-    public override void Answered(CqlConnection connection, in Envelope answer)
+    public override void OnResponse(CqlConnection connection, in Envelope response)
     {
-        switch (answer.Opcode)
+        switch (response.Opcode)
         {
             case Opcode.Result:
-                executor.Served(this, answer);
+                executor.Served(this, response);
                 break;
             case Opcode.Error:
-                ErrorResponse error = ErrorResponse.Read(answer);
+                ErrorResponse error = ErrorResponse.Read(response);
                 if (error.Code == ErrorCode.Unprepared && ++_unprepared <= executor.PreparesMax)
                 {
                     PrepareAgain(connection);
@@ -124,7 +124,7 @@ internal sealed class Attempt(RequestExecutor executor) : PendingResponse, IPrep
                 executor.Failed(this, ErrorTable.Read(error), error.Required, error.Alive, error.Message);
                 break;
             default:
-                throw new ProtocolException($"{answer.Opcode} in answer to EXECUTE");
+                throw new ProtocolException($"{response.Opcode} in answer to EXECUTE");
         }
     }
 

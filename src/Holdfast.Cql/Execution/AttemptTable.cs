@@ -7,7 +7,7 @@ namespace Holdfast.Cql.Execution;
 /// <summary>Sends attempts, and keeps those that have no response yet.</summary>
 internal sealed class AttemptTable(RequestExecutor executor, ClusterLock core, string keyspace)
 {
-    private readonly AttemptSpans _spans = new(keyspace);
+    private readonly RequestTracing _spans = new(keyspace);
     private readonly List<Attempt> _out = new(256);
     private readonly Stack<Attempt> _free = new(256);
 
@@ -43,6 +43,9 @@ internal sealed class AttemptTable(RequestExecutor executor, ClusterLock core, s
         attempt.Write(request, prepared);
         return true;
     }
+
+    /// <summary>Sends the attempts that wait to share a send.</summary>
+    public void FlushDelayed() => _out.ForEach(static attempt => attempt.Connection.FlushDelayed());
 
     /// <summary>The attempt has ended. The last one of the list takes its place.</summary>
     public void Release(Attempt attempt)

@@ -34,7 +34,7 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
     }
 
     /// <summary>True if a coordinator in service has not been asked yet and has as many requests as it can take.</summary>
-    public bool IsSomebodyFull(Request request)
+    public bool IsAnyFull(Request request)
     {
         foreach (Coordinator candidate in dataCenters.InUse.All)
         {

@@ -77,7 +77,7 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
     public TimeSpan TrialBegan { get; set; }
 
     /// <summary>The last error message of a coordinator.</summary>
-    public string? LastSaid { get; private set; }
+    public string? LastError { get; private set; }
 
     /// <summary>True if the last failure was a timeout.</summary>
     public bool LastTimedOut => Failures is [.., { Result: AttemptOutcome.AttemptTimeout }];
@@ -123,7 +123,7 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
 
     /// <summary>The request is over: attempts that are still out go on as overtaken attempts.</summary>
     /// <param name="servedBy">The coordinator that served the request; null if none did.</param>
-    public void LetGo(Coordinator? servedBy)
+    public void DetachAttempts(Coordinator? servedBy)
     {
         foreach (Attempt attempt in Out)
         {
@@ -171,10 +171,10 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
     public bool IsRunningOutside(CoordinatorPool pool) =>
         State == RequestState.Running && !Out.Exists(attempt => attempt.Coordinator.Pool == pool);
 
-    /// <summary>When the newest attempt to the coordinator without an answer was sent.</summary>
+    /// <summary>When the newest attempt to the coordinator without a response was sent.</summary>
     public TimeSpan LastAskedAt(Coordinator coordinator) => Out.FindLast(attempt => attempt.Coordinator == coordinator)!.Sent;
 
-    /// <summary>True when a coordinator has owed an answer for a while.</summary>
+    /// <summary>True when a coordinator has owed a response for a while.</summary>
     public bool MayAskAgain(Coordinator coordinator, TimeSpan now) => IsOutAt(coordinator)
         && !WasAsked(coordinator, now - (Out[^1].Coordinator == coordinator ? Attempt.UnansweredAfter : Attempt.AskAgainAfter));
 
@@ -191,10 +191,10 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
         return false;
     }
 
-    public void Note(in FailedAttempt failure, string said)
+    public void Note(in FailedAttempt failure, string message)
     {
         Failures.Add(failure);
-        LastSaid = said;
+        LastError = message;
         Unavailables += failure.Result.IsUnsent() ? 1 : 0;
     }
 
@@ -293,7 +293,7 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
         Unavailables = 0;
         Retries = 0;
         IsTrial = false;
-        LastSaid = null;
+        LastError = null;
     }
 }
 

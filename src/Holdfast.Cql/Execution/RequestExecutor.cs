@@ -20,7 +20,7 @@ internal sealed class RequestExecutor
     private readonly ClientMetrics _telemetry;
     private readonly Contradictions _contradictions;
     private readonly AttemptTable _attempts;
-    private readonly SpeculativeExecution _speculation;
+    private readonly SpeculativeExecutionPolicy _speculation;
     private readonly RetryPolicy _policy;
     private readonly List<Request> _due = [];
     private readonly List<Request> _over = [];
@@ -38,7 +38,7 @@ internal sealed class RequestExecutor
         _contradictions = new Contradictions(core, telemetry);
         _attempts = new AttemptTable(this, core, options.Keyspace);
         _policy = new RetryPolicy(options);
-        _speculation = new SpeculativeExecution(core, options, dataCenters, _loadBalancing, this, _policy, telemetry);
+        _speculation = new SpeculativeExecutionPolicy(core, options, dataCenters, _loadBalancing, this, _policy, telemetry);
     }
 
     /// <inheritdoc cref="CqlClusterOptions.PreparesMax"/>
@@ -101,7 +101,7 @@ internal sealed class RequestExecutor
     }
 
     /// <summary>An attempt was answered with a result.</summary>
-    public void Served(Attempt attempt, in Envelope answer)
+    public void Served(Attempt attempt, in Envelope response)
     {
         TimeSpan now = _core.Now;
         TimeSpan latency = now - attempt.Sent;
@@ -109,12 +109,12 @@ internal sealed class RequestExecutor
 
         // Reads the response first: if it is not valid, the coordinator has not served the request.
         CqlRows? rows = attempt.Request is { Statement: var statement, StatementNumber: var number }
-            ? ResponseReader.ReadResult(answer, attempt.Connection.Prepared[number], statement.Columns)
+            ? ResponseReader.ReadResult(response, attempt.Connection.Prepared[number], statement.Columns)
             : null;
-        AttemptSpans.End(attempt.Span, AttemptOutcome.Success);
-        _speculation.Answered(attempt, latency);
+        RequestTracing.End(attempt.Span, AttemptOutcome.Success);
+        _speculation.OnResponse(attempt, latency);
         coordinator.NewestServed = Math.Max(coordinator.NewestServed, attempt.Number);
-        coordinator.Answered(attempt.Set, attempt.Level, latency, now);
+        coordinator.OnResponse(attempt.Set, attempt.Level, latency, now);
         coordinator.Count(AttemptOutcome.Success, attempt.IsLastResort);
         if (attempt.Request is not { } request)
         {
@@ -125,15 +125,15 @@ internal sealed class RequestExecutor
         request.Out.Remove(attempt);
         _attempts.Release(attempt);
         _contradictions.Served(request, coordinator);
-        request.LetGo(coordinator);
+        request.DetachAttempts(coordinator);
         Complete(request, CqlOutcome.Success, null, rows);
         RangeServed(request.Set, request.Statement.Consistency, coordinator);
     }
 
     /// <summary>An attempt failed.</summary>
-    public void Failed(Attempt attempt, AttemptOutcome result, int required, int alive, string said)
+    public void Failed(Attempt attempt, AttemptOutcome result, int required, int alive, string message)
     {
-        AttemptSpans.End(attempt.Span, result);
+        RequestTracing.End(attempt.Span, result);
         CoordinatorPool pool = attempt.Coordinator.Pool;
         attempt.Coordinator.NotServed(attempt.Set, attempt.Level, result, isAwaited: attempt.Request is not null, _core.Now);
         attempt.Coordinator.Count(result, attempt.IsLastResort);
@@ -149,7 +149,7 @@ internal sealed class RequestExecutor
         _telemetry.Failed(attempt, request, result);
         request.Out.Remove(attempt);
         _attempts.Release(attempt);
-        request.Note(failure, said);
+        request.Note(failure, message);
         pool.ReportStateChanges();
         if (request.State == RequestState.Running)
         {
@@ -165,7 +165,7 @@ internal sealed class RequestExecutor
     /// <summary>Ends an attempt that is no evidence about its coordinator.</summary>
     public void Dropped(Attempt attempt)
     {
-        AttemptSpans.End(attempt.Span, AttemptOutcome.Success);
+        RequestTracing.End(attempt.Span, AttemptOutcome.Success);
         _attempts.Release(attempt);
     }
 
@@ -208,6 +208,8 @@ internal sealed class RequestExecutor
             request.State = RequestState.Running;
             Next(request);
         }
+
+        _attempts.FlushDelayed();
     }
 
     /// <summary>Every tenth of a second.</summary>
@@ -245,16 +247,16 @@ internal sealed class RequestExecutor
                 _telemetry.Retries++;
                 Next(request);
                 break;
-            case RetryDecision.NobodyServes:
-                NobodyServed(request);
+            case RetryDecision.NoCoordinatorServes:
+                NoCoordinatorServed(request);
                 break;
             case RetryDecision.Refuse or RetryDecision.Fail when request.Out.Count > 0:
                 break; // another coordinator may still serve it
             case RetryDecision.Refuse:
-                Complete(request, request.Refusal ?? CqlOutcome.Refused, request.LastSaid);
+                Complete(request, request.Refusal ?? CqlOutcome.Refused, request.LastError);
                 break;
             default:
-                Fail(request, then == RetryDecision.Fail ? request.LastSaid : null);
+                Fail(request, then == RetryDecision.Fail ? request.LastError : null);
                 break;
         }
     }
@@ -268,7 +270,7 @@ internal sealed class RequestExecutor
         {
             if (_loadBalancing.Pick(request) is not { } coordinator)
             {
-                NobodyServed(request);
+                NoCoordinatorServed(request);
                 return;
             }
 
@@ -285,20 +287,20 @@ internal sealed class RequestExecutor
     }
 
     /// <summary>All coordinators have been asked.</summary>
-    private void NobodyServed(Request request)
+    private void NoCoordinatorServed(Request request)
     {
         if (request.Out.Count > 0 && !request.HasFailedWhileOthersAreLate)
         {
-            return; // an answer may come yet
+            return; // a response may come yet
         }
 
         if (request.Refusal is { } refusal)
         {
-            Complete(request, refusal, request.LastSaid);
+            Complete(request, refusal, request.LastError);
             return;
         }
 
-        if (_loadBalancing.IsSomebodyFull(request))
+        if (_loadBalancing.IsAnyFull(request))
         {
             if (!Waiting.TryDelay(request, budget: null))
             {
@@ -308,11 +310,11 @@ internal sealed class RequestExecutor
             return;
         }
 
-        if (!request.Statement.Patient || !_options.QueueRequests)
+        if (!request.Statement.WaitsInOutage || !_options.QueueRequests)
         {
             if (request.Out.Count == 0)
             {
-                Complete(request, CqlOutcome.Unavailable, request.LastSaid ?? "no coordinator is connected");
+                Complete(request, CqlOutcome.Unavailable, request.LastError ?? "no coordinator is connected");
             }
 
             return;
@@ -331,7 +333,7 @@ internal sealed class RequestExecutor
 
     private void Wait(Request request)
     {
-        if (!request.Statement.Patient)
+        if (!request.Statement.WaitsInOutage)
         {
             Complete(request, CqlOutcome.Unavailable, "nobody can serve the range");
             return;
@@ -379,7 +381,7 @@ internal sealed class RequestExecutor
         Requests--;
         _bytes -= request.ValueBytes.Length;
         Waiting.Leave(request);
-        request.LetGo(null);
+        request.DetachAttempts(null);
         List<Request>? waited = null;
         if (request.IsTrial && outcome != CqlOutcome.Success)
         {

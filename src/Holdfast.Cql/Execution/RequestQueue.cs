@@ -37,7 +37,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     {
         if (_circuits.TryOpen(request.Set, request.Statement.Consistency, core.Now))
         {
-            telemetry.CircuitOpened(request, request.LastSaid ?? "no coordinator is connected");
+            telemetry.CircuitOpened(request, request.LastError ?? "no coordinator is connected");
         }
     }
 

@@ -12,7 +12,7 @@ internal enum RetryDecision
     RetryLater,
 
     /// <summary>Enough coordinators could not reach the replicas.</summary>
-    NobodyServes,
+    NoCoordinatorServes,
 
     /// <summary>The request itself is wrong.</summary>
     Refuse,
@@ -64,7 +64,7 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
         bool isUnsent = result.IsUnsent();
         if (isUnsent && request.Unavailables > UnavailableElsewhereMax)
         {
-            return (RetryDecision.NobodyServes, Budget);
+            return (RetryDecision.NoCoordinatorServes, Budget);
         }
 
         RetryBudget budget = isUnsent ? _unavailable : Budget;

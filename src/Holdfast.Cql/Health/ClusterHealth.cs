@@ -96,7 +96,7 @@ internal sealed class ClusterHealth
         }
     }
 
-    /// <summary>The connection attempt failed; the answer is how long to wait before the next.</summary>
+    /// <summary>The connection attempt failed; the response is how long to wait before the next.</summary>
     /// <param name="id">The coordinator.</param>
     /// <param name="now">The present moment.</param>
     /// <param name="blame">False where the next attempt differs, for instance in its protocol version.</param>
@@ -129,7 +129,7 @@ internal sealed class ClusterHealth
         }
     }
 
-    /// <summary>The coordinator's connection, or the attempt at one, is over; the answer is how long to wait before the next.</summary>
+    /// <summary>The coordinator's connection, or the attempt at one, is over; the response is how long to wait before the next.</summary>
     public TimeSpan ConnectionEnded(HostId id, TimeSpan now)
     {
         if (Find(id) is not { } coordinator)

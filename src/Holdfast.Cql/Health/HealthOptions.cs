@@ -24,7 +24,7 @@ public sealed record HealthOptions
     public int ContradictedUnavailables { get; init; } = 2;
 
     /// <summary>Contradicted attempt timeouts within <see cref="ContradictionWindow"/> that eject: a timeout is weaker
-    /// evidence than an answer, so one more.</summary>
+    /// evidence than a response, so one more.</summary>
     public int ContradictedTimeouts { get; init; } = 3;
 
     /// <summary>The share of a coordinator's requests that must time out before it is ejected. Only requests for the same replica sets count, from
@@ -98,7 +98,7 @@ public sealed record HealthOptions
     /// <summary>The wait between two reconnections while requests wait for a range that no coordinator serves.</summary>
     internal TimeSpan ReconnectInNeed { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>An answer that takes longer is late. Only a coordinator that another one beats by so much is at fault for a timeout.</summary>
+    /// <summary>A response that takes longer is late. Only a coordinator that another one beats by so much is at fault for a timeout.</summary>
     public TimeSpan LateAfter { get; init; } = TimeSpan.FromMilliseconds(80);
 
     /// <summary>Time for one probe.</summary>

@@ -13,10 +13,10 @@ internal static partial class LogMessages
     public static partial void Moved(this ILogger logger, string host, string address, string from, string to, string reason);
 
     [LoggerMessage(301, LogLevel.Warning, "Coordinator {Host} ({Address}) is {To}, was {From}: {Reason}, {Evidence}, replica set {ReplicaSet}")]
-    public static partial void Ejected(this ILogger logger, string host, string address, string from, string to, string reason, string evidence, int replicaSet, int count, double withinSeconds, string level, int? required, int? alive, string? contradictedBy);
+    public static partial void Ejected(this ILogger logger, string host, string address, string from, string to, string reason, string evidence, int replicaSet, int count, double withinSeconds, string consistency, int? required, int? alive, string? contradictedBy);
 
     [LoggerMessage(302, LogLevel.Warning, "Coordinator {Host} ({Address}) stays in service although {Reason} would eject it: too few others serve ({Evidence})")]
-    public static partial void EjectionWithheld(this ILogger logger, string host, string address, string reason, string evidence, string level, int? required, int? alive, string? contradictedBy);
+    public static partial void EjectionWithheld(this ILogger logger, string host, string address, string reason, string evidence, string consistency, int? required, int? alive, string? contradictedBy);
 
     [LoggerMessage(303, LogLevel.Warning, "Coordinator {Host} ({Address}) has no connection: {Reason}")]
     public static partial void Troubled(this ILogger logger, string host, string address, string reason);
@@ -30,7 +30,7 @@ internal static partial class LogMessages
     [LoggerMessage(306, LogLevel.Information, "The cluster has {Hosts} hosts, {Coordinators} of them coordinators in data centre {DataCenter}, and {Ranges} replica sets")]
     public static partial void Topology(this ILogger logger, int hosts, int coordinators, string dataCenter, int ranges);
 
-    [LoggerMessage(307, LogLevel.Warning, "No local data centre is configured: taking {DataCenter}, where the first contact point to answer lies. Name it, or two instances may differ")]
+    [LoggerMessage(307, LogLevel.Warning, "No local data centre is configured: using {DataCenter}, whose contact point answered first. Set cassandra.local_dc, so that all instances use the same one")]
     public static partial void LocalDataCenterGuessed(this ILogger logger, string dataCenter);
 
     [LoggerMessage(308, LogLevel.Error, "No host of the cluster is in the local data centre '{DataCenter}'; there are: {DataCenters}")]
@@ -39,7 +39,7 @@ internal static partial class LogMessages
     [LoggerMessage(309, LogLevel.Warning, "No coordinator is in service: {Tried}")]
     public static partial void Unreachable(this ILogger logger, string tried);
 
-    [LoggerMessage(310, LogLevel.Warning, "At {Address} answers host {Found}, not {Expected}: a new host, which inherits nothing")]
+    [LoggerMessage(310, LogLevel.Warning, "{Address} has the host id {Found} instead of {Expected}: the host was replaced, and may have no data")]
     public static partial void Displaced(this ILogger logger, string address, string expected, string found);
 
     [LoggerMessage(311, LogLevel.Warning, "The contact point {Name} cannot be looked up: {Reason}")]
@@ -66,6 +66,6 @@ internal static partial class LogMessages
     [LoggerMessage(320, LogLevel.Information, "The local data centre {DataCenter} serves again: requests go there")]
     public static partial void LocalDataCenterServes(this ILogger logger, string? dataCenter);
 
-    [LoggerMessage(312, LogLevel.Critical, "Protection is off: no retry, no ejection, no probe, no speculative attempt. For falsification only")]
+    [LoggerMessage(312, LogLevel.Critical, "Protection is off: no retry, no ejection, no probe, no speculative attempt. Use this only in tests")]
     public static partial void Unprotected(this ILogger logger);
 }

@@ -34,12 +34,12 @@ internal static class LocalRing
     /// <param name="members">The data centre's hosts.</param>
     /// <param name="dataCenter">Its name.</param>
     /// <param name="told">The keyspace's replication; null while no node has told it.</param>
-    public static TokenRing Of(IEnumerable<HostInfo> members, string dataCenter, Replication? told)
+    public static TokenMap Of(IEnumerable<HostInfo> members, string dataCenter, Replication? told)
     {
         Replication replication = told is { SimpleFactor: > 0 }
             ? told
             : new Replication(
                 new Dictionary<string, int> { [dataCenter] = told?.FactorByDataCenter.GetValueOrDefault(dataCenter, 1) ?? 1 }, 0);
-        return TokenRing.Build(members.Select(host => new RingMember(host.Id, host.DataCenter, host.Rack, host.Tokens)), replication);
+        return TokenMap.Build(members.Select(host => new RingMember(host.Id, host.DataCenter, host.Rack, host.Tokens)), replication);
     }
 }

@@ -48,11 +48,11 @@ internal sealed class TopologyReader : PendingResponse
     public static void Begin(CqlConnection connection, string keyspace, int port, Action<TopologyView?, string> done) =>
         new TopologyReader(keyspace, port, done).Ask(connection, Step.Local, Local);
 
-    public override void Answered(CqlConnection connection, in Envelope answer)
+    public override void OnResponse(CqlConnection connection, in Envelope response)
     {
-        if (answer.Opcode == Opcode.Error)
+        if (response.Opcode == Opcode.Error)
         {
-            ErrorResponse error = ErrorResponse.Read(answer);
+            ErrorResponse error = ErrorResponse.Read(response);
             if (_step == Step.PeersV2 && error.Code is ErrorCode.Invalid or ErrorCode.SyntaxError)
             {
                 Ask(connection, Step.Peers, Peers);
@@ -63,7 +63,7 @@ internal sealed class TopologyReader : PendingResponse
             return;
         }
 
-        using CqlRows rows = ResponseReader.ReadRows(answer);
+        using CqlRows rows = ResponseReader.ReadRows(response);
         switch (_step)
         {
             case Step.Local:

@@ -20,12 +20,9 @@ internal sealed class SocketTransport : ITransport
         _time = time;
     }
 
-    /// <summary>Whether requests share sends under load. By default, only if the threads that read sockets also handle what they read.</summary>
-    public bool SharesSends { get; init; } = Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS") == "1";
-
     public ITransportConnection Connect(IPEndPoint endpoint, ITransportHandler handler, TimeSpan timeout)
     {
-        SocketConnection connection = new(endpoint, handler, _tls, SharesSends ? new EventLoopWakeup() : null);
+        SocketConnection connection = new(endpoint, handler, _tls);
         _ = Task.Run(() => connection.RunAsync(timeout, _time)); // never fails
         return connection;
     }
@@ -33,7 +30,7 @@ internal sealed class SocketTransport : ITransport
 
 /// <summary>One TCP connection: a loop that receives, and at most one sender at a time.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "RunAsync disposes of the socket. The semaphore has no wait handle.")]
-internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler handler, TlsClient? tls, EventLoopWakeup? wakeup) : ITransportConnection
+internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler handler, TlsClient? tls) : ITransportConnection
 {
     // Linux: how long sent bytes may stay unacknowledged (tcp(7), TCP_USER_TIMEOUT).
     private const int TcpLevel = 6;
@@ -42,8 +39,6 @@ internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler ha
 
     /// <summary>After so many sends, the thread pool goes on, because the calling thread has other work.</summary>
     private const int SendsAtOnce = 16;
-
-    private const int FlushesAtOnce = 2;
 
     private readonly OutputBuffer _output = new();
 
@@ -54,24 +49,12 @@ internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler ha
     private SslStream? _secure;
     private string? _closeReason;
     private int _mustFlush;
-    private int _flushes;
 
-    /// <summary>More than <see cref="FlushesAtOnce"/> requests came between the last two responses.</summary>
-    private bool _isBusy;
-
-    /// <remarks>Under load, a request waits for the others that have already arrived at this process, and they share one send.</remarks>
     public void Flush()
     {
         // If another thread is sending, it looks at this flag after it has released the semaphore.
-        bool isExpected = Interlocked.Exchange(ref _mustFlush, 1) == 1;
-        if (wakeup is null || (++_flushes <= FlushesAtOnce && !_isBusy))
-        {
-            TrySend();
-        }
-        else if (!isExpected)
-        {
-            wakeup.Signal();
-        }
+        Interlocked.Exchange(ref _mustFlush, 1);
+        TrySend();
     }
 
     public void Close(string reason)
@@ -91,7 +74,6 @@ internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler ha
             await ConnectAsync(timeout, time);
             handler.Opened();
             isOpen = true;
-            _ = wakeup?.RunAsync(TrySend);
             _sending.Release();
             TrySend();
             Close(await ReceiveAsync());
@@ -115,7 +97,6 @@ internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler ha
         }
 
         _socket?.Dispose();
-        wakeup?.Dispose();
         handler.Closed(_closeReason!);
     }
 
@@ -169,8 +150,6 @@ internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler ha
                 return "the host closed the connection";
             }
 
-            _isBusy = _flushes > FlushesAtOnce;
-            _flushes = 0;
             handler.Received(count);
         }
     }

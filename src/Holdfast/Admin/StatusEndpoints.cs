@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Serialization;
@@ -102,9 +101,7 @@ internal static class StatusEndpoints
     private static async Task<DateTimeOffset?> ReadLastBackupAsync(EmbeddedSessionStore store, CancellationToken cancellation)
     {
         using var value = (await store.GetAsync(InternalKeys.LastBackup, cancellation)).Value;
-        ArrayBufferWriter<byte> copy = new();
-        value?.CopyTo(copy);
-        return DateTimeOffset.TryParse(Encoding.UTF8.GetString(copy.WrittenSpan), CultureInfo.InvariantCulture, out var backup) ? backup : null;
+        return value is not null && DateTimeOffset.TryParse(Encoding.UTF8.GetString(value.Copy()), CultureInfo.InvariantCulture, out var backup) ? backup : null;
     }
 }
 

@@ -70,37 +70,50 @@ internal static class CoordinatorsCommand
 
 internal static class CoordinatorTableView
 {
+    /// <summary>The lines beside the rows: the summary, the frame of the table, its caption, and the next prompt.</summary>
+    private const int FrameLines = 7;
+
     /// <summary>Writes at most 80 columns: a small table, and below it the reason for each coordinator that is not up.</summary>
     /// <param name="isWide">Whether to write one table with all columns instead.</param>
     public static void Write(Terminal terminal, ClusterView cluster, bool isWide)
     {
         IAnsiConsole console = isWide || !terminal.IsOutputWatched ? terminal.Output : terminal.Screen;
+        console.Profile.Width = isWide || terminal.IsOutputWatched ? console.Profile.Width : 80;
         console.MarkupLineInterpolated(
             $"data centre [bold]{cluster.LocalDataCenter ?? "not known yet"}[/]{Lost(cluster)}, health.mode {cluster.Mode.ToString().ToLowerInvariant()}, {(cluster.Serves ? "serves" : "does not serve")}{Clock(cluster.ClockOffsetSeconds)}");
         string[] titles = isWide
             ? ["address", "state", "since", "latency", "failed", "served", "in flight", "weight", "why", "last contradicted"]
             : ["address", "state", "since", "latency", "failed"];
         Table table = Terminal.CreateTable(titles);
-        foreach (CoordinatorView coordinator in cluster.Coordinators)
+
+        // If the window is too low for all, coordinators out of service come first. Each of them needs up to two more lines for its reason.
+        int lines = isWide || !terminal.IsOutputWatched ? int.MaxValue : console.Profile.Height - FrameLines;
+        var fitting = cluster.Coordinators.OrderBy(IsUp).TakeWhile((one, index) => (lines -= IsUp(one) ? 1 : 3) >= 0 || index == 0).ToList();
+        if (fitting.Count < cluster.Coordinators.Count)
+        {
+            table.Caption($"and {cluster.Coordinators.Count - fitting.Count} more; --wide shows all");
+        }
+
+        foreach (CoordinatorView coordinator in cluster.Coordinators.Intersect(fitting))
         {
             Text[] cells =
             [
-                Text(coordinator.Address),
-                new Text(coordinator.State, new Style(IsUp(coordinator) ? Color.Green : Color.Yellow)),
-                Text(coordinator.Since?.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture) ?? ""),
-                Text(Invariant($"{coordinator.LatencySeconds * 1000:0.0} ms")),
-                Text(Invariant($"{coordinator.Failed}")),
-                Text(Invariant($"{coordinator.Served}")),
-                Text(Invariant($"{coordinator.InFlight}")),
-                Text(Invariant($"{coordinator.Weight:P0}")),
-                Text(Why(coordinator)),
-                Text(Contradicted(coordinator.LastContradiction)),
+                new(coordinator.Address),
+                new(coordinator.State, new Style(IsUp(coordinator) ? Color.Green : Color.Yellow)),
+                new(coordinator.Since?.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture) ?? ""),
+                new(IsUp(coordinator) ? Invariant($"{coordinator.LatencySeconds * 1000:0.0} ms") : "-"),
+                new(Invariant($"{coordinator.Failed}")),
+                new(Invariant($"{coordinator.Served}")),
+                new(Invariant($"{coordinator.InFlight}")),
+                new(Invariant($"{coordinator.Weight:P0}")),
+                new(Why(coordinator)),
+                new(Contradicted(coordinator.LastContradiction)),
             ];
             table.AddRow(cells[..titles.Length]);
         }
 
         console.Write(table);
-        foreach (CoordinatorView coordinator in isWide ? [] : cluster.Coordinators.Where(one => !IsUp(one) && Why(one).Length > 0))
+        foreach (CoordinatorView coordinator in isWide ? [] : fitting.Where(one => !IsUp(one) && Why(one).Length > 0))
         {
             console.MarkupLineInterpolated($"{coordinator.Address}: {Why(coordinator)}");
         }
@@ -124,6 +137,4 @@ internal static class CoordinatorTableView
         cluster.DataCenterInUse == cluster.LocalDataCenter ? "" : $" (lost: requests go to {cluster.DataCenterInUse})";
 
     private static string Clock(double? offset) => offset is { } seconds ? Invariant($", clock {seconds * 1000:+0;-0;0} ms off") : "";
-
-    private static Text Text(string text) => new(text);
 }

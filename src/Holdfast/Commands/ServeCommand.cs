@@ -5,6 +5,7 @@ using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Embedded;
 using Holdfast.Hosting;
+using Holdfast.Http;
 using Microsoft.AspNetCore.Connections;
 using Spectre.Console;
 
@@ -63,14 +64,8 @@ internal static class ServeCommand
             options.Service.IsLogText = file is null && terminal.IsOutputWatched;
 
             // The constructor resolves names and reads certificates. StartAsync binds the ports and opens the store.
-            server = new HoldfastServer(
-                options,
-                services => StoreFactory.Open(options, clock, services),
-                clock,
-                [
-                    BackupEndpoint.Create(clock),
-                    .. CoordinatorEndpoints.Create(clock),
-                ]);
+            AdminEndpoint[] actions = [BackupEndpoint.Create(clock), .. CoordinatorEndpoints.Create(clock)];
+            server = new HoldfastServer(options, services => StoreFactory.Open(options, clock, services), clock, actions);
             signals.Reload = server.Reload;
             await server.StartAsync(cancellation);
         }
@@ -142,7 +137,7 @@ internal static class StartupErrors
         {
             StoreOpenException => failure.Message,
             IOException { InnerException: AddressInUseException } =>
-                $"{failure.Message.TrimEnd('.')}; 'ss -ltnp' shows the program that uses it, and "
+                $"{failure.Message.TrimEnd('.').Replace("http://", "", StringComparison.Ordinal)}; 'ss -ltnp' shows the program that uses it, and "
                 + (IsBusy(options.Admin.ListenPort) ? "admin.listen_port or HOLDFAST__ADMIN__LISTEN_PORT" : IsBusy(options.Redis.ListenPort) ? "--redis" : "--port")
                 + " sets another port.",
             SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } =>

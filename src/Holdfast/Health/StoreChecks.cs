@@ -87,15 +87,10 @@ internal sealed class Canary
             }
 
             step = CanaryStep.Compare;
-            ArrayBufferWriter<byte> copy = new();
-            using (read.Value)
+            using var found = read.Value;
+            if (found is null || !found.Copy().SequenceEqual(value))
             {
-                read.Value?.CopyTo(copy);
-            }
-
-            if (!copy.WrittenSpan.SequenceEqual(value))
-            {
-                return (step, read.Value is null ? "the entry is missing" : "the entry has another value");
+                return (step, found is null ? "the entry is missing" : "the entry has another value");
             }
 
             step = CanaryStep.Delete;

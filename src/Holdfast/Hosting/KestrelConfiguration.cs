@@ -133,7 +133,7 @@ internal sealed class KestrelConfiguration
 
     /// <summary>
     /// Turns off Kestrel's queues between the sockets and the thread pool. They would run the requests of one core one after another:
-    /// docs/internals/decisions/0040-no-transport-queues.md.
+    /// docs/internals/decisions/threads.md.
     /// </summary>
     public void Configure(SocketTransportOptions sockets)
     {
@@ -288,7 +288,7 @@ internal static class InheritedSockets
 /// <summary>
 /// Selects the threads that handle requests. With Cassandra, requests run on the threads that read the sockets. Each step takes
 /// microseconds and never blocks, so waking another thread would cost more. The embedded store reads from disk, so its requests run on the
-/// thread pool. docs/internals/decisions/0041-requests-where-their-bytes-arrive.md.
+/// thread pool. docs/internals/decisions/threads.md.
 /// </summary>
 internal static class SocketThreading
 {

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
-using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Configuration;
 using Holdfast.Health;
@@ -163,12 +162,8 @@ internal static class OtlpExport
     /// <summary>OpenTelemetry's variable for the time between two exports of metrics. The default is a minute.</summary>
     private const string IntervalVariable = "OTEL_METRIC_EXPORT_INTERVAL";
 
-    /// <summary>The number of spans that wait for an unreachable collector. Further spans are dropped.</summary>
-    private const int SpansMax = 2048;
-
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_spansEvery = TimeSpan.FromSeconds(1);
 
     /// <param name="logger">Called before the first log line.</param>
     public static void AddOtlpExport(this IServiceCollection services, HoldfastOptions options, Func<ILogger> logger)
@@ -195,11 +190,7 @@ internal static class OtlpExport
                 .AddOtlpExporter(exporter =>
                 {
                     Configure(exporter, telemetry, "traces", logger);
-                    exporter.BatchExportProcessorOptions = new()
-                    {
-                        MaxQueueSize = SpansMax,
-                        ScheduledDelayMilliseconds = (int)s_spansEvery.TotalMilliseconds,
-                    };
+                    exporter.BatchExportProcessorOptions = new() { MaxQueueSize = 2048, ScheduledDelayMilliseconds = 1000 };
                 }));
     }
 
@@ -220,18 +211,13 @@ internal static class OtlpExport
         exporter.Protocol = options.OtlpProtocol;
         exporter.Endpoint = options.OtlpProtocol == OtlpExportProtocol.Grpc ? endpoint : new Uri($"{endpoint.AbsoluteUri.TrimEnd('/')}/v1/{signal}");
         exporter.TimeoutMilliseconds = (int)s_patience.TotalMilliseconds;
-        if (options.OtlpHeaders is { } headers)
-        {
-            exporter.Headers = headers;
-        }
-
+        exporter.Headers = options.OtlpHeaders ?? exporter.Headers;
         exporter.HttpClientFactory = () =>
         {
             SocketsHttpHandler sockets = new()
             {
                 // The headers may contain credentials, which a redirect must not send to another address.
                 AllowAutoRedirect = false,
-                AutomaticDecompression = DecompressionMethods.None,
                 ConnectTimeout = s_patience,
                 PooledConnectionLifetime = TimeSpan.FromMinutes(5),
             };

@@ -52,14 +52,8 @@ internal sealed class ProcessSignals : IDisposable
     /// </summary>
     public async Task<bool> FirstAsync(CancellationToken cancellationToken)
     {
-        try
-        {
-            return await _first.Task.WaitAsync(cancellationToken);
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
+        await using var cancelled = cancellationToken.Register(() => _first.TrySetResult(false));
+        return await _first.Task;
     }
 
     public void Dispose()

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Net;
@@ -26,31 +25,26 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
     /// <summary>Asks whether a host may stop; null asks about any host. A yes is stored if <paramref name="claim"/> is true.</summary>
     public async Task<StopAnswer> AskAsync(string? host, bool claim, CancellationToken cancellationToken)
     {
-        var hosts = Hosts();
-        HostSnapshot? asked = null;
-        foreach (var known in host is null ? [] : hosts)
+        var asked = host is null ? null : await FindAsync(host, cancellationToken);
+        if (host is not null && asked is null && Hosts().Count > 0)
         {
-            asked ??= await IsNamedAsync(known.Address, host!, cancellationToken) ? known : null;
+            return NotHere(host);
         }
 
-        if (host is not null && asked is null && hosts.Count > 0)
-        {
-            return new(StopVerdict.No, $"data centre {_cluster.LocalDataCenter} has no host {host}. Ask an instance in the data centre of the host.");
-        }
-
-        var read = await store.GetAsync(Key, cancellationToken);
+        // This test can take seconds. It comes first, so that the clearance is written right after it was read.
+        var peers = asked?.State is CoordinatorState.Up or CoordinatorState.Draining ? await _cluster.CheckPeersAsync(asked.Address) : null;
+        var read = await store.GetAtQuorumAsync(Key, cancellationToken);
         using var value = read.Value;
         if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
         {
             return new(StopVerdict.Unknown, $"the storage does not answer ({read.Reason}).");
         }
 
-        // The state of the hosts is read last. A host that is up then has proved itself since the start that it told.
+        // The state of the hosts is read last. A host that is up then has proved itself since its last start.
         var open = Parse(value);
         var generation = open is null ? null : await ReadGenerationAsync(open.Host, cancellationToken);
-        var topology = _cluster.Topology;
-        ClusterSnapshot snapshot = new(_cluster.LocalDataCenter, Hosts(), topology?.LocalHosts ?? 0, Replicas(topology), open, generation, time.GetUtcNow());
-        var answer = StopCheck.Check(snapshot, asked?.Address) with { Warnings = [.. Warnings()] };
+        ClusterSnapshot snapshot = new(_cluster.LocalDataCenter, Hosts(), Replicas(_cluster.Topology), open, generation, time.GetUtcNow());
+        var answer = StopCheck.Check(snapshot, asked?.Address, peers?.Dependent) with { Warnings = [.. Warnings(peers)] };
         return answer.Verdict == StopVerdict.Yes && claim && asked is not null && await ClaimAsync(asked, cancellationToken) is { } problem
             ? new(StopVerdict.NotNow, problem)
             : answer;
@@ -59,7 +53,7 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
     /// <summary>Ends the clearance of a host that will not restart after all.</summary>
     public async Task<StopAnswer> WithdrawAsync(string host, CancellationToken cancellationToken)
     {
-        var read = await store.GetAsync(Key, cancellationToken);
+        var read = await store.GetAtQuorumAsync(Key, cancellationToken);
         using var value = read.Value;
         if (Parse(value) is { } open && !await IsNamedAsync(open.Host, host, cancellationToken))
         {
@@ -69,6 +63,7 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
         var deleted = read.Status == StoreStatus.Ok ? await store.DeleteAsync(Key, cancellationToken) : WriteResult.Ok;
         return read.Status is not (StoreStatus.Ok or StoreStatus.NotFound) ? new(StopVerdict.Unknown, $"the storage does not answer ({read.Reason}).")
             : deleted.Status != StoreStatus.Ok ? new(StopVerdict.Unknown, $"the clearance cannot be removed ({deleted.Reason}).")
+            : value is null && await FindAsync(host, cancellationToken) is null ? NotHere(host)
             : new(StopVerdict.Yes, "no host is cleared to stop.");
     }
 
@@ -87,11 +82,11 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
         var isAway = host.State is CoordinatorState.Down or CoordinatorState.Connecting;
         if ((isAway ? now.ToUnixTimeSeconds() : await ReadGenerationAsync(host.Address, cancellationToken)) is not { } generation)
         {
-            return $"{StopCheck.Name(host.Address)} does not tell when it was started.";
+            return $"{StopCheck.Name(host.Address)} does not return the time of its last start.";
         }
 
         var value = JsonSerializer.SerializeToUtf8Bytes(new StopClaim(host.Address, generation, now), StopClaimJson.Default.StopClaim);
-        var written = await store.SetAsync(Key, new ReadOnlySequence<byte>(value), s_claimLife, cancellationToken);
+        var written = await store.SetAtQuorumAsync(Key, value, s_claimLife, cancellationToken);
         return written.Status == StoreStatus.Ok ? null : $"the clearance cannot be stored ({written.Reason}).";
     }
 
@@ -118,8 +113,13 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
         }
     }
 
-    private IEnumerable<string> Warnings()
+    private IEnumerable<string> Warnings(PeerCheckResult? peers)
     {
+        if (peers is { Dependent: null, IsProven: false })
+        {
+            yield return "a host in this or another data centre cannot be reached, so the links between the other hosts were not tested.";
+        }
+
         if (_cluster.IsDiskNearlyFull)
         {
             yield return "Cassandra warns that the disk of a host is nearly full.";
@@ -140,15 +140,16 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
         : replication.SimpleFactor > 0 ? replication.SimpleFactor
         : replication.FactorByDataCenter.GetValueOrDefault(_cluster.LocalDataCenter ?? "");
 
-    private static StopClaim? Parse(SessionValue? value)
-    {
-        ArrayBufferWriter<byte> copy = new();
-        value?.CopyTo(copy);
-        return value is null ? null : JsonSerializer.Deserialize(copy.WrittenSpan, StopClaimJson.Default.StopClaim);
-    }
+    private static StopClaim? Parse(SessionValue? value) => value is null ? null : JsonSerializer.Deserialize(value.Copy(), StopClaimJson.Default.StopClaim);
+
+    private StopAnswer NotHere(string host) =>
+        new(StopVerdict.No, $"data centre {_cluster.LocalDataCenter} has no host {host}. Ask an instance in the data centre of the host.");
+
+    private ValueTask<HostSnapshot?> FindAsync(string host, CancellationToken cancellationToken) =>
+        Hosts().ToAsyncEnumerable().FirstOrDefaultAsync((known, token) => IsNamedAsync(known.Address, host, token), cancellationToken);
 
     /// <summary>Whether an operator means this host. The text is an address with or without its port, or a host name.</summary>
-    private static async Task<bool> IsNamedAsync(string address, string text, CancellationToken cancellationToken)
+    private static async ValueTask<bool> IsNamedAsync(string address, string text, CancellationToken cancellationToken)
     {
         if (IPEndPoint.TryParse(text, out var endpoint))
         {
@@ -183,14 +184,11 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
 internal sealed partial class StopClaimJson : JsonSerializerContext;
 
 /// <summary>The hosts of the local data centre, as this instance sees them.</summary>
-/// <param name="Hosts">The hosts that this instance tests.</param>
-/// <param name="HostsTotal">All hosts of the data centre.</param>
 /// <param name="Replicas">Copies of each session in the data centre; 0 if this is unknown.</param>
 /// <param name="Claim">The host that was cleared to stop last; null if there is none.</param>
 /// <param name="ClaimedGeneration">The present <c>gossip_generation</c> of that host; null if it does not answer.</param>
-/// <param name="Now">The present time, for the texts.</param>
 internal sealed record ClusterSnapshot(
-    string? DataCenter, IReadOnlyList<HostSnapshot> Hosts, int HostsTotal, int Replicas, StopClaim? Claim, long? ClaimedGeneration, DateTimeOffset Now);
+    string? DataCenter, IReadOnlyList<HostSnapshot> Hosts, int Replicas, StopClaim? Claim, long? ClaimedGeneration, DateTimeOffset Now);
 
 /// <param name="Address">The address with its port.</param>
 /// <param name="State">A host that is <see cref="CoordinatorState.Up"/> has reached a quorum since its last restart.</param>
@@ -233,21 +231,17 @@ internal sealed record StopAnswer(StopVerdict Verdict, string Reason)
 internal static class StopCheck
 {
     /// <param name="host">The address of one of the hosts; null asks about any host.</param>
-    public static StopAnswer Check(ClusterSnapshot cluster, string? host)
+    /// <param name="dependent">The address of another host that may need this host for its quorum.</param>
+    public static StopAnswer Check(ClusterSnapshot cluster, string? host, string? dependent = null)
     {
         if (cluster.Hosts.Count == 0)
         {
             return new(StopVerdict.NotNow, "this instance has not reached the cluster yet.");
         }
 
-        if (cluster.Hosts.Count < cluster.HostsTotal)
+        if (Math.Min(cluster.Replicas, cluster.Hosts.Count) - 1 < (cluster.Replicas / 2) + 1)
         {
-            return new(StopVerdict.No, $"this instance tests only {cluster.Hosts.Count} of {cluster.HostsTotal} hosts, so it cannot tell.");
-        }
-
-        if (Math.Min(cluster.Replicas, cluster.HostsTotal) - 1 < (cluster.Replicas / 2) + 1)
-        {
-            return new(StopVerdict.No, $"without a host, some sessions have no quorum. Copies of each session in {cluster.DataCenter}: {cluster.Replicas}, on {cluster.HostsTotal} hosts.");
+            return new(StopVerdict.No, $"without a host, some sessions have no quorum. Copies of each session in {cluster.DataCenter}: {cluster.Replicas}, on {cluster.Hosts.Count} hosts.");
         }
 
         if (cluster.Hosts.FirstOrDefault(other => other.Address != host && other.State != CoordinatorState.Up) is { } away)
@@ -262,7 +256,9 @@ internal static class StopCheck
             return new(StopVerdict.NotNow, $"{Name(claim.Host)} was cleared at {Time(claim.At, cluster.Now)} and {state}.");
         }
 
-        return new(StopVerdict.Yes, host is null ? "one host may go down." : $"without {Name(host)} every session keeps its quorum.");
+        return dependent is not null
+            ? new(StopVerdict.NotNow, $"{Name(dependent)} does not reach all other hosts, and may lose its quorum. Run 'nodetool status' there.")
+            : new(StopVerdict.Yes, host is null ? "one host may go down." : $"without {Name(host)} every session keeps its quorum.");
     }
 
     /// <summary>The address without its port.</summary>

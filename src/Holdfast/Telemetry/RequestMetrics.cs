@@ -171,7 +171,7 @@ internal enum StoreOperation
 
 /// <summary>
 /// Counts durations for a fixed number of series. A histogram gets the sums once a second and before a scrape
-/// (docs/internals/decisions/0118-requests-are-tallied-by-processor.md).
+/// (docs/internals/decisions/monitoring.md).
 /// </summary>
 /// <param name="series">How many series.</param>
 /// <param name="bounds">Upper bounds of the buckets, ascending and inclusive, as in Prometheus. One more bucket counts longer durations.</param>

@@ -41,6 +41,7 @@ public sealed class NewClusterTests : IDisposable
         Assert.Equal(HttpStatusCode.Created, stored.StatusCode);
         Assert.Equal("hello", await TextAsync(new Uri(holdfast.Sessions, "a"), HttpStatusCode.OK));
         await SaysAsync(holdfast, "Schema: the keyspace 'kask' does not exist");
+        await SaysAsync(holdfast, "Nothing was found in the cluster that would lose sessions"); // the checks run again with the schema
     }
 
     [Fact]
@@ -131,7 +132,7 @@ public sealed class NewClusterTests : IDisposable
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(13);
         await using HoldfastProcess holdfast = await HoldfastProcess.StartUnreadyAsync(cluster, protection: true, localDataCenter: null);
         await holdfast.WaitUntilReadyAsync();
-        await SaysAsync(holdfast, "No local data centre is configured: taking eqiad");
+        await SaysAsync(holdfast, "No local data centre is configured: using eqiad");
         await SaysAsync(holdfast, "cassandra.query_timeout_ms of 60000 is longer than clients wait: a request ends after ");
         await TextAsync(new Uri(holdfast.Sessions, "a"), HttpStatusCode.NotFound);
     }

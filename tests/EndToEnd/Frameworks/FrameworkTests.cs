@@ -29,11 +29,25 @@ public sealed class FrameworkTests
         StayLoggedInAsync(ExampleApplication.StartAspNetCoreAsync, renewsId: false);
 
     [Fact]
-    public async Task Users_of_PHP_stay_logged_in_when_a_coordinator_cannot_reach_its_peers()
+    public Task Users_of_PHP_stay_logged_in_when_a_coordinator_is_blind() => StayLoggedInOnClusterAsync(ExampleApplication.StartPhpAsync);
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public Task Users_of_Express_stay_logged_in_when_a_coordinator_is_blind() => StayLoggedInOnClusterAsync(ExampleApplication.StartExpressAsync);
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public Task Users_of_Django_stay_logged_in_when_a_coordinator_is_blind() => StayLoggedInOnClusterAsync(ExampleApplication.StartDjangoAsync);
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public Task Users_of_ASPNET_Core_stay_logged_in_when_a_coordinator_is_blind() => StayLoggedInOnClusterAsync(ExampleApplication.StartAspNetCoreAsync);
+
+    private static async Task StayLoggedInOnClusterAsync(Func<Uri, Task<ExampleApplication>> start)
     {
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(16);
         await using HoldfastProcess store = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true, (RedisPort, "0"));
-        using ExampleApplication application = await ExampleApplication.StartPhpAsync(store.Redis!);
+        using ExampleApplication application = await start(store.Redis!);
         using Browser browser = new(application.Address);
         Assert.Equal("ada 0", await browser.PressAsync("login"));
 

@@ -6,14 +6,14 @@ namespace Holdfast.Simulation.Tests.Client;
 internal sealed class Statements(
     ConsistencyLevel delete = ConsistencyLevel.LocalQuorum, ConsistencyLevel get = ConsistencyLevel.LocalQuorum, bool isPatient = true)
 {
-    public CqlStatement Get { get; } = new("get", "SELECT value, TTL(value), WRITETIME(value) FROM sessions.values WHERE key = ?", get) { Columns = 3, Patient = isPatient };
+    public CqlStatement Get { get; } = new("get", "SELECT value, TTL(value), WRITETIME(value) FROM sessions.values WHERE key = ?", get) { Columns = 3, WaitsInOutage = isPatient };
 
-    public CqlStatement Set { get; } = new("set", "INSERT INTO sessions.values (key, value) VALUES (?, ?)", ConsistencyLevel.LocalQuorum) { Patient = isPatient };
+    public CqlStatement Set { get; } = new("set", "INSERT INTO sessions.values (key, value) VALUES (?, ?)", ConsistencyLevel.LocalQuorum) { WaitsInOutage = isPatient };
 
-    public CqlStatement Delete { get; } = new("delete", "DELETE FROM sessions.values WHERE key = ?", delete) { Patient = isPatient };
+    public CqlStatement Delete { get; } = new("delete", "DELETE FROM sessions.values WHERE key = ?", delete) { WaitsInOutage = isPatient };
 
     /// <summary>As the store sends deletes first: at every data centre.</summary>
-    public CqlStatement DeleteEverywhere { get; } = new("delete_everywhere", "DELETE FROM sessions.values WHERE key = ?", ConsistencyLevel.EachQuorum) { Patient = false };
+    public CqlStatement DeleteEverywhere { get; } = new("delete_everywhere", "DELETE FROM sessions.values WHERE key = ?", ConsistencyLevel.EachQuorum) { WaitsInOutage = false };
 
     public IReadOnlyList<CqlStatement> All => [Get, Set, Delete, DeleteEverywhere];
 }

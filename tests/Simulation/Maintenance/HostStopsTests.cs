@@ -1,7 +1,9 @@
+using Holdfast.Cql;
 using Holdfast.Health;
 using Holdfast.Maintenance;
 using Holdfast.Sessions;
 using Holdfast.Simulation.Tests.Health;
+using Holdfast.Simulation.Tests.Requests;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Maintenance;
@@ -34,6 +36,58 @@ public sealed class HostStopsTests : IDisposable
         Assert.Equal(StopVerdict.No, _site.Await(new ValueTask<StopAnswer>(_instances[1].WithdrawAsync(_hosts[1], CancellationToken.None))).Verdict);
         Assert.Equal(StopVerdict.Yes, _site.Await(new ValueTask<StopAnswer>(_instances[1].WithdrawAsync(_hosts[0], CancellationToken.None))).Verdict);
         Assert.Equal(StopVerdict.Yes, Ask(0, _hosts[1]).Verdict);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(60)]
+    public void A_host_may_not_stop_while_the_two_others_cannot_reach_each_other(int seconds)
+    {
+        _site.Lab.Fault("cut", "eqiad-1", "peers=eqiad-2", "for=90s");
+        _site.Run(TimeSpan.FromSeconds(seconds));
+
+        StopAnswer answer = Ask(0, _hosts[2]);
+        Assert.Equal(StopVerdict.NotNow, answer.Verdict);
+        Assert.Contains("does not reach all other hosts", answer.Reason, StringComparison.Ordinal);
+
+        _site.Run(TimeSpan.FromMinutes(2));
+        Assert.Equal(StopVerdict.Yes, Ask(0, _hosts[2]).Verdict);
+    }
+
+    [Fact]
+    public void A_host_that_cannot_reach_another_one_may_stop_for_its_repair()
+    {
+        _site.Lab.Fault("cut", "eqiad-1", "peers=eqiad-2");
+        _site.Run(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(StopVerdict.Yes, Ask(0, _hosts[0]).Verdict);
+    }
+
+    [Fact]
+    public void A_dead_host_in_another_data_centre_is_a_warning_that_the_links_were_not_tested()
+    {
+        _site.Lab.Fault("kill", "codfw-1");
+        _site.Run(TimeSpan.FromMinutes(1));
+
+        StopAnswer answer = Ask(0, _hosts[2]);
+        Assert.Equal(StopVerdict.Yes, answer.Verdict);
+        Assert.EndsWith("were not tested.", Assert.Single(answer.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_clearance_cannot_be_withdrawn_in_another_data_centre() =>
+        Assert.Equal(StopVerdict.No, _site.Await(new ValueTask<StopAnswer>(_instances[0].WithdrawAsync(_hosts[3], CancellationToken.None))).Verdict);
+
+    [Fact]
+    public void The_clearance_is_read_and_written_at_LOCAL_QUORUM_whatever_the_sessions_use()
+    {
+        using RequestSite site = new(store: new() { GetConsistency = ConsistencyLevel.All, SetConsistency = ConsistencyLevel.All });
+        site.Lab.Fault("kill", "codfw-1");
+        site.Run(60);
+
+        HostStops stops = new(site.Store!, site.Lab.Time);
+
+        Assert.Equal(StopVerdict.Yes, site.Await(stops.AskAsync(site.Local[0].ToString(), claim: true, CancellationToken.None)).Result.Verdict);
     }
 
     [Fact]

@@ -194,7 +194,7 @@ internal sealed class SimulatedSite : IDisposable
         {
             (int whose, int found) = SampleValues.Read(rows.Column(0));
             version = found;
-            instance.SawTimestamp(BinaryPrimitives.ReadInt64BigEndian(rows.Column(2)));
+            instance.ObserveTimestamp(BinaryPrimitives.ReadInt64BigEndian(rows.Column(2)));
             if (whose != key)
             {
                 Judge.Violations.Add($"{Now}: a read of key {key} was answered with a value of key {whose}");

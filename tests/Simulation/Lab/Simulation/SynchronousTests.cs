@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Holdfast.Lab.Tests.Simulation;
 
-/// <summary>Decision 0055: what happens in a node happens in the order of one queue, or a seed would not replay.</summary>
+/// <summary>All events of a node run in the order of one queue. Otherwise a seed would not replay.</summary>
 public sealed class SynchronousTests
 {
     private const BindingFlags All =

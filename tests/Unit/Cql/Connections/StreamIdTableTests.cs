@@ -46,10 +46,10 @@ public sealed class StreamIdTableTests
                         case Step.Answer when owed.Count > 0:
                             (short answered, Request expected) = owed[pick % owed.Count];
                             owed.RemoveAt(pick % owed.Count);
-                            StreamAnswer answer = table.Answer(answered, out Request? completed);
-                            Assert.Equal(expected.IsAbandoned ? StreamAnswer.Late : StreamAnswer.Completes, answer);
+                            ResponseKind answer = table.Complete(answered, out Request? completed);
+                            Assert.Equal(expected.IsAbandoned ? ResponseKind.Late : ResponseKind.Completes, answer);
                             Assert.Same(expected.IsAbandoned ? null : expected, completed);
-                            Assert.Equal(StreamAnswer.Unexpected, table.Answer(answered, out _));
+                            Assert.Equal(ResponseKind.Unexpected, table.Complete(answered, out _));
                             break;
                         default:
                             break;
@@ -71,7 +71,7 @@ public sealed class StreamIdTableTests
     {
         StreamIdTable<Request> table = new(4);
 
-        Assert.Equal(StreamAnswer.Unexpected, table.Answer(stream, out _));
+        Assert.Equal(ResponseKind.Unexpected, table.Complete(stream, out _));
     }
 
     [Fact]

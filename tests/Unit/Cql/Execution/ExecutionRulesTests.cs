@@ -93,11 +93,11 @@ public sealed class ExecutionRulesTests
         Assert.Equal(64, limit.Read(TimeSpan.FromSeconds(99), isPrompt: true));
         for (int i = 0; i < 60; i++)
         {
-            limit.Answered(TimeSpan.FromSeconds(99)); // 200 a second, because a slice of the window has 0.3 s
+            limit.OnResponse(TimeSpan.FromSeconds(99)); // 200 a second, because a slice of the window has 0.3 s
         }
 
         Assert.Equal(333, limit.Read(TimeSpan.FromSeconds(100), isPrompt: true));
-        limit.Answered(TimeSpan.FromSeconds(101)); // a pause does not lower it
+        limit.OnResponse(TimeSpan.FromSeconds(101)); // a pause does not lower it
         Assert.Equal(333, limit.Read(TimeSpan.FromSeconds(101.5), isPrompt: true));
         Assert.Equal(64, limit.Read(TimeSpan.FromSeconds(110), isPrompt: true));
     }
@@ -108,7 +108,7 @@ public sealed class ExecutionRulesTests
         InFlightLimit limit = new(TimeSpan.FromSeconds(3));
         for (int i = 0; i < 3; i++)
         {
-            limit.Answered(TimeSpan.FromSeconds(99));
+            limit.OnResponse(TimeSpan.FromSeconds(99));
         }
 
         Assert.Equal(20, limit.Read(TimeSpan.FromSeconds(99.4), isPrompt: false));

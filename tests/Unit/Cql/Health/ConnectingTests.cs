@@ -102,7 +102,7 @@ public sealed class ConnectingTests
             _core = new ClusterLock(_time, NullLogger.Instance);
             Table = new CoordinatorPool(_core, new ConnectionOptions(options, []), Transport, new Random(1), this);
             HostInfo host = new(_id, s_endPoint, "eqiad", "a", [0], "4.1");
-            TokenRing ring = TokenRing.Build([new RingMember(_id, "eqiad", "a", [0])], new Replication(new Dictionary<string, int> { ["eqiad"] = 1 }, 0));
+            TokenMap ring = TokenMap.Build([new RingMember(_id, "eqiad", "a", [0])], new Replication(new Dictionary<string, int> { ["eqiad"] = 1 }, 0));
             Under(() => Table.Apply("eqiad", [host], ring, Cql.Protocol.ProtocolVersion.V4, atStart: true));
         }
 

@@ -39,12 +39,10 @@ public sealed class TransferTests
         Assert.Empty(_handler.Breaches);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Thousands_of_small_flushes_of_several_threads_arrive_whole_and_in_order(bool sharesSends)
+    [Fact]
+    public async Task Thousands_of_small_flushes_of_several_threads_arrive_whole_and_in_order()
     {
-        SocketTransport transport = new(null, TimeProvider.System) { SharesSends = sharesSends };
+        SocketTransport transport = new(null, TimeProvider.System);
         const int threads = 4;
         const int each = 5_000;
         using LoopbackServer server = new();
@@ -77,12 +75,10 @@ public sealed class TransferTests
         Assert.Empty(_handler.Breaches);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task However_many_threads_end_a_busy_connection_it_ends_once_and_is_still_after(bool sharesSends)
+    [Fact]
+    public async Task However_many_threads_end_a_busy_connection_it_ends_once_and_is_still_after()
     {
-        SocketTransport transport = new(null, TimeProvider.System) { SharesSends = sharesSends };
+        SocketTransport transport = new(null, TimeProvider.System);
         using LoopbackServer server = new();
         for (int round = 0; round < 60; round++)
         {

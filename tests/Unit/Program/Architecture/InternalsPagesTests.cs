@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Architecture;
 
-/// <summary>The steps in docs/internals name methods as <c>Type.Method</c>.</summary>
+/// <summary>The steps in docs/internals name methods as <c>File.Method</c>.</summary>
 public sealed partial class InternalsPagesTests
 {
     [Theory]
@@ -11,11 +11,11 @@ public sealed partial class InternalsPagesTests
     [InlineData("cql-client.md")]
     public void Each_method_that_a_page_names_exists(string page)
     {
-        var sources = SourceTree.Files("src", "*.cs").Select(SourceTree.Read).ToList();
+        var sources = SourceTree.Files("src", "*.cs").ToLookup(Path.GetFileNameWithoutExtension, SourceTree.Read);
         var names = Method().Matches(SourceTree.Read($"docs/internals/{page}"));
 
         Assert.NotEmpty(names);
-        Assert.All(names, name => Assert.Contains(sources, source =>
+        Assert.All(names, name => Assert.Contains(sources[name.Groups["type"].Value], source =>
             Regex.IsMatch(source, $@"\b(class|struct|record|interface|enum) {name.Groups["type"]}\b")
             && Regex.IsMatch(source, $@"\b{name.Groups["member"]}\b")));
     }

@@ -12,7 +12,7 @@ public sealed class StopCheckTests
 
     private static readonly DateTimeOffset s_eleven = new(2026, 12, 1, 11, 0, 2, TimeSpan.Zero);
 
-    private ClusterSnapshot _cluster = new("eqiad", [Up(A), Up(B), Up(C)], HostsTotal: 3, Replicas: 3, Claim: null, ClaimedGeneration: null, Now: s_eleven.AddHours(1));
+    private ClusterSnapshot _cluster = new("eqiad", [Up(A), Up(B), Up(C)], Replicas: 3, Claim: null, ClaimedGeneration: null, Now: s_eleven.AddHours(1));
 
     [Theory]
     [InlineData(A, "without 10.0.0.1 every session keeps its quorum.")]
@@ -94,17 +94,9 @@ public sealed class StopCheckTests
     }
 
     [Fact]
-    public void No_if_the_instance_does_not_test_all_hosts()
-    {
-        _cluster = _cluster with { HostsTotal = 200 };
-
-        Assert.Equal((StopVerdict.No, "this instance tests only 3 of 200 hosts, so it cannot tell."), Ask(A));
-    }
-
-    [Fact]
     public void Not_now_before_the_cluster_is_reached()
     {
-        _cluster = _cluster with { Hosts = [], HostsTotal = 0, Replicas = 0 };
+        _cluster = _cluster with { Hosts = [], Replicas = 0 };
 
         Assert.Equal(StopVerdict.NotNow, Ask(A).Verdict);
     }
