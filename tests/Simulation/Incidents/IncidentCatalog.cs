@@ -19,22 +19,26 @@ internal static class IncidentCatalog
         Timeouts = new RequestTimeouts { Read = TimeSpan.FromMilliseconds(200), Write = TimeSpan.FromMilliseconds(200) },
     };
 
+    // Only ./test --long plays the long incidents in full.
+    private static readonly int s_reboots = TestRun.Count(2, whenLong: 6);
+    private static readonly int s_blindMinutes = TestRun.Count(4, whenLong: 15);
+
     public static IReadOnlyList<Incident> All { get; } =
     [
         new("2023-01-24: a node is rebooted and rejoins blind", At(5, "rejoin-blind", "eqiad-1", "down=60s"))
         {
             Lasts = Minutes(6), Site = s_busy, Bars = [Bars.OutAtLast("eqiad-1"), Bars.Left("eqiad-1", 1)],
         },
-        new("every node is rebooted in turn and rejoins blind", FaultPlan.InTurn(Nodes("eqiad", 3).Concat(Nodes("codfw", 3)), Seconds(150), "rejoin-blind", "down=20s", "for=60s"))
+        new("nodes are rebooted in turn and rejoin blind", FaultPlan.InTurn(Nodes("eqiad", 3).Concat(Nodes("codfw", 3)).Take(s_reboots), Seconds(150), "rejoin-blind", "down=20s", "for=60s"))
         {
-            Lasts = Minutes(17), Site = s_busy, Bars = [Bars.EvenAtLast()],
+            Lasts = Minutes((2.5 * s_reboots) + 2), Site = s_busy, Bars = [Bars.EvenAtLast()],
         },
-        new("more nodes than replicas, rebooted in turn, and blind", FaultPlan.InTurn(Nodes("eqiad", 6), Seconds(150), "rejoin-blind", "down=20s", "for=60s"))
+        new("more nodes than replicas, rebooted in turn, and blind", FaultPlan.InTurn(Nodes("eqiad", s_reboots), Seconds(150), "rejoin-blind", "down=20s", "for=60s"))
         {
-            Lasts = Minutes(17), Site = s_busy with { NodesPerDataCenter = 6 }, Bars = [Bars.EvenAtLast()],
+            Lasts = Minutes((2.5 * s_reboots) + 2), Site = s_busy with { NodesPerDataCenter = 6 }, Bars = [Bars.EvenAtLast()],
         },
-        new("blind for ever", At(5, "rejoin-blind", "eqiad-2", "down=20s", "stuck=true")) { Lasts = Minutes(10), Bars = [Bars.OutAtLast("eqiad-2")] },
-        new("blind for fifteen minutes", At(5, "rejoin-blind", "eqiad-2", "down=20s", "for=15m")) { Lasts = Seconds((16 * 60) + 20), Bars = [Bars.EvenAtLast()] },
+        new("blind for ever", At(5, "rejoin-blind", "eqiad-2", "down=20s", "stuck=true")) { Lasts = Minutes(s_blindMinutes), Bars = [Bars.OutAtLast("eqiad-2")] },
+        new("blind for many minutes", At(5, "rejoin-blind", "eqiad-2", "down=20s", $"for={s_blindMinutes}m")) { Lasts = Seconds((s_blindMinutes * 60) + 80), Bars = [Bars.EvenAtLast()] },
         new("blind to some peers only", At(5, "blind-to", "eqiad-1", "peers=eqiad-2,eqiad-3", "for=60s")) { Site = s_busy with { NodesPerDataCenter = 6 }, Lasts = Minutes(3), Bars = [Bars.EvenAtLast()] },
         new("rejoins blind to some peers only", At(5, "rejoin-blind", "eqiad-1", "peers=eqiad-2,eqiad-3", "down=20s", "for=90s")) { Site = s_busy with { NodesPerDataCenter = 6 }, Lasts = Minutes(4), Bars = [Bars.EvenAtLast()] },
         new("a node comes", At(5, "add-node", "", "dc=eqiad")) { Site = s_busy, Lasts = Minutes(6), Bars = [Bars.Coordinators(4), Bars.EvenAtLast()] },

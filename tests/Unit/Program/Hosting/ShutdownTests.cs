@@ -52,6 +52,8 @@ public sealed class ShutdownTests
             clients.Add(await RawClient.ConnectAsync(server.Address));
         }
 
+        // The server accepts connections in order. After this answer, none of the five waits in the queue of the kernel.
+        Assert.Equal(404, (await server.SendAsync("GET", Target)).Status);
         time.Advance(TimeSpan.FromSeconds(6));
         await Eventually.TrueAsync(() => server.Log.Contains("Stopping"), "stopping");
         foreach (var client in clients)
