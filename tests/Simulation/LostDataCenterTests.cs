@@ -60,6 +60,9 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
 
         Assert.True(late == 0, $"{late} failed requests did not arrive in the first 3 s");
         Assert.True(remote == 0 && local > 0, $"one minute after the last node came back, {remote} attempts went to codfw and {local} to eqiad");
+        Assert.Equal(
+            site.Log.Count(line => line.Contains("The cluster cannot serve", StringComparison.Ordinal)),
+            site.Log.Count(line => line.Contains("again for every replica set", StringComparison.Ordinal)));
         Assert.Equal((Logins, Logins), (written, found));
         Assert.True(missed == 0, $"{missed} reads missed a login: the client came back before the hints did");
     }

@@ -152,7 +152,9 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
         if (_streams.Abandon(stream, request))
         {
             _lastAbandoned = _core.Now;
-            if (_streams.MustClose)
+
+            // A slow coordinator keeps its connection until the ids run out. A new one would lose all requests in flight.
+            if (_streams.HasManyOrphans && (_core.Now - LastHeard >= ConnectionOptions.HeartbeatTimeout || Orphans >= _options.Cluster.InFlightMax))
             {
                 Close($"{_streams.Orphans} answers are owed");
             }

@@ -18,7 +18,7 @@ internal enum ResponseKind
 /// session of another one.
 /// </summary>
 /// <remarks>
-/// The id of a request that is given up is an orphan until the response comes. With <see cref="OrphansMax"/> orphans, the connection must be
+/// The id of a request that is given up is an orphan until the response comes. With <see cref="OrphansMax"/> orphans, a silent connection is
 /// closed. Not thread-safe.
 /// </remarks>
 internal sealed class StreamIdTable<T>
@@ -53,7 +53,7 @@ internal sealed class StreamIdTable<T>
     /// <summary>Ids of requests that were given up and have no response yet.</summary>
     public int Orphans { get; private set; }
 
-    public bool MustClose => Orphans >= OrphansMax;
+    public bool HasManyOrphans => Orphans >= OrphansMax;
 
     /// <summary>False when no id is free.</summary>
     public bool TryTake(T request, out short stream)

@@ -9,7 +9,7 @@ internal sealed class WriteCoalescing
     /// <summary>With 1, a single slow request would delay the others.</summary>
     private const int DelayFrom = 2;
 
-    /// <summary>So long after the last send, missing responses do not count any more. They may never come.</summary>
+    /// <summary>Missing responses are ignored after this time since the last send. They may never come.</summary>
     private static readonly TimeSpan s_recent = TimeSpan.FromMilliseconds(3);
 
     private int _expectedResponses;

@@ -140,7 +140,9 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     public long NewestServed { get; set; }
 
     /// <summary>True while it is connected and can probably serve one more request in time.</summary>
-    public bool TakesMore => Connection is { HasRoom: true } connection && Math.Min(connection.InFlight, Sent - NewestServed) < InFlightMax;
+    /// <remarks>A slow cluster still works on requests that were given up, so they count there.</remarks>
+    public bool TakesMore => Connection is { HasRoom: true } connection
+        && Math.Min(pool.IsSlow ? connection.Load : connection.InFlight, Sent - NewestServed) < InFlightMax;
 
     /// <summary>True if it is connected, but must not get another request now.</summary>
     public bool IsFull => Connection is { IsReady: true } && !TakesMore;
@@ -151,6 +153,7 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
 
     void IConnectionOwner.OnLateResponse(TimeSpan now)
     {
+        pool.ServedLate();
         Limit.OnResponse(now);
         pool.Served(); // its data centre is slow, and not lost
     }

@@ -45,6 +45,8 @@ internal sealed class CoordinatorPool(
     private readonly CqlClusterOptions _options = connections.Cluster;
     private readonly SortedDictionary<HostId, Coordinator> _byId = [];
     private Coordinator[][] _bySet = [];
+    private ProbeKeys? _probeKeys;
+    private TimeSpan _slowUntil;
     private TimeSpan? _unservedSince;
     private bool _closed;
 
@@ -55,6 +57,9 @@ internal sealed class CoordinatorPool(
 
     /// <summary>The data centre's ring; empty until the topology is known.</summary>
     public TokenMap Ring { get; private set; } = TokenMap.Empty;
+
+    /// <summary>A key for each replica set of <see cref="Ring"/>.</summary>
+    public ProbeKeys ProbeKeys => _probeKeys ??= ProbeKeys.For(Ring, _options.Instance);
 
     /// <summary>In the order of their ids.</summary>
     public Coordinator[] All { get; private set; } = [];
@@ -69,6 +74,9 @@ internal sealed class CoordinatorPool(
     public TimeSpan UnservedFor => core.Now - (_unservedSince ?? core.Now);
 
     public TimeSpan LastServed { get; private set; }
+
+    /// <summary>True while the data centre is slow as a whole: it serves requests, but no coordinator in service is prompt.</summary>
+    public bool IsSlow => core.Now < _slowUntil && !HasPromptCoordinator();
 
     /// <summary>True while a host accepts connections, but none is ready yet.</summary>
     public bool IsConnecting =>
@@ -94,6 +102,9 @@ internal sealed class CoordinatorPool(
 
     /// <summary>A coordinator reached a quorum of its data centre.</summary>
     public void Served() => (_unservedSince, LastServed) = (null, core.Now);
+
+    /// <summary>A coordinator served a late request. A data centre that hangs serves none.</summary>
+    public void ServedLate() => _slowUntil = HasPromptCoordinator() ? _slowUntil : core.Now + _options.Deadline;
 
     /// <summary>A coordinator did not reach a quorum, or does not answer.</summary>
     public void NotServed() => _unservedSince ??= core.Now;
@@ -152,6 +163,7 @@ internal sealed class CoordinatorPool(
 
         All = [.. _byId.Values];
         Ring = ring;
+        _probeKeys = null;
         _bySet = new Coordinator[ring.ReplicaSets][];
         for (int set = 0; set < _bySet.Length; set++)
         {
@@ -314,6 +326,8 @@ internal sealed class CoordinatorPool(
             coordinator.Connection?.Close("the client is closing");
         }
     }
+
+    private bool HasPromptCoordinator() => Array.Exists(All, one => one.Weight > 0 && one.Promptness.IsPrompt(core.Now));
 
     /// <summary>
     /// A setup without a response is given up soon, so that a recovered host gets another one. A slow host needs more time, so the limit doubles

@@ -169,7 +169,7 @@ internal sealed class DataCenters
             }
         }
 
-        bool isUnserved = InUse.UnservedFor >= (_hasServed ? s_lostAfter : s_lostAtStartAfter);
+        bool isUnserved = InUse.UnservedFor >= (_hasServed ? s_lostAfter : s_lostAtStartAfter) && !InUse.IsSlow;
         if (InUse == Local)
         {
             if (!isUnserved || Remote.FirstOrDefault(HasAllWrites) is not { } next)

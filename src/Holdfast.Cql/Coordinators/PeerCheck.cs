@@ -8,11 +8,14 @@ namespace Holdfast.Cql.Coordinators;
 /// hosts that cannot reach each other both succeed with the third one.
 /// </summary>
 /// <remarks>
-/// Each replica reads a key at ALL. A success means that it reaches all replicas, and Unavailable has their number. A host that is down in another
-/// data centre fails these reads for all hosts alike. So only a host that does worse than the host that stops counts.
+/// Each replica reads a key at ALL. A success proves that it reaches all replicas. The error Unavailable contains the number of live replicas.
+/// A dead host in another data centre fails these reads everywhere. So a peer is reported only if it reaches fewer replicas than the stopping host.
 /// </remarks>
 internal sealed class PeerCheck(ClusterLock core, DirectRequests direct, CqlClusterOptions options, (CqlStatement Statement, int Number) probe)
 {
+    /// <summary>More reads at once could close a connection if they get no response.</summary>
+    private const int SetsMax = 64;
+
     private const int NoResponse = 0;
     private const int AllReplicas = int.MaxValue;
 
@@ -20,19 +23,19 @@ internal sealed class PeerCheck(ClusterLock core, DirectRequests direct, CqlClus
     public async Task<PeerCheckResult> RunAsync(Coordinator host)
     {
         CoordinatorPool pool = host.Pool;
-        ProbeKeys keys = ProbeKeys.For(pool.Ring, options.Instance);
+        List<ReplicaSetId> sets =
+            [.. Enumerable.Range(0, pool.Ring.ReplicaSets).Select(number => new ReplicaSetId(number)).Where(set => pool.Replicas(set).Contains(host))];
+        List<ReplicaSetId> tested = [.. sets.Where(set => pool.ProbeKeys.Of(set) is not null).Take(SetsMax)];
         List<(string Peer, Task<int> OfPeer, Task<int> OfHost)> counts = [];
-        foreach (ReplicaSetId set in Enumerable.Range(0, pool.Ring.ReplicaSets).Select(number => new ReplicaSetId(number)))
+        foreach (ReplicaSetId set in tested)
         {
-            Coordinator[] replicas = pool.Replicas(set).ToArray();
-            if (replicas.Contains(host) && keys.Of(set) is { } key)
-            {
-                Task<int> ofHost = CountReplicasAsync(host, key);
-                counts.AddRange(replicas.Where(peer => peer != host).Select(peer => (peer.Host.EndPoint.ToString(), CountReplicasAsync(peer, key), ofHost)));
-            }
+            byte[] key = pool.ProbeKeys.Of(set)!;
+            Task<int> ofHost = CountReplicasAsync(host, key);
+            counts.AddRange(
+                pool.Replicas(set).ToArray().Where(peer => peer != host).Select(peer => (peer.Host.EndPoint.ToString(), CountReplicasAsync(peer, key), ofHost)));
         }
 
-        bool isProven = true;
+        bool isProven = tested.Count == sets.Count;
         foreach ((string peer, Task<int> ofPeer, Task<int> ofHost) in counts)
         {
             int reached = await ofPeer.ConfigureAwait(false);

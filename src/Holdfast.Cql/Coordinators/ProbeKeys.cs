@@ -14,8 +14,6 @@ internal sealed class ProbeKeys
 
     private ProbeKeys(byte[]?[] keys) => _keys = keys;
 
-    public static ProbeKeys None { get; } = new([]);
-
     public static ProbeKeys For(TokenMap ring, string instance)
     {
         byte[]?[] keys = new byte[]?[ring.ReplicaSets];

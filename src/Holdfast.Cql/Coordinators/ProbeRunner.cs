@@ -1,7 +1,6 @@
 using Holdfast.Cql.Core;
 using Holdfast.Cql.Health;
 using Holdfast.Cql.Protocol;
-using Holdfast.Cql.Routing;
 
 namespace Holdfast.Cql.Coordinators;
 
@@ -13,8 +12,6 @@ internal sealed class ProbeRunner(
     ClusterLock core, CqlClusterOptions options, (CqlStatement Statement, int Number) read, CoordinatorPool pool, Random random, ICoordinatorListener listener)
 {
     private readonly DirectRequests _requests = new(core);
-    private TokenMap? _ring;
-    private ProbeKeys _keys = ProbeKeys.None;
 
     /// <summary>Probes always use this level. A response of a single replica does not show that the coordinator reaches the others.</summary>
     private const ConsistencyLevel Level = ConsistencyLevel.LocalQuorum;
@@ -23,16 +20,10 @@ internal sealed class ProbeRunner(
     public void Tick()
     {
         _requests.Tick();
-        if (_ring != pool.Ring)
-        {
-            _ring = pool.Ring;
-            _keys = ProbeKeys.For(_ring, options.Instance);
-        }
-
         foreach (Coordinator coordinator in pool.All)
         {
             if (!coordinator.IsProbing && coordinator.Connection is { IsReady: true }
-                && pool.Health.TryBeginProbeRound(coordinator.Id, _ring.ReplicaSets, core.Now, out IReadOnlyList<ReplicaSetId> sets, Allowance(coordinator)))
+                && pool.Health.TryBeginProbeRound(coordinator.Id, pool.Ring.ReplicaSets, core.Now, out IReadOnlyList<ReplicaSetId> sets, Allowance(coordinator)))
             {
                 coordinator.AtLastProbe = (coordinator.Served + coordinator.Failed, coordinator.Served);
                 Begin(coordinator, sets);
@@ -64,7 +55,7 @@ internal sealed class ProbeRunner(
         bool any = false;
         foreach (ReplicaSetId set in sets)
         {
-            if (_keys.Of(set) is { } key)
+            if (pool.ProbeKeys.Of(set) is { } key)
             {
                 any = true;
                 round.Open++;

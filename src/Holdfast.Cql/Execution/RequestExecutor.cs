@@ -198,6 +198,7 @@ internal sealed class RequestExecutor
     /// <summary>Ends late attempts, and sends speculative attempts, trials and delayed retries. Called every few milliseconds.</summary>
     public void Tick()
     {
+        _attempts.FlushDelayed(); // first, because attempts that end now must not stay in the output
         _speculation.Tick(_attempts);
         _over.Clear();
         _due.Clear();
@@ -208,8 +209,6 @@ internal sealed class RequestExecutor
             request.State = RequestState.Running;
             Next(request);
         }
-
-        _attempts.FlushDelayed();
     }
 
     /// <summary>Every tenth of a second.</summary>
@@ -244,7 +243,6 @@ internal sealed class RequestExecutor
                 break;
             case RetryDecision.Retry:
                 request.Retries++;
-                _telemetry.Retries++;
                 Next(request);
                 break;
             case RetryDecision.NoCoordinatorServes:
@@ -276,6 +274,7 @@ internal sealed class RequestExecutor
 
             if (TrySend(request, coordinator, isSecond: false))
             {
+                _telemetry.Retries += request.Attempts > 1 ? 1 : 0;
                 return;
             }
         }

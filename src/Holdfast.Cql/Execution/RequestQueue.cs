@@ -91,7 +91,6 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
         }
 
         request.Retries++;
-        telemetry.Retries++;
         return true;
     }
 
@@ -122,6 +121,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     {
         List<Request> released = [];
         _circuits.Clear(released);
+        telemetry.CircuitsClosed();
         released.AddRange(_delayed.Select(one => one.Request));
         _delayed.Clear();
         return released;
@@ -169,7 +169,6 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
         if (hasTime && budget is not null)
         {
             request.Retries++;
-            telemetry.Retries++;
         }
 
         (hasTime ? next : failed).Add(request);

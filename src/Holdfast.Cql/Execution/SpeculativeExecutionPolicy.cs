@@ -39,7 +39,11 @@ internal sealed class SpeculativeExecutionPolicy(
         if (attempt.Level.IsLocal())
         {
             _latency.Add(latency, core.Now);
-            if (!attempt.IsLate)
+            if (attempt.IsLate)
+            {
+                attempt.Coordinator.Pool.ServedLate();
+            }
+            else
             {
                 attempt.Coordinator.Promptness.Add(isLate: false, core.Now);
             }
@@ -139,11 +143,17 @@ internal sealed class SpeculativeExecutionPolicy(
         // coordinator is silent. With a short deadline, half of the time is enough. An example is a delete that is repeated in the local data centre.
         bool isSilent = attempt.IsLate && now - attempt.Coordinator.LastResponse >= s_silentAfter;
         bool isHalfOver = now - request.Plan.Started >= request.Plan.Total / 2;
-        bool hangs = request.IsTrial || (attempt.IsLate && attempt.Coordinator.Weight == 0)
-            || now - request.Out[0].Sent >= TimeSpan.Max(_delay * 2, Attempt.UnansweredAfter)
+        bool isOutlier = now - request.Out[0].Sent >= TimeSpan.Max(_delay * 2, Attempt.UnansweredAfter);
+        bool hangs = request.IsTrial || (attempt.IsLate && attempt.Coordinator.Weight == 0) || isOutlier
             || (isHalfOver && (isSilent || request.Plan.Total <= options.Deadline / 2));
         bool isSpare = dataCenters.InUse.UpCount >= 2 && executor.Waiting.OpenCircuitsAt(attempt.Level) == 0 && policy.SpareBudget.HasRoom(now);
-        if (!hangs && !isSpare && !(isSilent && policy.Budget.HasRoom(now, leave: 0.5)))
+
+        // In a cluster that is slow as a whole, every request seems to hang. More attempts would make it slower.
+        // A sick coordinator stands out only while the usual latency is moderate.
+        bool standsOut = _delay < Attempt.UnansweredAfter && (isOutlier || now - attempt.Coordinator.LastResponse >= Attempt.UnansweredAfter);
+        bool isOnlySlow = !standsOut && executor.Waiting.OpenCircuitsAt(attempt.Level) == 0 && dataCenters.InUse.IsSlow;
+        bool isNeeded = (hangs || (isSilent && policy.Budget.HasRoom(now, leave: 0.5))) && !isOnlySlow;
+        if (!isNeeded && !isSpare)
         {
             return;
         }

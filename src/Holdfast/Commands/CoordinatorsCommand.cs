@@ -70,8 +70,8 @@ internal static class CoordinatorsCommand
 
 internal static class CoordinatorTableView
 {
-    /// <summary>The lines beside the rows: the summary, the frame of the table, its caption, and the next prompt.</summary>
-    private const int FrameLines = 7;
+    /// <summary>The lines beside the rows: two for the summary, the frame of the table, its caption, and the next prompt.</summary>
+    private const int FrameLines = 8;
 
     /// <summary>Writes at most 80 columns: a small table, and below it the reason for each coordinator that is not up.</summary>
     /// <param name="isWide">Whether to write one table with all columns instead.</param>
@@ -86,7 +86,7 @@ internal static class CoordinatorTableView
             : ["address", "state", "since", "latency", "failed"];
         Table table = Terminal.CreateTable(titles);
 
-        // If the window is too low for all, coordinators out of service come first. Each of them needs up to two more lines for its reason.
+        // If the rows do not fit, coordinators in service are left out first. Each other one needs up to two more lines for its reason.
         int lines = isWide || !terminal.IsOutputWatched ? int.MaxValue : console.Profile.Height - FrameLines;
         var fitting = cluster.Coordinators.OrderBy(IsUp).TakeWhile((one, index) => (lines -= IsUp(one) ? 1 : 3) >= 0 || index == 0).ToList();
         if (fitting.Count < cluster.Coordinators.Count)

@@ -32,7 +32,7 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
         }
 
         // This test can take seconds. It comes first, so that the clearance is written right after it was read.
-        var peers = asked?.State is CoordinatorState.Up or CoordinatorState.Draining ? await _cluster.CheckPeersAsync(asked.Address) : null;
+        var peers = asked is null ? null : await _cluster.CheckPeersAsync(asked.Address);
         var read = await store.GetAtQuorumAsync(Key, cancellationToken);
         using var value = read.Value;
         if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
@@ -117,7 +117,7 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
     {
         if (peers is { Dependent: null, IsProven: false })
         {
-            yield return "a host in this or another data centre cannot be reached, so the links between the other hosts were not tested.";
+            yield return "the links between the other hosts could not be verified. Is a host down, here or in another data centre?";
         }
 
         if (_cluster.IsDiskNearlyFull)
@@ -257,7 +257,7 @@ internal static class StopCheck
         }
 
         return dependent is not null
-            ? new(StopVerdict.NotNow, $"{Name(dependent)} does not reach all other hosts, and may lose its quorum. Run 'nodetool status' there.")
+            ? new(StopVerdict.NotNow, $"{Name(dependent)} could not read from all replicas, and may lose its quorum. Check its network to the other hosts.")
             : new(StopVerdict.Yes, host is null ? "one host may go down." : $"without {Name(host)} every session keeps its quorum.");
     }
 

@@ -56,6 +56,10 @@ public sealed class NewClusterTests : IDisposable
         Assert.Matches($@"(?m)^{cluster.Hosts[0]}:\d+: Operator", table);
         Assert.DoesNotMatch(@"(?m)^.{81}", table);
         Assert.Matches($@"{cluster.Hosts[0]}:\d+ +Draining .* Operator", (await CommandAsync(holdfast, 0, "coordinators", "--wide")).Output);
+        string low = await InTerminalAsync(holdfast, "coordinators", rows: 11);
+        Assert.Contains("Draining", low, StringComparison.Ordinal);
+        Assert.Contains("and 2 more", low, StringComparison.Ordinal);
+        Assert.InRange(low.Split('\n').Length, 1, 11);
         long before = (long)await ServedAsync(holdfast, cluster.Hosts[0]);
         for (int i = 0; i < 50; i++)
         {
@@ -183,6 +187,14 @@ public sealed class NewClusterTests : IDisposable
         using HttpResponseMessage answer = await _http.GetAsync(uri);
         Assert.Equal(expected, answer.StatusCode);
         return await answer.Content.ReadAsStringAsync();
+    }
+
+    private static async Task<string> InTerminalAsync(HoldfastProcess holdfast, string command, int rows)
+    {
+        string typed = $"stty cols 80 rows {rows}; '{Path.Combine(AppContext.BaseDirectory, "holdfast")}' {command} --config '{holdfast.Configuration}'";
+        using Process script = Process.Start(
+            new ProcessStartInfo("script", ["-qec", typed, "/dev/null"]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        return await script.StandardOutput.ReadToEndAsync().WithinLimitAsync();
     }
 
     private static Task SaysAsync(HoldfastProcess holdfast, string text) => holdfast.UntilLoggedAsync(text);

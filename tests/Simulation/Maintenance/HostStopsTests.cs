@@ -48,7 +48,7 @@ public sealed class HostStopsTests : IDisposable
 
         StopAnswer answer = Ask(0, _hosts[2]);
         Assert.Equal(StopVerdict.NotNow, answer.Verdict);
-        Assert.Contains("does not reach all other hosts", answer.Reason, StringComparison.Ordinal);
+        Assert.Contains("could not read from all replicas", answer.Reason, StringComparison.Ordinal);
 
         _site.Run(TimeSpan.FromMinutes(2));
         Assert.Equal(StopVerdict.Yes, Ask(0, _hosts[2]).Verdict);
@@ -64,14 +64,14 @@ public sealed class HostStopsTests : IDisposable
     }
 
     [Fact]
-    public void A_dead_host_in_another_data_centre_is_a_warning_that_the_links_were_not_tested()
+    public void A_dead_host_in_another_data_centre_is_a_warning_that_the_links_are_not_verified()
     {
         _site.Lab.Fault("kill", "codfw-1");
         _site.Run(TimeSpan.FromMinutes(1));
 
         StopAnswer answer = Ask(0, _hosts[2]);
         Assert.Equal(StopVerdict.Yes, answer.Verdict);
-        Assert.EndsWith("were not tested.", Assert.Single(answer.Warnings), StringComparison.Ordinal);
+        Assert.Contains("could not be verified", Assert.Single(answer.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

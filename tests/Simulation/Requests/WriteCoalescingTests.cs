@@ -31,6 +31,18 @@ public sealed class WriteCoalescingTests : IDisposable
     }
 
     [Fact]
+    public void Responses_send_the_requests_that_wait()
+    {
+        Task[] reads = [.. Enumerable.Range(0, Burst).Select(_site.Ask)];
+        int atOnce = Sent;
+
+        Assert.True(_site.Lab.Scheduler.RunUntil(() => reads.Count(read => read.IsCompleted) >= atOnce, TimeSpan.FromSeconds(1)));
+
+        Assert.Equal(Burst, Sent);
+        Assert.True(_site.Transport.Since(_began).Select(asked => asked.At).Distinct().Count() > 2, "one tick sent all requests that waited");
+    }
+
+    [Fact]
     public void Requests_that_come_one_by_one_never_wait_for_earlier_responses()
     {
         _site.Lab.Fault("pause", "eqiad");

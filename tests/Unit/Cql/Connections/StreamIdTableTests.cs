@@ -75,18 +75,18 @@ public sealed class StreamIdTableTests
     }
 
     [Fact]
-    public void At_256_orphans_the_connection_must_close()
+    public void The_table_reports_256_orphans()
     {
         StreamIdTable<Request> table = new(1_024);
         for (int i = 0; i < 256; i++)
         {
-            Assert.False(table.MustClose);
+            Assert.False(table.HasManyOrphans);
             Request request = new();
             Assert.True(table.TryTake(request, out short stream));
             Assert.True(table.Abandon(stream, request));
         }
 
-        Assert.True(table.MustClose);
+        Assert.True(table.HasManyOrphans);
     }
 
     [Fact]
