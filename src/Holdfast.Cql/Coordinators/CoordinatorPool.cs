@@ -75,8 +75,8 @@ internal sealed class CoordinatorPool(
 
     public TimeSpan LastServed { get; private set; }
 
-    /// <summary>True while the data centre is slow as a whole: it serves requests, but no coordinator in service is prompt.</summary>
-    public bool IsSlow => core.Now < _slowUntil && !HasPromptCoordinator();
+    /// <summary>True while the data centre is slow as a whole: several coordinators are in service, and all of them respond late.</summary>
+    public bool IsSlow => core.Now < _slowUntil && UpCount >= 2 && !HasPromptCoordinator();
 
     /// <summary>True while a host accepts connections, but none is ready yet.</summary>
     public bool IsConnecting =>
