@@ -48,7 +48,7 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
     public async ValueTask<WriteResult> SetIfAbsentAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken)
     {
-        CqlResult read = await execute(statements.GetWriteTime, new SessionValues(key), null, cancellationToken).ConfigureAwait(false);
+        CqlResult read = await execute(statements.Get, new SessionValues(key), null, cancellationToken).ConfigureAwait(false);
         if (read.Outcome != CqlOutcome.Success)
         {
             return CassandraSessionStore.ToWriteResult(read, cancellationToken);

@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Cassandra;
 
 /// <summary>
-/// Deletes a session in all data centres. If one of them does not answer, a delete in the local one is enough: Cassandra keeps hints for the others.
+/// Deletes a session in all data centres. If that fails or would take too long, a delete in the local one is enough. Cassandra sends it to the
+/// others too, and keeps hints for them.
 /// </summary>
 /// <param name="cluster">The client.</param>
 /// <param name="everywhere">The delete at EACH_QUORUM.</param>
@@ -18,8 +19,11 @@ internal sealed class DeleteFallback(
     // After a failure, users do not wait for the other data centres for this long.
     private static readonly TimeSpan s_onlyLocalFor = TimeSpan.FromSeconds(1);
 
+    // On a slow cluster, successes and failures alternate. So a failure is logged only after this time without one.
+    private static readonly TimeSpan s_logAgainAfter = TimeSpan.FromMinutes(1);
+
     private long _onlyLocalUntil;
-    private volatile bool _isFailing;
+    private long _lastFailure;
     private long _localOnly;
 
     /// <summary>Deletes that succeeded in the local data centre only.</summary>
@@ -32,14 +36,18 @@ internal sealed class DeleteFallback(
             CqlResult result = await cluster.ExecuteAsync(everywhere, key, timestamp, deadline / 2, cancellationToken).ConfigureAwait(false);
             if (result.Outcome is CqlOutcome.Success or CqlOutcome.Cancelled or CqlOutcome.Refused or CqlOutcome.OutOfSpace)
             {
-                _isFailing &= result.Outcome != CqlOutcome.Success;
                 return result;
             }
 
-            Volatile.Write(ref _onlyLocalUntil, time.GetTimestamp() + (long)(s_onlyLocalFor.TotalSeconds * time.TimestampFrequency));
-            if (!_isFailing)
+            long now = time.GetTimestamp();
+            if (result.Outcome != CqlOutcome.Overloaded) // that is no evidence about other data centres
             {
-                _isFailing = true;
+                Volatile.Write(ref _onlyLocalUntil, now + (long)(s_onlyLocalFor.TotalSeconds * time.TimestampFrequency));
+            }
+
+            long before = Interlocked.Exchange(ref _lastFailure, now);
+            if (before == 0 || time.GetElapsedTime(before, now) >= s_logAgainAfter)
+            {
                 logger.DeletesLocalOnly(result.Reason);
             }
         }

@@ -15,13 +15,18 @@ internal sealed class SessionStatements
         string table = $"{SchemaText.Quote(options.Keyspace)}.{SchemaText.Quote(options.Table)}";
         string delete = $"DELETE FROM {table} WHERE key = ?";
         Get = new CqlStatement("get", $"SELECT value, TTL(value), WRITETIME(value) FROM {table} WHERE key = ?", options.GetConsistency) { Columns = 3 };
-        GetWriteTime = new CqlStatement("get_write_time", $"SELECT WRITETIME(value) FROM {table} WHERE key = ?", options.GetConsistency) { Columns = 1 };
+        GetWriteTime = new CqlStatement("get_write_time", $"SELECT WRITETIME(value) FROM {table} WHERE key = ?", options.GetConsistency)
+        {
+            Columns = 1,
+            IsOptional = true,
+        };
         Set = new CqlStatement("set", $"INSERT INTO {table} (key, value) VALUES (?, ?) USING TTL ?", options.SetConsistency);
         GetAtQuorum = AtQuorum(Get);
         SetAtQuorum = AtQuorum(Set);
         DeleteFallsBack = options.DeleteFallback && options.DeleteConsistency == ConsistencyLevel.EachQuorum;
         Delete = new CqlStatement("delete", delete, options.DeleteConsistency)
         {
+            IsOptional = DeleteFallsBack,
             WaitsInOutage = !DeleteFallsBack,
             Deadline = DeleteFallsBack ? s_deleteEverywhereMax : null,
         };

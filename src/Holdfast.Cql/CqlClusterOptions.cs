@@ -87,7 +87,7 @@ public sealed record CqlClusterOptions
     /// <summary>The shortest time before a second attempt beside a slow one; null for none.</summary>
     internal TimeSpan? SpeculativeDelayMin { get; init; } = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>False fails requests that cannot be sent now, instead of queueing them.</summary>
+    /// <summary>False fails requests that cannot be sent now, instead of queueing them. It also sends all optional statements.</summary>
     internal bool QueueRequests { get; init; } = true;
 
     /// <summary>The states out of service that get a request when no coordinator in service can serve it, in this order.</summary>

@@ -22,7 +22,7 @@ public enum CqlOutcome
     /// <summary>Its deadline passed. A write may still have happened.</summary>
     DeadlineExceeded,
 
-    /// <summary>Too many requests are in flight or waiting.</summary>
+    /// <summary>Too many requests are in flight or waiting, or the cluster is too slow for an optional statement.</summary>
     Overloaded,
 
     /// <summary>The cluster refused it: syntax, schema, permission. Every coordinator would refuse it.</summary>

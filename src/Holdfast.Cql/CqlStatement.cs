@@ -25,6 +25,12 @@ public sealed class CqlStatement(string name, string cql, ConsistencyLevel consi
     /// <summary>The time limit of a request. The deadline of the cluster also applies.</summary>
     public TimeSpan? Deadline { get; init; }
 
+    /// <summary>
+    /// True if the caller can do without the result. While the whole cluster responds later than the deadline of such a request, the request is not
+    /// sent and ends as <see cref="CqlOutcome.Overloaded"/>. A slow cluster also gets fewer second attempts of it.
+    /// </summary>
+    public bool IsOptional { get; init; }
+
     /// <summary>The attributes for OpenTelemetry.</summary>
     internal Telemetry.StatementAttributes Attributes { get; } = new(cql, consistency);
 }

@@ -16,6 +16,8 @@ public sealed class SlowClusterWithDeletesTests(ITestOutputHelper output)
     [Theory]
     [InlineData("slow", "floor=150ms", "tail=80ms")]
     [InlineData("busy", "rate=100")]
+    [InlineData("busy", "rate=85")]
+    [InlineData("busy", "rate=71")] // as 700 requests a second to a capacity of 500
     [InlineData("busy", "rate=50")]
     public void Protection_serves_as_many_requests_with_few_more_attempts_and_keeps_its_connections(string fault, params string[] arguments)
     {
@@ -26,6 +28,20 @@ public sealed class SlowClusterWithDeletesTests(ITestOutputHelper output)
         Assert.InRange(with.Served, without.Served, int.MaxValue);
         Assert.InRange(with.Extra, 0, Rate * Seconds / 20);
         Assert.Equal(0, with.Closed);
+    }
+
+    [Fact]
+    public void After_a_pause_of_all_nodes_a_delete_has_all_its_steps_again()
+    {
+        using RequestSite site = new(set: options => options with { RemoteFallback = false }, store: new CassandraStoreOptions());
+        SessionKey key = new(SampleValues.Key(1));
+        site.Lab.Fault("pause", "all", "for=1800ms");
+        site.Await(Task.WhenAll(Enumerable.Range(0, 190).Select(_ => site.Store!.GetAsync(key, CancellationToken.None).AsTask())));
+        site.Run(0.05);
+        Assert.True(site.Cluster.Core.Pool.IsSlow);
+
+        Assert.Equal(WriteResult.Ok, site.Await(site.Store!.DeleteAsync(key, CancellationToken.None).AsTask()).Result);
+        Assert.Equal(0, site.Store.DeletesLocalOnly);
     }
 
     private static (int Served, long Extra, int Closed) Run(bool protection, string fault, string[] arguments)

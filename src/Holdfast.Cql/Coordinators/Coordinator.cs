@@ -95,7 +95,8 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     public void OnResponse(ReplicaSetId set, ConsistencyLevel level, TimeSpan latency, TimeSpan now)
     {
         LastResponse = now;
-        Limit.OnResponse(now);
+        LastLatency = level.IsLocal() ? latency : LastLatency;
+        Limit.OnResponse(latency, now);
         pool.Health.Succeeded(Id, set, level.IsLocal() ? latency : null, now);
         if (level is not (ConsistencyLevel.One or ConsistencyLevel.LocalOne))
         {
@@ -105,6 +106,9 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
 
     /// <summary>When it last served an attempt.</summary>
     public TimeSpan LastResponse { get; private set; }
+
+    /// <summary>The latency of the last attempt that it served within its data centre.</summary>
+    public TimeSpan LastLatency { get; private set; }
 
     /// <summary>It did not serve an attempt.</summary>
     /// <param name="set">The replicas that it asked.</param>
@@ -154,7 +158,7 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     void IConnectionOwner.OnLateResponse(TimeSpan now)
     {
         pool.ServedLate();
-        Limit.OnResponse(now);
+        Limit.OnLateResponse(now);
         pool.Served(); // its data centre is slow, and not lost
     }
 

@@ -82,6 +82,13 @@ internal sealed class CoordinatorPool(
     public bool IsConnecting =>
         Array.Exists(All, static coordinator => coordinator.SilentSetups > 0 || coordinator.Connection is { IsOpen: true, IsReady: false });
 
+    /// <summary>
+    /// True if the data centre is slow as a whole, and each coordinator in service last needed more than this time and is still busy. An idle
+    /// coordinator may have recovered.
+    /// </summary>
+    public bool IsSlowerThan(TimeSpan time) =>
+        IsSlow && Array.TrueForAll(All, one => one.Weight == 0 || (one.LastLatency > time && one.Connection?.Load > 0));
+
     public ReadOnlySpan<Coordinator> Replicas(ReplicaSetId set) => set.Value < _bySet.Length ? _bySet[set.Value] : [];
 
     public Coordinator? Find(HostId id) => _byId.GetValueOrDefault(id);

@@ -21,19 +21,33 @@ internal sealed class InFlightLimit(TimeSpan deadline)
     /// <summary>After this time without a response, a coordinator hangs and is not busy.</summary>
     private static readonly TimeSpan s_hangsAfter = TimeSpan.FromMilliseconds(500);
 
-    private readonly SlidingWindow _responses = new(TimeSpan.FromSeconds(3));
-    private TimeSpan _lastResponse;
+    private static readonly TimeSpan s_quickBelow = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A request was answered.</summary>
-    public void OnResponse(TimeSpan now)
+    private readonly SlidingWindow _served = new(TimeSpan.FromSeconds(3));
+    private TimeSpan _lastResponse;
+    private TimeSpan _lastQuickResponse;
+
+    /// <summary>A request was served in time.</summary>
+    public void OnResponse(TimeSpan latency, TimeSpan now)
     {
-        _responses.Add(now);
+        _served.Add(now);
         _lastResponse = now;
+        _lastQuickResponse = latency < s_quickBelow ? now : _lastQuickResponse;
     }
 
-    /// <summary>The limit, by the best moment of the last three seconds. A short pause does not lower it.</summary>
+    /// <summary>A response came after its request was given up. It does not count as served, so late responses lower the limit.</summary>
+    public void OnLateResponse(TimeSpan now) => _lastResponse = now;
+
+    /// <summary>
+    /// The limit. While responses are quick, it follows the peak rate, and so grows fast. Otherwise it follows the mean rate, because an overloaded
+    /// Cassandra responds in bursts.
+    /// </summary>
     /// <param name="now">The time.</param>
     /// <param name="isPrompt">False while the coordinator answers late.</param>
-    public int Read(TimeSpan now, bool isPrompt) => Math.Max(
-        isPrompt || now - _lastResponse >= s_hangsAfter ? Min : MinWhenBusy, (int)(_responses.MaxRate(now) * deadline.TotalSeconds * DeadlineShare));
+    public int Read(TimeSpan now, bool isPrompt)
+    {
+        double rate = isPrompt || now - _lastQuickResponse < s_hangsAfter ? _served.MaxRate(now) : _served.MeanRate(now);
+        int min = isPrompt || now - _lastResponse >= s_hangsAfter ? Min : MinWhenBusy;
+        return Math.Max(min, (int)(rate * deadline.TotalSeconds * DeadlineShare));
+    }
 }

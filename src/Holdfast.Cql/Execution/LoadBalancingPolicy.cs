@@ -30,7 +30,7 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
             return preferred;
         }
 
-        return Healthy(request) ?? options.LastResort.Select(state => LastResort(request, state)).FirstOrDefault(found => found is not null);
+        return Healthy(request) ?? LastResort(request);
     }
 
     /// <summary>True if a coordinator in service has not been asked yet and has as many requests as it can take.</summary>
@@ -99,6 +99,9 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
 
         return count == 0 ? null : candidates[indices[CoordinatorChoice.Pick(loads[..count], random)]];
     }
+
+    private Coordinator? LastResort(Request request) =>
+        options.LastResort.Select(state => LastResort(request, state)).FirstOrDefault(found => found is not null);
 
     private Coordinator? LastResort(Request request, CoordinatorState state)
     {

@@ -174,11 +174,12 @@ internal sealed class RangeCircuits<T>
             bool late = now - circuit.Since >= ParkFor;
             Remove(circuit, failed, waiter => now >= waiter.Deadline || (late && now - waiter.WaitingSince >= LateWaitMax));
             TimeSpan due = circuit.Trials == 0 ? circuit.NextTrial : circuit.LastTrial + TrialPatience;
-            int next = now < due || circuit.Trials >= TrialsMax ? -1 : circuit.Waiting.FindIndex(waiter => waiter.HasTimeAt(now));
-            if (next >= 0)
+
+            // The trial is the request with the most time left. The oldest one would end before a slow response arrives.
+            if (now >= due && circuit.Trials < TrialsMax && circuit.Waiting.MaxBy(waiter => waiter.Deadline) is { } trial && trial.HasTimeAt(now))
             {
-                trials.Add(circuit.Waiting[next]);
-                circuit.Waiting.RemoveAt(next);
+                trials.Add(trial);
+                circuit.Waiting.Remove(trial);
                 circuit.Trials++;
                 circuit.LastTrial = now;
             }

@@ -305,6 +305,8 @@ internal readonly record struct DeadlinePlan(TimeSpan Started, TimeSpan Total)
 
     public TimeSpan Deadline => Started + Total;
 
+    public bool IsHalfOverAt(TimeSpan now) => now - Started >= Total / 2;
+
     /// <summary>True while one more attempt may be sent.</summary>
     public bool HasTimeAt(TimeSpan now) => now < Deadline && Deadline - now >= TimeSpan.Min(Total / 8, s_attemptMin);
 }

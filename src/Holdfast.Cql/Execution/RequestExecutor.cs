@@ -34,7 +34,7 @@ internal sealed class RequestExecutor
         _dataCenters = dataCenters;
         _loadBalancing = new LoadBalancingPolicy(core, options, dataCenters, random);
         _telemetry = telemetry;
-        Waiting = new RequestQueue(core, options, telemetry);
+        Waiting = new RequestQueue(core, options, dataCenters, telemetry);
         _contradictions = new Contradictions(core, telemetry);
         _attempts = new AttemptTable(this, core, options.Keyspace);
         _policy = new RetryPolicy(options);
@@ -68,6 +68,12 @@ internal sealed class RequestExecutor
         if (++Requests > _options.RequestsMax || _bytes > _options.RequestBytesMax || IsClosed)
         {
             Complete(request, IsClosed ? CqlOutcome.Unavailable : CqlOutcome.Overloaded, IsClosed ? Closing : "too many requests are under way");
+            return;
+        }
+
+        if (request.Statement.IsOptional && _options.QueueRequests && _dataCenters.InUse.IsSlowerThan(request.Plan.Total))
+        {
+            Complete(request, CqlOutcome.Overloaded, "the cluster is too slow to respond in time");
             return;
         }
 
@@ -219,13 +225,7 @@ internal sealed class RequestExecutor
     {
         IsClosed = true;
         FailAll(Waiting.Clear());
-        for (int i = _attempts.Count - 1; i >= 0; i--)
-        {
-            if (_attempts[i].Request is { } request)
-            {
-                Complete(request, CqlOutcome.Unavailable, Closing);
-            }
-        }
+        _attempts.Requests().ForEach(request => Complete(request, CqlOutcome.Unavailable, Closing));
     }
 
     /// <summary>Sends an attempt; false when the coordinator can take none now.</summary>
@@ -349,10 +349,8 @@ internal sealed class RequestExecutor
 
     private void Release(List<Request> released, Coordinator? by)
     {
-        for (int i = 0; i < released.Count; i++)
+        foreach (Request request in released)
         {
-            Request request = released[i];
-
             // The ring may have changed since, and with it the number of the range.
             request.Set = SetOf(request);
             request.ForgetTries(_core.Now);

@@ -1,3 +1,4 @@
+using Holdfast.Cql.Coordinators;
 using Holdfast.Cql.Core;
 using Holdfast.Cql.Telemetry;
 
@@ -11,7 +12,7 @@ namespace Holdfast.Cql.Execution;
 /// Of requests without a budget or a coordinator, the newest goes first. An overloaded cluster then serves most requests in time. The oldest first
 /// would make all of them late (B. Maurer, "Fail at Scale", ACM Queue 2015).
 /// </remarks>
-internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, ClientMetrics telemetry)
+internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, DataCenters dataCenters, ClientMetrics telemetry)
 {
     /// <summary>Delayed requests are looked at this often.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
@@ -160,8 +161,9 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
 
     private bool TryLeave(Request request, RetryBudget? budget, List<Request> failed, List<Request> next)
     {
+        // A request whose response would come too late stays here. It is sent if the cluster recovers before its deadline.
         bool hasTime = request.Plan.HasTimeAt(core.Now);
-        if (hasTime && budget?.TryTake(core.Now) == false)
+        if (hasTime && (dataCenters.InUse.IsSlowerThan(request.Plan.Deadline - core.Now) || budget?.TryTake(core.Now) == false))
         {
             return false;
         }

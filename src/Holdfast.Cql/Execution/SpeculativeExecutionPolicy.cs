@@ -10,9 +10,8 @@ namespace Holdfast.Cql.Execution;
 /// The slow attempt goes on, because a slow cluster must not do its work twice.
 /// </summary>
 /// <remarks>
-/// A fortieth of the requests can get one as soon as they take longer than 95 % of the others. Beyond that, the attempt has to be late and its
-/// coordinator silent. The second attempt goes to a coordinator that answers promptly. So a sick coordinator delays requests only briefly, and
-/// a cluster that is slow as a whole gets hardly more work. A request that needs other data centres waits longer for its second attempt.
+/// <see cref="Classify"/> holds the rule. A sick coordinator delays requests only briefly. A cluster that is slow as a whole gets second attempts
+/// from the spare budget, except for requests that stand out.
 /// </remarks>
 internal sealed class SpeculativeExecutionPolicy(
     ClusterLock core, CqlClusterOptions options, DataCenters dataCenters, LoadBalancingPolicy loadBalancing, RequestExecutor executor, RetryPolicy policy,
@@ -28,8 +27,32 @@ internal sealed class SpeculativeExecutionPolicy(
     private static readonly TimeSpan s_again = TimeSpan.FromMilliseconds(20);
 
     private readonly LatencyPercentile _latency = new();
-    private TimeSpan _delay;
     private TimeSpan _hangsUntil;
+
+    /// <summary>The 95th percentile. It follows a sudden overload only after a second or more.</summary>
+    private TimeSpan _usualLatency;
+
+    /// <summary>The moving average of about ten responses.</summary>
+    private TimeSpan _recentLatency;
+
+    /// <summary>When the newest of all served attempts was sent.</summary>
+    private TimeSpan _newestServedSent;
+
+    /// <summary>Why an attempt has no response yet. This decides the budget and the coordinator of a second attempt.</summary>
+    private enum Delay
+    {
+        /// <summary>Chance, or a cluster that is slow as a whole. Only a prompt coordinator is asked, within the spare budget.</summary>
+        Ordinary,
+
+        /// <summary>The coordinator answers no other request either. A prompt coordinator is asked, within half of the retry budget.</summary>
+        SilentCoordinator,
+
+        /// <summary>It seems to hang, as many do in a slow cluster. Any coordinator is asked, within the spare budget.</summary>
+        PerhapsHanging,
+
+        /// <summary>No response is expected. Any coordinator is asked, even if the budget is empty.</summary>
+        Hanging,
+    }
 
     /// <summary>True while a request hangs. A coordinator without a connection might serve it.</summary>
     public bool IsHanging => core.Now < _hangsUntil;
@@ -39,6 +62,8 @@ internal sealed class SpeculativeExecutionPolicy(
         if (attempt.Level.IsLocal())
         {
             _latency.Add(latency, core.Now);
+            _recentLatency += (latency - _recentLatency) / 10;
+            _newestServedSent = TimeSpan.Max(_newestServedSent, attempt.Sent);
             if (attempt.IsLate)
             {
                 attempt.Coordinator.Pool.ServedLate();
@@ -59,12 +84,12 @@ internal sealed class SpeculativeExecutionPolicy(
         }
 
         TimeSpan lateAfter = LateAfter(request.Statement.Consistency);
-        return core.Now + (request.Out.Count == 0 && request.Statement.Consistency.IsLocal() ? TimeSpan.Min(_delay, lateAfter)
+        return core.Now + (request.Out.Count == 0 && request.Statement.Consistency.IsLocal() ? TimeSpan.Min(_usualLatency, lateAfter)
             : TimeSpan.Min(lateAfter * (1 << Math.Clamp(request.Out.Count - 2, 0, 8)), TimeSpan.Max(lateAfter, Attempt.UnansweredAfter)));
     }
 
     /// <summary>Every tenth of a second.</summary>
-    public void Measure() => _delay = TimeSpan.Max(_latency.Read(core.Now) ?? TimeSpan.Zero, options.SpeculativeDelayMin ?? TimeSpan.Zero);
+    public void Measure() => _usualLatency = TimeSpan.Max(_latency.Read(core.Now) ?? TimeSpan.Zero, options.SpeculativeDelayMin ?? TimeSpan.Zero);
 
     /// <summary>Every few milliseconds.</summary>
     public void Tick(AttemptTable attempts)
@@ -129,6 +154,42 @@ internal sealed class SpeculativeExecutionPolicy(
         }
     }
 
+    private Delay Classify(Attempt attempt, Request request)
+    {
+        TimeSpan now = core.Now;
+        bool isSilent = attempt.IsLate && now - attempt.Coordinator.LastResponse >= s_silentAfter;
+
+        // Some requests end before they become outliers: the steps of a delete, and any request while an outage still raises the usual latency.
+        bool endsSoon = request.Plan.IsHalfOverAt(now) && (isSilent || HasShortDeadline(request));
+        bool hangs = IsOutlier(request, _usualLatency) || endsSoon || request.IsTrial || (attempt.IsLate && attempt.Coordinator.Weight == 0);
+
+        if (dataCenters.InUse.IsSlow && !StandsOut(attempt, request) && executor.Waiting.OpenCircuitsAt(attempt.Level) == 0)
+        {
+            return hangs && !request.Statement.IsOptional ? Delay.PerhapsHanging : Delay.Ordinary;
+        }
+
+        return hangs ? Delay.Hanging : isSilent ? Delay.SilentCoordinator : Delay.Ordinary;
+    }
+
+    /// <summary>
+    /// In a slow cluster, a long wait alone proves nothing. The request or its coordinator must hang while clearly newer attempts are served,
+    /// or an earlier step of the same operation has used half of the deadline. At a very high latency, nothing stands out.
+    /// </summary>
+    private bool StandsOut(Attempt attempt, Request request)
+    {
+        TimeSpan lastResponse = attempt.Coordinator.LastResponse;
+        bool requestStandsOut = IsOutlier(request, TimeSpan.Max(_usualLatency, _recentLatency)) && IsOvertaken(request.Out[0].Sent);
+        bool coordinatorStandsOut = core.Now - lastResponse >= Attempt.UnansweredAfter && IsOvertaken(lastResponse);
+        bool earlierStepHung = HasShortDeadline(request) && !request.Statement.IsOptional; // such as a delete that falls back
+        return _usualLatency < Attempt.UnansweredAfter && (requestStandsOut || coordinatorStandsOut || earlierStepHung);
+
+        bool IsOvertaken(TimeSpan moment) => _newestServedSent - moment >= s_silentAfter;
+    }
+
+    private bool IsOutlier(Request request, TimeSpan latency) => core.Now - request.Out[0].Sent >= TimeSpan.Max(latency * 2, Attempt.UnansweredAfter);
+
+    private bool HasShortDeadline(Request request) => request.Plan.Total <= options.Deadline / 2;
+
     private void Consider(Attempt attempt, Request request)
     {
         TimeSpan now = core.Now;
@@ -138,26 +199,18 @@ internal sealed class SpeculativeExecutionPolicy(
             return;
         }
 
-        // If an attempt hangs, or if its coordinator is out of service, the second attempt may go to any coordinator and needs no budget.
-        // After an outage, twice the usual delay can be longer than the deadline. So a request also hangs when half of its time is over and its
-        // coordinator is silent. With a short deadline, half of the time is enough. An example is a delete that is repeated in the local data centre.
-        bool isSilent = attempt.IsLate && now - attempt.Coordinator.LastResponse >= s_silentAfter;
-        bool isHalfOver = now - request.Plan.Started >= request.Plan.Total / 2;
-        bool isOutlier = now - request.Out[0].Sent >= TimeSpan.Max(_delay * 2, Attempt.UnansweredAfter);
-        bool hangs = request.IsTrial || (attempt.IsLate && attempt.Coordinator.Weight == 0) || isOutlier
-            || (isHalfOver && (isSilent || request.Plan.Total <= options.Deadline / 2));
+        Delay delay = Classify(attempt, request);
         bool isSpare = dataCenters.InUse.UpCount >= 2 && executor.Waiting.OpenCircuitsAt(attempt.Level) == 0 && policy.SpareBudget.HasRoom(now);
 
-        // In a cluster that is slow as a whole, every request seems to hang. More attempts would make it slower.
-        // A sick coordinator stands out only while the usual latency is moderate.
-        bool standsOut = _delay < Attempt.UnansweredAfter && (isOutlier || now - attempt.Coordinator.LastResponse >= Attempt.UnansweredAfter);
-        bool isOnlySlow = !standsOut && executor.Waiting.OpenCircuitsAt(attempt.Level) == 0 && dataCenters.InUse.IsSlow;
-        bool isNeeded = (hangs || (isSilent && policy.Budget.HasRoom(now, leave: 0.5))) && !isOnlySlow;
-        if (!isNeeded && !isSpare)
+        // Half of the retry budget stays for retries. Otherwise requests that hang would keep failed requests waiting until their deadline.
+        RetryBudget? budget = isSpare ? policy.SpareBudget : policy.Budget.HasRoom(now, leave: 0.5) ? policy.Budget : null;
+        bool isAllowed = isSpare || delay == Delay.Hanging || (delay == Delay.SilentCoordinator && budget is not null);
+        if (!isAllowed)
         {
             return;
         }
 
+        bool hangs = delay is Delay.Hanging or Delay.PerhapsHanging;
         if (hangs)
         {
             request.ForgetFailures();
@@ -165,7 +218,7 @@ internal sealed class SpeculativeExecutionPolicy(
         }
 
         // Only when half of the time is over, coordinators out of service are asked before the others are asked again.
-        Coordinator? other = hangs && isHalfOver ? loadBalancing.Pick(request) : loadBalancing.Healthy(request, promptOnly: !hangs);
+        Coordinator? other = hangs && request.Plan.IsHalfOverAt(now) ? loadBalancing.Pick(request) : loadBalancing.Healthy(request, promptOnly: !hangs);
         if (other is null && attempt.IsLate && loadBalancing.Healthy(request) is null)
         {
             // All coordinators in service have been asked. One of them is asked again, or one out of service.
@@ -182,7 +235,7 @@ internal sealed class SpeculativeExecutionPolicy(
         // Only an attempt that was sent takes from the budget.
         if (other is not null && executor.TrySend(request, other, isSecond: true))
         {
-            (isSpare ? policy.SpareBudget : policy.Budget).Take(now);
+            budget?.Take(now);
             attempt.NextAt = TimeSpan.MaxValue;
             telemetry.SpeculativeAttempts++;
         }

@@ -13,7 +13,7 @@ internal sealed class ClusterHealth
     private readonly Random _random;
     private readonly EjectionPolicy _policy;
     private readonly Dictionary<HostId, CoordinatorHealth> _byId = [];
-    private readonly Queue<StateChange> _transitions = new();
+    private readonly Queue<StateChange> _stateChanges = new();
     private CoordinatorHealth[] _coordinators = [];
     private bool _served;
 
@@ -32,10 +32,10 @@ internal sealed class ClusterHealth
     public bool Observe { get; set; }
 
     /// <summary>True while <see cref="TryDequeue"/> would give a change.</summary>
-    public bool HasStateChanges => _transitions.Count > 0;
+    public bool HasStateChanges => _stateChanges.Count > 0;
 
     /// <summary>The next state change that is not reported yet.</summary>
-    public bool TryDequeue(out StateChange change) => _transitions.TryDequeue(out change);
+    public bool TryDequeue(out StateChange change) => _stateChanges.TryDequeue(out change);
 
     /// <summary>A coordinator was discovered; it begins Down.</summary>
     /// <param name="id">Its host id.</param>
@@ -345,7 +345,7 @@ internal sealed class ClusterHealth
         if (now >= coordinator.WithheldAgainAt)
         {
             coordinator.WithheldAgainAt = now + _options.WithheldInterval;
-            _transitions.Enqueue(new StateChange(
+            _stateChanges.Enqueue(new StateChange(
                 coordinator.Id, coordinator.State, CoordinatorState.Ejected, reason, evidence, now, Withheld: true));
         }
     }
@@ -356,7 +356,7 @@ internal sealed class ClusterHealth
         CoordinatorState from = coordinator.State;
         _served |= to == CoordinatorState.Up;
         coordinator.Enter(to, now);
-        _transitions.Enqueue(new StateChange(coordinator.Id, from, to, reason, evidence, now, Withheld: false));
+        _stateChanges.Enqueue(new StateChange(coordinator.Id, from, to, reason, evidence, now, Withheld: false));
     }
 
     private CoordinatorHealth? Find(HostId id) => _byId.GetValueOrDefault(id);

@@ -32,6 +32,9 @@ internal sealed class SlidingWindow(TimeSpan window, int kinds = 1)
     /// <summary>The events per second in the busiest slice.</summary>
     public double MaxRate(TimeSpan now, int kind = 0) => Read(now, kind).Max * (double)TimeSpan.TicksPerSecond / _sliceTicks;
 
+    /// <summary>The events per second in the whole window.</summary>
+    public double MeanRate(TimeSpan now) => Sum(now) * (double)TimeSpan.TicksPerSecond / (((Slices - 1) * _sliceTicks) + now.Ticks - BeginOf(now));
+
     public void Clear() => Array.Clear(_counts);
 
     private (int Sum, int Max) Read(TimeSpan now, int kind)

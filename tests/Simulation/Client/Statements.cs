@@ -13,7 +13,11 @@ internal sealed class Statements(
     public CqlStatement Delete { get; } = new("delete", "DELETE FROM sessions.values WHERE key = ?", delete) { WaitsInOutage = isPatient };
 
     /// <summary>As the store sends deletes first: at every data centre.</summary>
-    public CqlStatement DeleteEverywhere { get; } = new("delete_everywhere", "DELETE FROM sessions.values WHERE key = ?", ConsistencyLevel.EachQuorum) { WaitsInOutage = false };
+    public CqlStatement DeleteEverywhere { get; } = new("delete_everywhere", "DELETE FROM sessions.values WHERE key = ?", ConsistencyLevel.EachQuorum)
+    {
+        IsOptional = true,
+        WaitsInOutage = false,
+    };
 
     public IReadOnlyList<CqlStatement> All => [Get, Set, Delete, DeleteEverywhere];
 }

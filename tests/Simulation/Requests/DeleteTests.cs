@@ -73,7 +73,7 @@ public sealed class DeleteTests
     }
 
     [Fact]
-    public void A_range_that_was_dark_between_data_centres_is_forgotten_and_never_took_the_service_away()
+    public void A_range_that_was_unavailable_between_data_centres_is_forgotten_and_never_took_the_service_away()
     {
         using RequestSite site = new(statements: new Statements(ConsistencyLevel.EachQuorum));
         site.Transport.Script = asked => asked is { IsUsers: true, Level: ConsistencyLevel.EachQuorum } ? Reply.Unavailable : null;

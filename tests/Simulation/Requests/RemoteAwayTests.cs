@@ -36,6 +36,24 @@ public sealed class RemoteAwayTests
         Assert.Equal((StoreStatus.NotFound, StoreStatus.Ok), (Get(site, remote, s_deleted), Get(site, remote, s_renewed)));
     }
 
+    [Theory]
+    [InlineData(10, 1)]
+    [InlineData(70, 2)]
+    public void The_warning_is_repeated_only_after_a_minute_without_a_failure(int healthySeconds, int warnings)
+    {
+        using RequestSite site = new(store: new CassandraStoreOptions());
+        for (int round = 0; round < 2; round++)
+        {
+            site.Lab.Fault("cut-dc", "codfw", "for=2s");
+            site.Await(site.Store!.DeleteAsync(s_deleted, CancellationToken.None).AsTask());
+            site.Run(healthySeconds);
+            site.Await(site.Store.DeleteAsync(s_deleted, CancellationToken.None).AsTask());
+        }
+
+        Assert.Equal(2, site.Store!.DeletesLocalOnly);
+        Assert.Equal(warnings, site.Log.Count(line => line.Contains("Deletes reach only the local data centre", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Without_the_fallback_a_delete_fails_as_in_Kask()
     {

@@ -93,11 +93,11 @@ public sealed class ExecutionRulesTests
         Assert.Equal(64, limit.Read(TimeSpan.FromSeconds(99), isPrompt: true));
         for (int i = 0; i < 60; i++)
         {
-            limit.OnResponse(TimeSpan.FromSeconds(99)); // 200 a second, because a slice of the window has 0.3 s
+            limit.OnResponse(latency: TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(99)); // 200 a second, because a slice of the window has 0.3 s
         }
 
         Assert.Equal(333, limit.Read(TimeSpan.FromSeconds(100), isPrompt: true));
-        limit.OnResponse(TimeSpan.FromSeconds(101)); // a pause does not lower it
+        limit.OnResponse(latency: TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(101)); // a pause does not lower it
         Assert.Equal(333, limit.Read(TimeSpan.FromSeconds(101.5), isPrompt: true));
         Assert.Equal(64, limit.Read(TimeSpan.FromSeconds(110), isPrompt: true));
     }
@@ -108,11 +108,24 @@ public sealed class ExecutionRulesTests
         InFlightLimit limit = new(TimeSpan.FromSeconds(3));
         for (int i = 0; i < 3; i++)
         {
-            limit.OnResponse(TimeSpan.FromSeconds(99));
+            limit.OnResponse(latency: TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(99));
         }
 
         Assert.Equal(20, limit.Read(TimeSpan.FromSeconds(99.4), isPrompt: false));
         Assert.Equal(64, limit.Read(TimeSpan.FromSeconds(99.4), isPrompt: true));
         Assert.Equal(64, limit.Read(TimeSpan.FromSeconds(99.6), isPrompt: false)); // it hangs
+    }
+
+    [Fact]
+    public void A_burst_of_slow_responses_counts_with_its_mean_rate_and_responses_after_the_deadline_do_not_count()
+    {
+        InFlightLimit limit = new(TimeSpan.FromSeconds(3));
+        for (int i = 0; i < 60; i++)
+        {
+            limit.OnResponse(latency: TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(99));
+            limit.OnLateResponse(TimeSpan.FromSeconds(99));
+        }
+
+        Assert.Equal(40, limit.Read(TimeSpan.FromSeconds(99.29), isPrompt: false)); // 20 a second, for two thirds of the deadline
     }
 }
