@@ -115,8 +115,8 @@ public sealed class CassandraSessionStore : ISessionStore
     /// <inheritdoc/>
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
         ValueTask.FromResult(Cluster.CanServe
-            ? StoreHealth.Ready
-            : StoreHealth.NotReady($"no coordinator has proved that it reaches a quorum: {Cluster.DescribeUnreachable()}"));
+            ? StoreHealth.Healthy
+            : StoreHealth.Unhealthy($"no coordinator has proved that it reaches a quorum: {Cluster.DescribeUnreachable()}"));
 
     /// <summary>
     /// The same sessions through each single coordinator, with its address. Drained coordinators are left out. A request through one is sent once
@@ -159,7 +159,7 @@ public sealed class CassandraSessionStore : ISessionStore
             Cluster.ObserveTimestamp(written);
         }
 
-        return ReadResult.Found(new ReceivedSessionValue(rows));
+        return ReadResult.Found(new CassandraSessionValue(rows));
     }
 
     /// <summary>Converts the result of a write or a delete.</summary>

@@ -18,7 +18,7 @@ internal static class SessionRow
 }
 
 /// <summary>The value of a row, in the memory of the received frame.</summary>
-internal sealed class ReceivedSessionValue(CqlRows rows) : SessionValue
+internal sealed class CassandraSessionValue(CqlRows rows) : SessionValue
 {
     private CqlRows? _rows = rows;
 
@@ -26,7 +26,7 @@ internal sealed class ReceivedSessionValue(CqlRows rows) : SessionValue
 
     public override int TtlSecondsLeft => SessionRow.Ttl(Rows);
 
-    private CqlRows Rows => _rows ?? throw new ObjectDisposedException(nameof(ReceivedSessionValue));
+    private CqlRows Rows => _rows ?? throw new ObjectDisposedException(nameof(CassandraSessionValue));
 
     public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(Rows.Column(0));
 

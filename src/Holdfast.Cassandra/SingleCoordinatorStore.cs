@@ -37,7 +37,7 @@ internal sealed class SingleCoordinatorStore(CassandraSessionStore store, Sessio
         return CassandraSessionStore.ToWriteResult(result, cancellationToken);
     }
 
-    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) => new(StoreHealth.Ready);
+    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) => new(StoreHealth.Healthy);
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

@@ -76,7 +76,7 @@ internal sealed class DiskSpaceMonitor(long minFreeBytes)
     /// Takes the current free space. Returns true if <see cref="RefusesValues"/> has changed. Values are accepted again only at a sixteenth
     /// above the limit. Otherwise a single compaction could switch the refusal on and off.
     /// </summary>
-    public bool Look(long freeBytes, TimeSpan now)
+    public bool Update(long freeBytes, TimeSpan now)
     {
         _nextLook = now + Interval;
         long bound = RefusesValues ? minFreeBytes + (minFreeBytes / 16) : minFreeBytes;

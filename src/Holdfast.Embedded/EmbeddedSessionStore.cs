@@ -15,7 +15,7 @@ namespace Holdfast.Embedded;
 /// </summary>
 public sealed class EmbeddedSessionStore : ISessionStore
 {
-    /// <summary>.NET frees arrays of this size late, so their memory would grow while many clients read large values.</summary>
+    /// <summary>Values from this size on use pooled arrays and are not cached, because .NET frees large arrays late.</summary>
     private const int PooledBytesMin = 80 * 1024;
 
     // How long a read waits for a database that is being reopened; MediaWiki gives up after 3 s.
@@ -27,12 +27,12 @@ public sealed class EmbeddedSessionStore : ISessionStore
     // A key that no request can name: a request's key is valid UTF-8.
     private static readonly SessionKey ReadinessKey = new((byte[])[0xFF, 0x00]);
 
-    private readonly DataDirectory _folder;
-    private readonly CurrentDatabase _slot;
+    private readonly DataDirectory _directory;
+    private readonly CurrentDatabase _current;
     private readonly ValueCache _cache;
     private readonly BlockingCollection<WriteRequest> _queue;
     private readonly DiskSpaceMonitor _space;
-    private readonly CommitThread _writer;
+    private readonly CommitThread _commitThread;
     private readonly WalSyncer? _syncer;
     private readonly StoreMetrics _metrics;
     private readonly TimeProvider _time;
@@ -43,32 +43,32 @@ public sealed class EmbeddedSessionStore : ISessionStore
     private EmbeddedSessionStore(
         DataDirectory folder, RocksDatabase database, EmbeddedStoreOptions options, TimeProvider time, ILogger logger, IMeterFactory? meters)
     {
-        _folder = folder;
+        _directory = folder;
         _time = time;
         _logger = logger;
-        _slot = new CurrentDatabase(database);
+        _current = new CurrentDatabase(database);
         _cache = new ValueCache(options.CacheBytes);
         _queue = new BlockingCollection<WriteRequest>(options.MaxQueuedWrites);
         _space = new DiskSpaceMonitor(options.MinFreeBytes);
         _minFreeBytes = options.MinFreeBytes;
         _metrics = new StoreMetrics(meters, () => FreeBytes, () => SizeBytes, Property);
-        DatabaseRecovery reopener = new(
+        DatabaseRecovery recovery = new(
             () => folder.Reopen(time), () => RocksDatabase.OpenReadOnly(folder.Database, time), new LogCopies(folder.Database), _metrics, () => FreeBytes,
             _cache.Clear, logger);
         if (folder.OutOfSpace is { } error)
         {
-            reopener.Failed(error, now: TimeSpan.Zero); // the writer reopens the database when there is space
+            recovery.Failed(error, now: TimeSpan.Zero); // the commit thread reopens the database when there is space
         }
 
         bool sync = options.Durability == Durability.Sync;
-        _writer = new CommitThread(_slot, reopener, _cache, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync);
+        _commitThread = new CommitThread(_current, recovery, _cache, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync);
         if (!sync)
         {
-            _syncer = new WalSyncer(_slot, reopener, options.RelaxedSyncInterval, _metrics, time);
+            _syncer = new WalSyncer(_current, recovery, options.RelaxedSyncInterval, _metrics, time);
             _syncer.Start();
         }
 
-        _writer.Start();
+        _commitThread.Start();
     }
 
     /// <summary>Opens the store in <see cref="EmbeddedStoreOptions.Path"/>, or makes one in an absent or empty folder.</summary>
@@ -102,8 +102,6 @@ public sealed class EmbeddedSessionStore : ISessionStore
         }
     }
 
-    private bool RefusesWrites => _space.RefusesValues || _writer.IsFailing;
-
     /// <inheritdoc/>
     public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken)
     {
@@ -117,7 +115,7 @@ public sealed class EmbeddedSessionStore : ISessionStore
                 : ReadResult.Found(StoredSessionValue.On(cached.Value, cached.Value.Length, isPooled: false, cached.Header.SecondsLeft(nowMs))));
         }
 
-        using RocksDatabase? database = _slot.TryAcquire();
+        using RocksDatabase? database = _current.TryAcquire();
         return database is null
             ? GetWhenReopenedAsync(key, cancellationToken)
             : new ValueTask<ReadResult>(Read(database, key, shard, version));
@@ -162,22 +160,16 @@ public sealed class EmbeddedSessionStore : ISessionStore
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (RefusesWrites)
-        {
-            return new(StoreHealth.NotReady(_writer.IsFailing ? "the log cannot be written" : "too little free space"));
-        }
-
-        return new(ReadNothing() is { } reason ? StoreHealth.NotReady(reason) : StoreHealth.Ready);
+        string? writeProblem = _commitThread.IsFailing ? "the log cannot be written" : _space.RefusesValues ? "too little free space" : null;
+        return new(FindReadProblem() is { } readProblem ? StoreHealth.Unhealthy(writeProblem ?? readProblem)
+            : writeProblem is null ? StoreHealth.Healthy : StoreHealth.Degraded(writeProblem));
     }
 
-    /// <summary>Whether the database can answer a read now, even if the store accepts no values.</summary>
-    public bool AnswersReads => ReadNothing() is null;
-
     /// <summary>Free bytes on the filesystem of the data.</summary>
-    public long FreeBytes => DiskSpace.FreeBytes(_folder.Path);
+    public long FreeBytes => DiskSpace.FreeBytes(_directory.Path);
 
     /// <summary>Size of the filesystem of the data, without the space that is reserved for root.</summary>
-    public long SizeBytes => DiskSpace.SizeBytes(_folder.Path);
+    public long SizeBytes => DiskSpace.SizeBytes(_directory.Path);
 
     /// <summary>Copies the running store to <paramref name="directory"/>, as of one moment, while it goes on serving. Run one backup at a time.</summary>
     /// <param name="directory">Absent or empty.</param>
@@ -185,7 +177,7 @@ public sealed class EmbeddedSessionStore : ISessionStore
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     /// <exception cref="IOException">The copy failed, or the folder is not empty.</exception>
     public Task BackupAsync(string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken) =>
-        StoreBackup.WriteAsync(_slot, _folder.Path, _minFreeBytes, directory, progress, cancellationToken);
+        StoreBackup.WriteAsync(_current, _directory.Path, _minFreeBytes, directory, progress, cancellationToken);
 
     /// <summary>Finishes the writes that wait, puts the log on disk and closes.</summary>
     public async ValueTask DisposeAsync()
@@ -196,10 +188,10 @@ public sealed class EmbeddedSessionStore : ISessionStore
         }
 
         _disposed = true;
-        await _writer.StopAsync();
+        await _commitThread.StopAsync();
         _syncer?.Dispose();
-        _writer.Dispose();
-        using (RocksDatabase? database = _slot.TryAcquire())
+        _commitThread.Dispose();
+        using (RocksDatabase? database = _current.TryAcquire())
         {
             try
             {
@@ -211,21 +203,21 @@ public sealed class EmbeddedSessionStore : ISessionStore
             }
         }
 
-        await _slot.EmptyAsync();
-        _folder.Dispose();
+        await _current.EmptyAsync();
+        _directory.Dispose();
     }
 
     /// <summary>Rewrites all files now. Only for tests of compaction.</summary>
     internal void CompactAll()
     {
-        using RocksDatabase? database = _slot.TryAcquire();
+        using RocksDatabase? database = _current.TryAcquire();
         database!.CompactAll();
     }
 
     /// <summary>Reads a key that never exists. Returns null if the database answers, or else the reason for the failure.</summary>
-    private string? ReadNothing()
+    private string? FindReadProblem()
     {
-        using RocksDatabase? database = _slot.TryAcquire();
+        using RocksDatabase? database = _current.TryAcquire();
         if (database is null)
         {
             return Reopening;
@@ -239,7 +231,7 @@ public sealed class EmbeddedSessionStore : ISessionStore
 
     internal long Property(string name)
     {
-        using RocksDatabase? database = _slot.TryAcquire();
+        using RocksDatabase? database = _current.TryAcquire();
         return database?.Property(name) ?? 0;
     }
 
@@ -263,9 +255,9 @@ public sealed class EmbeddedSessionStore : ISessionStore
 
     private async ValueTask<ReadResult> GetWhenReopenedAsync(SessionKey key, CancellationToken cancellationToken)
     {
-        await _slot.WhenFilled.WaitAsync(ReopenWait, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _current.WhenFilled.WaitAsync(ReopenWait, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        using RocksDatabase? database = _slot.TryAcquire();
+        using RocksDatabase? database = _current.TryAcquire();
         return database is null ? ReadResult.Unavailable(Reopening) : Read(database, key, _cache.ShardOf(key), NotCached);
     }
 

@@ -39,11 +39,11 @@ internal sealed class ValueCache(long capacityBytes)
     }
 }
 
-/// <summary>A lease on a decrypted value. One per thread is kept for reuse: a read from the cache allocates nothing.</summary>
+/// <summary>A decrypted value. One per thread is kept for reuse: a read from the cache allocates nothing.</summary>
 internal sealed class StoredSessionValue : SessionValue
 {
     [ThreadStatic]
-    private static StoredSessionValue? _spare;
+    private static StoredSessionValue? _reusable;
 
     private byte[]? _value;
     private int _length;
@@ -60,11 +60,11 @@ internal sealed class StoredSessionValue : SessionValue
     /// <param name="isPooled">Whether the array goes back to the shared pool.</param>
     public static StoredSessionValue On(byte[] value, int length, bool isPooled, int ttlSecondsLeft)
     {
-        StoredSessionValue lease = _spare ?? new StoredSessionValue();
-        _spare = null;
-        (lease._value, lease._length, lease._isPooled) = (value, length, isPooled);
-        lease._ttlSecondsLeft = ttlSecondsLeft;
-        return lease;
+        StoredSessionValue stored = _reusable ?? new StoredSessionValue();
+        _reusable = null;
+        (stored._value, stored._length, stored._isPooled) = (value, length, isPooled);
+        stored._ttlSecondsLeft = ttlSecondsLeft;
+        return stored;
     }
 
     public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(Value);
@@ -79,7 +79,7 @@ internal sealed class StoredSessionValue : SessionValue
             }
 
             _value = null;
-            _spare = this;
+            _reusable = this;
         }
     }
 }

@@ -5,7 +5,7 @@ namespace Holdfast.Embedded;
 
 /// <summary>
 /// A part of the cache with one lock. If it is full, a hand goes around the entries. It removes the first one that was not read since the hand
-/// last came by.
+/// last came by (the CLOCK algorithm).
 /// </summary>
 internal sealed class ValueCacheShard(long capacityBytes)
 {
@@ -117,7 +117,7 @@ internal sealed class ValueCacheShard(long capacityBytes)
     }
 }
 
-/// <summary>An entry of the cache. Leases on its value stay valid after the entry is removed.</summary>
+/// <summary>An entry of the cache. Readers may still use its value after the entry is removed.</summary>
 internal sealed record CacheEntry(SessionKey Key, byte[] Value, EntryHeader Header)
 {
     // The memory of an entry besides its bytes: this object, its place in the list, two array headers, and a slot in the dictionary.

@@ -59,15 +59,21 @@ public enum StoreStatus
 }
 
 /// <summary>Whether a store can serve right now, in the storage's own words.</summary>
-/// <param name="IsReady">True when the storage has just answered.</param>
-/// <param name="Reason">For a person: why it cannot. Null when it can.</param>
-public readonly record struct StoreHealth(bool IsReady, string? Reason)
+/// <param name="CanRead">True when the storage has just answered a read.</param>
+/// <param name="Reason">For a person: why reads or writes fail. Null when both work.</param>
+public readonly record struct StoreHealth(bool CanRead, string? Reason)
 {
-    /// <summary>The storage has just answered.</summary>
-    public static StoreHealth Ready => new(true, null);
+    /// <summary>Reads and writes work.</summary>
+    public static StoreHealth Healthy => new(true, null);
+
+    /// <summary>True if reads and writes work.</summary>
+    public bool IsHealthy => this == Healthy;
+
+    /// <summary>Only reads work, as on a full disk.</summary>
+    public static StoreHealth Degraded(string reason) => new(true, reason);
 
     /// <summary>The storage cannot serve.</summary>
-    public static StoreHealth NotReady(string reason) => new(false, reason);
+    public static StoreHealth Unhealthy(string reason) => new(false, reason);
 }
 
 /// <summary>

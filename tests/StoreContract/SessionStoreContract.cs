@@ -180,6 +180,8 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
                         Assert.All(value.Chunk(4), part => Assert.Equal(now, BitConverter.ToInt32(part)));
                         last = now;
                     }
+
+                    await Task.Yield(); // reads from memory never wait, and would keep all pool threads from the writer and from other tests
                 }
             },
             None))];
@@ -281,7 +283,7 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
     [Fact]
     public async Task A_store_that_works_says_that_it_is_ready()
     {
-        Assert.True((await Store.CheckHealthAsync(None)).IsReady);
+        Assert.True((await Store.CheckHealthAsync(None)).IsHealthy);
     }
 
     /// <summary>A key of its own memory.</summary>

@@ -22,7 +22,7 @@ public static class StoreBackup
     /// <param name="progress">Gets the number of bytes copied.</param>
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     internal static async Task WriteAsync(
-        CurrentDatabase slot, string storeFolder, long minFreeBytes, string directory, IProgress<BackupProgress> progress,
+        CurrentDatabase current, string storeFolder, long minFreeBytes, string directory, IProgress<BackupProgress> progress,
         CancellationToken cancellationToken)
     {
         if ($"{AtomicFile.RealPath(DiskSpace.NearestExisting(directory))}/".StartsWith($"{AtomicFile.RealPath(storeFolder)}/", StringComparison.Ordinal))
@@ -39,7 +39,7 @@ public static class StoreBackup
         string staging = Path.Combine(storeFolder, StagingName);
         try
         {
-            Link(slot, storeFolder, staging);
+            Link(current, storeFolder, staging);
             FileInfo[] files =
                 [.. new DirectoryInfo(staging).EnumerateFiles().OrderBy(file => file.Name, StringComparer.Ordinal)];
             RefuseWithoutRoom(files.Sum(file => file.Length), storeFolder, minFreeBytes, directory);
@@ -99,9 +99,9 @@ public static class StoreBackup
         }
     }
 
-    private static void Link(CurrentDatabase slot, string storeFolder, string staging)
+    private static void Link(CurrentDatabase current, string storeFolder, string staging)
     {
-        using RocksDatabase database = slot.TryAcquire() ?? throw new IOException("The database is being reopened; try again.");
+        using RocksDatabase database = current.TryAcquire() ?? throw new IOException("The database is being reopened; try again.");
         try
         {
             // The checkpoint first writes the entries in memory to a file. If there is no space for this file, later writes fail too.

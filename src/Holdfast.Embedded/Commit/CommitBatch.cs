@@ -5,7 +5,7 @@ using Holdfast.Sessions;
 namespace Holdfast.Embedded.Commit;
 
 /// <summary>
-/// The writes of one commit. A conditional write depends on what this batch leaves under its key, or else on the database. Only the writer
+/// The writes of one commit. A conditional write depends on what this batch leaves under its key, or else on the database. Only the commit thread
 /// thread uses this class, so nothing changes the database between the decision and the commit.
 /// </summary>
 internal sealed class CommitBatch(CurrentDatabase databases) : IDisposable
@@ -19,7 +19,7 @@ internal sealed class CommitBatch(CurrentDatabase databases) : IDisposable
     public WriteBatch Writes { get; } = new();
 
     /// <summary>Adds the write of a request. Returns false if nothing is to be written. The request's outcome then gives the reason.</summary>
-    /// <param name="request">A request that the writer has taken. Its key and value must not change before <see cref="Clear"/>.</param>
+    /// <param name="request">A request that the commit thread has taken. Its key and value must not change before <see cref="Clear"/>.</param>
     /// <param name="refusesValues">True if there is too little space for values.</param>
     public bool TryAdd(WriteRequest request, long nowMs, bool refusesValues)
     {
@@ -108,66 +108,5 @@ internal sealed class CommitBatch(CurrentDatabase databases) : IDisposable
         EntryHeader header = EntryHeader.For(ttl.Seconds, nowMs);
         Writes.Put(key, header, value);
         _entries[request.Key] = (header, value);
-    }
-}
-
-/// <summary>What a request asks the writer thread to do.</summary>
-internal enum WriteKind
-{
-    Set,
-    SetIfAbsent,
-    Touch,
-    Delete,
-}
-
-/// <summary>One write or delete for the writer thread, and the task that the caller awaits.</summary>
-/// <remarks>
-/// The writer thread reads the caller's memory, so a cancellation may complete the task only while the request is in the queue. The first call
-/// of <see cref="TryTake"/> decides: the writer takes the request, or the cancellation drops it.
-/// </remarks>
-internal sealed record WriteRequest(WriteKind Kind, SessionKey Key, ReadOnlySequence<byte> Value = default, SessionTtl Ttl = default)
-{
-    private readonly TaskCompletionSource<WriteResult> _completion = new();
-    private CancellationTokenRegistration _registration;
-    private bool _isTaken;
-
-    public bool IsDelete => Kind == WriteKind.Delete;
-
-    /// <summary>The result if the commit succeeds. The writer decides it.</summary>
-    public WriteResult Outcome { get; set; } = WriteResult.Ok;
-
-    /// <summary>The caller's task. Call this once, before the request is queued.</summary>
-    public Task<WriteResult> Begin(CancellationToken cancellationToken)
-    {
-        _registration = cancellationToken.UnsafeRegister(static (request, token) => ((WriteRequest)request!).Cancel(token), this);
-        return _completion.Task;
-    }
-
-    /// <summary>Takes the request for the writer. Returns false if the caller has cancelled the request.</summary>
-    public bool TryTake() => !Interlocked.Exchange(ref _isTaken, true);
-
-    /// <summary>Completes the caller's task. The continuation may run inside this call.</summary>
-    public void Complete(WriteResult result)
-    {
-        _registration.Unregister();
-        _completion.SetResult(result);
-    }
-
-    /// <summary>Completes a request that was never queued.</summary>
-    public void Refuse(WriteResult result)
-    {
-        if (TryTake())
-        {
-            Complete(result);
-        }
-    }
-
-    private void Cancel(CancellationToken token)
-    {
-        if (TryTake())
-        {
-            // The caller never continues on the thread that cancels.
-            ThreadPool.UnsafeQueueUserWorkItem(static work => work._completion.SetException(new OperationCanceledException(work.token)), (_completion, token), preferLocal: false);
-        }
     }
 }

@@ -15,7 +15,7 @@ namespace Holdfast.Embedded.Commit;
 /// the next batch (docs/internals/decisions/group-commit.md).
 /// </remarks>
 internal sealed class CommitThread(
-    CurrentDatabase slot, DatabaseRecovery reopener, ValueCache cache, BlockingCollection<WriteRequest> queue, DiskSpaceMonitor space,
+    CurrentDatabase current, DatabaseRecovery recovery, ValueCache cache, BlockingCollection<WriteRequest> queue, DiskSpaceMonitor space,
     DiskReserve reserve, Func<long> freeBytes, StoreMetrics metrics, TimeProvider time, ILogger logger, bool sync) : IDisposable
 {
     // Limits of one batch. The last value may exceed the byte limit.
@@ -31,14 +31,14 @@ internal sealed class CommitThread(
     private static readonly TimeProvider DiskClock = TimeProvider.System;
 
     private readonly long _started = DiskClock.GetTimestamp();
-    private readonly CommitBatch _batch = new(slot);
+    private readonly CommitBatch _batch = new(current);
     private readonly List<WriteRequest> _taken = new(BatchMax);
     private readonly List<WriteRequest> _accepted = new(BatchMax);
     private readonly List<WriteRequest> _unwritten = [];
     private Thread? _thread;
 
     /// <summary>True while the log cannot be written.</summary>
-    public bool IsFailing => reopener.IsBroken;
+    public bool IsFailing => recovery.IsBroken;
 
     public void Start()
     {
@@ -65,12 +65,12 @@ internal sealed class CommitThread(
             // Free space is also checked while there are no writes. Otherwise the store would stay unready after space is free again.
             if (space.IsDue(Now))
             {
-                LookAtSpace();
+                CheckSpace();
                 RefillReserve();
             }
 
-            bool isTaken = queue.TryTake(out WriteRequest? request, reopener.Fault is null ? IdleWait : reopener.Until(Now));
-            reopener.TakeReport(Now); // after the wait, because no write may follow a failed sync
+            bool isTaken = queue.TryTake(out WriteRequest? request, recovery.Fault is null ? IdleWait : recovery.TimeUntilRetry(Now));
+            recovery.HandleSyncFailure(Now); // after the wait, because no write may follow a failed sync
             if (isTaken)
             {
                 Take(request!);
@@ -81,7 +81,7 @@ internal sealed class CommitThread(
                 return;
             }
 
-            if (reopener.IsDue(Now) && !queue.IsAddingCompleted)
+            if (recovery.IsDue(Now) && !queue.IsAddingCompleted)
             {
                 Reopen();
             }
@@ -105,12 +105,12 @@ internal sealed class CommitThread(
 
     private void Commit()
     {
-        while (reopener.Fault?.Status == StoreStatus.OutOfSpace && _taken.Exists(request => request.IsDelete) && reserve.TryRelease())
+        while (recovery.Fault?.Status == StoreStatus.OutOfSpace && _taken.Exists(request => request.IsDelete) && reserve.TryRelease())
         {
             Reopen();
         }
 
-        if (reopener.Fault is { } fault)
+        if (recovery.Fault is { } fault)
         {
             Complete(_taken, fault);
             _taken.Clear();
@@ -144,7 +144,7 @@ internal sealed class CommitThread(
     private WriteResult? WriteBatchToLog()
     {
         long began = DiskClock.GetTimestamp();
-        using RocksDatabase? database = slot.TryAcquire();
+        using RocksDatabase? database = current.TryAcquire();
         try
         {
             if (database is null)
@@ -158,8 +158,8 @@ internal sealed class CommitThread(
         }
         catch (RocksDbException error)
         {
-            reopener.Failed(error, Now);
-            return reopener.Fault;
+            recovery.Failed(error, Now);
+            return recovery.Fault;
         }
         finally
         {
@@ -191,14 +191,14 @@ internal sealed class CommitThread(
 
     private void Reopen()
     {
-        reopener.TryReopen(slot, Now);
-        LookAtSpace(); // the reserve may have been released for it, and no value may take that space
+        recovery.TryReopen(current, Now);
+        CheckSpace(); // the reserve may have been released for it, and no value may take that space
     }
 
-    private void LookAtSpace()
+    private void CheckSpace()
     {
         long free = freeBytes();
-        if (space.Look(free - reserve.MissingBytes, Now))
+        if (space.Update(free - reserve.MissingBytes, Now))
         {
             if (space.RefusesValues)
             {
@@ -224,10 +224,10 @@ internal sealed class CommitThread(
                 reserve.Take();
             }
 
-            // After a fault, the slot may hold a read-only database. RocksDB cannot change settings while reads run.
-            if (!reserve.IsInUse && reopener.Fault is null)
+            // After a fault, the database may be read-only. RocksDB cannot change settings while reads run.
+            if (!reserve.IsInUse && recovery.Fault is null)
             {
-                using RocksDatabase? database = slot.TryAcquire();
+                using RocksDatabase? database = current.TryAcquire();
                 database?.ResumeCompactions();
             }
         }
@@ -252,11 +252,11 @@ internal sealed class CommitThread(
 }
 
 /// <summary>
-/// For <see cref="Durability.Relaxed"/>: syncs the log to disk at a fixed interval, on a separate thread. After a failed sync, the writer
+/// For <see cref="Durability.Relaxed"/>: syncs the log to disk at a fixed interval, on a separate thread. After a failed sync, the commit thread
 /// reopens the database. Until then, the log is not synced again.
 /// </summary>
 internal sealed class WalSyncer(
-    CurrentDatabase slot, DatabaseRecovery reopener, TimeSpan interval, StoreMetrics metrics, TimeProvider time) : IDisposable
+    CurrentDatabase current, DatabaseRecovery recovery, TimeSpan interval, StoreMetrics metrics, TimeProvider time) : IDisposable
 {
     private readonly ManualResetEventSlim _stop = new();
     private Thread? _thread;
@@ -277,8 +277,8 @@ internal sealed class WalSyncer(
     /// <summary>Syncs the log if it has unsynced writes and is not broken. The thread calls this at each interval.</summary>
     internal void SyncOnce()
     {
-        using RocksDatabase? database = slot.TryAcquire(); // until a failure is reported
-        if (database is not { HasUnsyncedWrites: true } || reopener.IsBroken)
+        using RocksDatabase? database = current.TryAcquire(); // until a failure is reported
+        if (database is not { HasUnsyncedWrites: true } || recovery.IsBroken)
         {
             return;
         }
@@ -291,7 +291,7 @@ internal sealed class WalSyncer(
         }
         catch (RocksDbException error)
         {
-            reopener.ReportSyncFailure(error);
+            recovery.ReportSyncFailure(error);
         }
     }
 

@@ -7,7 +7,7 @@ namespace Holdfast.Embedded.Commit;
 
 /// <summary>
 /// Reopens the database after its log has failed. RocksDB then refuses every write, even when the disk has space again, and its C API has
-/// no way to resume. Only the writer thread may use this class, except for <see cref="ReportSyncFailure"/> and <see cref="IsBroken"/>.
+/// no way to resume. Only the commit thread may use this class, except for <see cref="ReportSyncFailure"/> and <see cref="IsBroken"/>.
 /// </summary>
 /// <remarks>
 /// The failed database serves reads until the next attempt to reopen it. If that attempt fails, the database is opened read-only. A damaged
@@ -36,7 +36,7 @@ internal sealed class DatabaseRecovery(
     public bool IsBroken => _failing || _syncFailure is not null;
 
     /// <summary>
-    /// Reports that a sync of the log failed, so that the writer reopens the database. The kernel drops data that it failed to write, so
+    /// Reports that a sync of the log failed, so that the commit thread reopens the database. The kernel drops data that it failed to write, so
     /// another fsync could succeed without writing anything. Thread-safe. Call this before the database is released.
     /// </summary>
     public void ReportSyncFailure(RocksDbException error)
@@ -48,7 +48,7 @@ internal sealed class DatabaseRecovery(
     }
 
     /// <summary>Handles a reported sync failure, if there is one.</summary>
-    public void TakeReport(TimeSpan now)
+    public void HandleSyncFailure(TimeSpan now)
     {
         if (!_failing && _syncFailure is { } error)
         {
@@ -76,12 +76,12 @@ internal sealed class DatabaseRecovery(
         _failing = true;
     }
 
-    public TimeSpan Until(TimeSpan now) => _schedule.Until(now);
+    public TimeSpan TimeUntilRetry(TimeSpan now) => _schedule.TimeUntilRetry(now);
 
-    public bool IsDue(TimeSpan now) => _failing && _schedule.Until(now) == TimeSpan.Zero;
+    public bool IsDue(TimeSpan now) => _failing && _schedule.TimeUntilRetry(now) == TimeSpan.Zero;
 
     /// <summary>Closes the database and opens it again. Reads wait meanwhile.</summary>
-    public void TryReopen(CurrentDatabase slot, TimeSpan now)
+    public void TryReopen(CurrentDatabase current, TimeSpan now)
     {
         _schedule.Failed(now); // until it has succeeded
         if (_outOfSpace && freeBytes() < NeededBytes)
@@ -89,9 +89,9 @@ internal sealed class DatabaseRecovery(
             return;
         }
 
-        // The writer thread may block here: it has no other work, and a read takes only microseconds.
+        // The commit thread may block here: it has no other work, and a read takes only microseconds.
 #pragma warning disable VSTHRD002 // not a pool thread, and no context to come back to
-        slot.EmptyAsync().GetAwaiter().GetResult();
+        current.EmptyAsync().GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
 
         // Replaying the log may apply a write that was reported as failed, so cached values may be old. The database is closed now: there
@@ -106,13 +106,13 @@ internal sealed class DatabaseRecovery(
         {
             // Without the lost part of the log, sessions would be missing. Then no answer is better than 404, which logs users out.
             Log.ReopenFailed(logger, error.Message);
-            slot.StayEmpty();
+            current.StayEmpty();
             return;
         }
 
         try
         {
-            slot.Fill(open());
+            current.Fill(open());
             copies.Drop();
             _schedule.Succeeded();
             _failing = false;
@@ -122,31 +122,31 @@ internal sealed class DatabaseRecovery(
         {
             (_outOfSpace, _reason) = (false, "the database is damaged");
             Log.ReopenRefused(logger, damaged.Message);
-            slot.StayEmpty();
+            current.StayEmpty();
         }
         catch (Exception error) when (error is RocksDbException or IOException or UnauthorizedAccessException)
         {
             Log.ReopenFailed(logger, error is RocksDbException rocks ? rocks.SafeMessage : error.Message);
-            OpenForReads(slot);
+            OpenForReads(current);
         }
     }
 
-    private void OpenForReads(CurrentDatabase slot)
+    private void OpenForReads(CurrentDatabase current)
     {
         try
         {
-            slot.Fill(openForReads());
+            current.Fill(openForReads());
         }
         catch (RocksDbException error)
         {
             Log.ReopenFailed(logger, error.SafeMessage);
-            slot.StayEmpty();
+            current.StayEmpty();
         }
     }
 }
 
 /// <summary>
-/// The open database, which the writer may replace while reads run. Reads acquire the database and release it afterwards. During the
+/// The open database, which the commit thread may replace while reads run. Reads acquire the database and release it afterwards. During the
 /// replacement, reads wait, because a failed read logs a user out.
 /// </summary>
 internal sealed class CurrentDatabase
@@ -209,7 +209,7 @@ internal sealed class RetryBackoff
     public void Succeeded() => _wait = First;
 
     /// <summary>The time until the next attempt; zero when it is due.</summary>
-    public TimeSpan Until(TimeSpan now) => _due > now ? _due - now : TimeSpan.Zero;
+    public TimeSpan TimeUntilRetry(TimeSpan now) => _due > now ? _due - now : TimeSpan.Zero;
 }
 
 /// <summary>

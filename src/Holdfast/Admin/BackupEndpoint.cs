@@ -23,14 +23,14 @@ internal sealed class BackupEndpoint(TimeProvider time)
     {
         if (store is not EmbeddedSessionStore embedded)
         {
-            await AdminExchange.RefuseAsync(context, new("Not implemented", StatusCodes.Status501NotImplemented, "Only the embedded store is backed up this way."));
+            await AdminHttp.RefuseAsync(context, new("Not implemented", StatusCodes.Status501NotImplemented, "Only the embedded store is backed up this way."));
         }
-        else if (await AdminExchange.ReadAsync(context, AdminJson.Default.BackupRequest, """{"directory": "/an/absolute/path"}""") is { } request)
+        else if (await AdminHttp.ReadAsync(context, AdminJson.Default.BackupRequest, """{"directory": "/an/absolute/path"}""") is { } request)
         {
             await (request.Directory is not { } directory || !System.IO.Path.IsPathFullyQualified(directory) || directory.Contains('\0')
-                    ? AdminExchange.RefuseAsync(context, AdminError.BadRequest("'directory' must be an absolute path on the server's machine."))
+                    ? AdminHttp.RefuseAsync(context, AdminError.BadRequest("'directory' must be an absolute path on the server's machine."))
                 : Interlocked.Exchange(ref _running, 1) != 0
-                    ? AdminExchange.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, "A backup is running already; one at a time."))
+                    ? AdminHttp.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, "A backup is running already; one at a time."))
                 : BackUpAsync(context, embedded, request));
         }
     }
@@ -42,11 +42,11 @@ internal sealed class BackupEndpoint(TimeProvider time)
             await store.BackupAsync(System.IO.Path.GetFullPath(request.Directory), new Progress<BackupProgress>(), context.RequestAborted);
             var now = Encoding.UTF8.GetBytes(time.GetUtcNow().ToString("O", CultureInfo.InvariantCulture));
             _ = await store.SetAsync(InternalKeys.LastBackup, new ReadOnlySequence<byte>(now), default, CancellationToken.None); // only for 'holdfast status'
-            await AdminExchange.AnswerAsync(context, request, AdminJson.Default.BackupRequest);
+            await AdminHttp.AnswerAsync(context, request, AdminJson.Default.BackupRequest);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await AdminExchange.RefuseAsync(context, new("Unprocessable", StatusCodes.Status422UnprocessableEntity, failure.Message));
+            await AdminHttp.RefuseAsync(context, new("Unprocessable", StatusCodes.Status422UnprocessableEntity, failure.Message));
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {

@@ -34,11 +34,11 @@ internal static class CoordinatorEndpoints
                 : store.Cluster.Drain(request.Address) ? new(StopVerdict.Yes, "") : new(StopVerdict.No, "no coordinator has this address."), context.RequestAborted);
             await (answer.Verdict == StopVerdict.Yes
                 ? ShowAsync(context, store.Cluster, time)
-                : AdminExchange.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, $"{request.Address} is not drained: {answer.Reason}")));
+                : AdminHttp.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, $"{request.Address} is not drained: {answer.Reason}")));
         }),
         Post(UndrainPath, AdminJson.Default.CoordinatorRequest, AddressExample, (context, store, request) => store.Cluster.Undrain(request.Address)
             ? ShowAsync(context, store.Cluster, time)
-            : AdminExchange.RefuseAsync(context, new("Not found", StatusCodes.Status404NotFound, $"No coordinator has this address; GET {Path} lists them."))),
+            : AdminHttp.RefuseAsync(context, new("Not found", StatusCodes.Status404NotFound, $"No coordinator has this address; GET {Path} lists them."))),
         Post(ModePath, AdminJson.Default.HealthModeRequest, """{"mode": "act"} or {"mode": "observe"}""", (context, store, request) =>
         {
             store.Cluster.Observe = request.Mode == HealthMode.Observe;
@@ -49,14 +49,14 @@ internal static class CoordinatorEndpoints
             var answer = await DecideAsync(store, time, stops => request.Withdraw
                 ? stops.WithdrawAsync(request.Host, context.RequestAborted)
                 : stops.AskAsync(request.Host, claim: true, context.RequestAborted), context.RequestAborted);
-            await AdminExchange.AnswerAsync(context, answer, AdminJson.Default.StopAnswer);
+            await AdminHttp.AnswerAsync(context, answer, AdminJson.Default.StopAnswer);
         }),
     ];
 
     private static AdminEndpoint Post<T>(string path, JsonTypeInfo<T> type, string example, Func<HttpContext, CassandraSessionStore, T, Task> act)
         where T : class => new("POST", path, (context, store) => WithCluster(context, store, async sessions =>
         {
-            if (await AdminExchange.ReadAsync(context, type, example) is { } request)
+            if (await AdminHttp.ReadAsync(context, type, example) is { } request)
             {
                 await act(context, sessions, request);
             }
@@ -64,7 +64,7 @@ internal static class CoordinatorEndpoints
 
     private static Task WithCluster(HttpContext context, ISessionStore store, Func<CassandraSessionStore, Task> act) =>
         store is CassandraSessionStore sessions ? act(sessions)
-        : AdminExchange.RefuseAsync(context, new(
+        : AdminHttp.RefuseAsync(context, new(
             "Not implemented", StatusCodes.Status501NotImplemented, "The embedded store has no coordinators; storage.engine is not cassandra."));
 
     private static async Task<StopAnswer> DecideAsync(
@@ -86,7 +86,7 @@ internal static class CoordinatorEndpoints
         var now = time.GetUtcNow();
         var all = cluster.Coordinators();
         var names = all.ToDictionary(coordinator => coordinator.Host, coordinator => coordinator.Address);
-        return AdminExchange.AnswerAsync(
+        return AdminHttp.AnswerAsync(
             context,
             new ClusterView(
                 cluster.LocalDataCenter,

@@ -26,7 +26,7 @@ internal static class StatusEndpoints
         TimeProvider time, ILogger logger) =>
     [
         new("GET", StatusPath, async (context, store) =>
-            await AdminExchange.AnswerAsync(context, await ReadAsync(instance(), store, time, context.RequestAborted), AdminJson.Default.StatusView)),
+            await AdminHttp.AnswerAsync(context, await ReadAsync(instance(), store, time, context.RequestAborted), AdminJson.Default.StatusView)),
         new("GET", "/", async (context, _) =>
         {
             context.Response.ContentType = "text/html; charset=utf-8";
@@ -36,12 +36,12 @@ internal static class StatusEndpoints
             await using var page = typeof(StatusEndpoints).Assembly.GetManifestResourceStream("Holdfast.Admin.status.html")!;
             await page.CopyToAsync(context.Response.Body, context.RequestAborted);
         }),
-        new("GET", "/admin/history", (context, _) => AdminExchange.AnswerAsync(context, history.Read(), AdminJson.Default.IReadOnlyListHistoryStep)),
-        new("GET", "/admin/events", (context, _) => AdminExchange.AnswerAsync(context, events.Read(), AdminJson.Default.IReadOnlyListRecentEvent)),
-        new("GET", RequestsPath, (context, _) => AdminExchange.AnswerAsync(context, requests(), AdminJson.Default.RequestReport)),
+        new("GET", "/admin/history", (context, _) => AdminHttp.AnswerAsync(context, history.Read(), AdminJson.Default.IReadOnlyListHistoryStep)),
+        new("GET", "/admin/events", (context, _) => AdminHttp.AnswerAsync(context, events.Read(), AdminJson.Default.IReadOnlyListRecentEvent)),
+        new("GET", RequestsPath, (context, _) => AdminHttp.AnswerAsync(context, requests(), AdminJson.Default.RequestReport)),
         new("POST", PoolPath, async (context, _) =>
         {
-            if (await AdminExchange.ReadAsync(context, AdminJson.Default.PoolRequest, """{"depooled": "network maintenance"} or {"depooled": null}""") is { } request)
+            if (await AdminHttp.ReadAsync(context, AdminJson.Default.PoolRequest, """{"depooled": "network maintenance"} or {"depooled": null}""") is { } request)
             {
                 var problem = depooling.Set(request.Depooled is { } reason ? new Depooled(reason, time.GetUtcNow()) : null);
                 if (request.Depooled is { } why)
@@ -53,7 +53,7 @@ internal static class StatusEndpoints
                     logger.Pooled();
                 }
 
-                await AdminExchange.AnswerAsync(context, new PoolAnswer(problem), AdminJson.Default.PoolAnswer);
+                await AdminHttp.AnswerAsync(context, new PoolAnswer(problem), AdminJson.Default.PoolAnswer);
             }
         }),
     ];
@@ -68,13 +68,13 @@ internal static class StatusEndpoints
 
         var embedded = store as EmbeddedSessionStore;
         var (health, summary) =
-            storage.IsReady ? (StatusHealth.Healthy, "All sessions are served.")
-            : embedded is { AnswersReads: true } ? (StatusHealth.Degraded, $"Sessions can be read, but not written: {storage.Reason}.")
+            storage.IsHealthy ? (StatusHealth.Healthy, "All sessions are served.")
+            : storage.CanRead ? (StatusHealth.Degraded, $"Sessions can be read, but not written: {storage.Reason}.")
             : (StatusHealth.Unavailable, $"No session is served: {storage.Reason}.");
         return new(health, summary, false, instance)
         {
             Embedded = embedded is null || health == StatusHealth.Unavailable ? null
-                : new(embedded.FreeBytes, embedded.SizeBytes, await ReadLastBackupAsync(embedded, cancellation), storage.IsReady),
+                : new(embedded.FreeBytes, embedded.SizeBytes, await ReadLastBackupAsync(embedded, cancellation), storage.IsHealthy),
         };
     }
 
@@ -84,7 +84,7 @@ internal static class StatusEndpoints
         HostStops stops = new(store, time);
         var (cluster, lost) = (store.Cluster, store.Cluster.ReplicaSetsWithoutQuorum);
         var (health, summary) =
-            !storage.IsReady ? (StatusHealth.Unavailable, $"No session is served: {storage.Reason}.")
+            !storage.IsHealthy ? (StatusHealth.Unavailable, $"No session is served: {storage.Reason}.")
             : lost > 0 ? (StatusHealth.Unavailable, $"Some sessions are not served: {lost} replica sets have no quorum.")
             : cluster.DataCenterInUse != cluster.LocalDataCenter
                 ? (StatusHealth.Degraded, $"All sessions are served, but by data centre {cluster.DataCenterInUse}: {cluster.LocalDataCenter} is lost.")

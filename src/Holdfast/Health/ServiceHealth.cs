@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Holdfast.Embedded;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -46,7 +45,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
             return (false, "depooled");
         }
 
-        return phase == ServicePhase.Ready && requireBackend && !await CheckStorageAsync(_store!, CancellationToken.None)
+        return phase == ServicePhase.Ready && requireBackend && !(await CheckStorageAsync(_store!, CancellationToken.None)).IsHealthy
             ? (false, "storage unavailable")
             : (phase == ServicePhase.Ready, phase.ToString().ToLowerInvariant());
     }
@@ -58,34 +57,34 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
         var wasStorageReady = false; // as logged; /readyz changes the field too
         while (!stopping.IsCancellationRequested)
         {
-            var isStorageReady = await CheckStorageAsync(store, stopping);
+            var storage = await CheckStorageAsync(store, stopping);
             var isStarting = _phase == ServicePhase.Starting;
 
             // A store on a full disk takes no values but answers reads. Waiting for free space would log everybody out.
-            var becomesReady = isStarting && (isStorageReady || store is EmbeddedSessionStore { AnswersReads: true });
+            var becomesReady = isStarting && storage.CanRead;
             if (becomesReady)
             {
                 Interlocked.CompareExchange(ref _phase, ServicePhase.Ready, ServicePhase.Starting);
                 logger.Ready();
             }
 
-            if (!isStorageReady && (wasStorageReady || becomesReady))
+            if (!storage.IsHealthy && (wasStorageReady || becomesReady))
             {
                 logger.StorageNotReady(_problem);
             }
-            else if (isStorageReady && !wasStorageReady && !isStarting)
+            else if (storage.IsHealthy && !wasStorageReady && !isStarting)
             {
                 logger.StorageReadyAgain();
             }
 
-            wasStorageReady = isStorageReady;
+            wasStorageReady = storage.IsHealthy;
 
             await Task.Delay(_phase == ServicePhase.Starting ? s_startingInterval : s_interval, time, stopping)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async ValueTask<bool> CheckStorageAsync(ISessionStore store, CancellationToken cancellationToken)
+    private async ValueTask<StoreHealth> CheckStorageAsync(ISessionStore store, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(s_timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
@@ -96,15 +95,16 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
         }
         catch (OperationCanceledException)
         {
-            answer = StoreHealth.NotReady($"it did not answer within {s_timeout.TotalSeconds:0} s");
+            answer = StoreHealth.Unhealthy($"it did not answer within {s_timeout.TotalSeconds:0} s");
         }
         catch (Exception fault) // Only its type is shown: a message may hold a key.
         {
-            answer = StoreHealth.NotReady($"asking it failed with {fault.GetType().Name}");
+            answer = StoreHealth.Unhealthy($"asking it failed with {fault.GetType().Name}");
         }
 
         _problem = answer.Reason ?? "it did not say why";
-        return _isStorageReady = answer.IsReady;
+        _isStorageReady = answer.IsHealthy;
+        return answer;
     }
 }
 

@@ -105,7 +105,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         var meters = services.GetRequiredService<IMeterFactory>();
         var metrics = new RequestMetrics(meters);
         _kestrel.ConnectionRefused = limit => metrics.LimitHit(limit);
-        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _options.Cassandra);
+        OpenTelemetrySetup.RegisterServiceMetrics(meters, _health, _log, _kestrel.Certificate, _options.Cassandra);
         BackgroundLoops loops = new(meters, _time, _logger);
 
         BufferBudget budget = new(_options.Limits.MaxBufferedBytes);
@@ -218,7 +218,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await _app.StopAsync(cut.Token);
         await _stopping.CancelAsync();
         await _background;
-        await OtlpExport.LeaveAsync(_app.Services); // the last export reads the store's metrics, so the store must still be open
+        await OpenTelemetrySetup.ShutdownAsync(_app.Services); // the last export reads the store's metrics, so the store must still be open
         if (_store is not null)
         {
             await _store.DisposeAsync();
@@ -283,7 +283,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     {
         ["/healthz"] = _endpoints.HealthAsync,
         ["/readyz"] = _endpoints.ReadyAsync,
-        ["/metrics"] = MetricsExport.ScrapeEndpoint(_app.Services, context => _kestrel.IsAdmin(context)),
+        ["/metrics"] = OpenTelemetrySetup.ScrapeEndpoint(_app.Services, context => _kestrel.IsAdmin(context)),
         ["/openapi"] = _endpoints.DescriptionAsync,
         ["/openapi.json"] = _endpoints.DescriptionAsJsonAsync,
     };

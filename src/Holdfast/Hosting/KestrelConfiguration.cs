@@ -143,8 +143,8 @@ internal sealed class KestrelConfiguration
         sockets.Backlog = 4096;
 
         // The bytes that a connection may buffer without using the budget. Larger bodies and answers pass through in parts.
-        sockets.MaxReadBufferSize = BufferBudget.FreeBytes;
-        sockets.MaxWriteBufferSize = BufferBudget.FreeBytes;
+        sockets.MaxReadBufferSize = BufferBudget.ExemptBytes;
+        sockets.MaxWriteBufferSize = BufferBudget.ExemptBytes;
 
         // Accepted sockets inherit this size. Without it, Linux keeps up to 4 MiB of an answer for each client that does not read.
         sockets.CreateBoundListenSocket = endpoint =>

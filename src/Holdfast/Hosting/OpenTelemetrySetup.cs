@@ -13,8 +13,8 @@ using OpenTelemetry.Trace;
 
 namespace Holdfast.Hosting;
 
-/// <summary>Exports the meters as Prometheus text, with Kask's names unchanged.</summary>
-internal static class MetricsExport
+/// <summary>Exports the meters as Prometheus text, with Kask's names unchanged, and metrics and traces by OTLP.</summary>
+internal static class OpenTelemetrySetup
 {
     private static readonly string[] s_meters =
     [
@@ -36,7 +36,13 @@ internal static class MetricsExport
     /// <summary>The memory for answers on the main listener that their clients have not read.</summary>
     private const long UnsentBytesMax = 16 * 1024 * 1024;
 
-    private static readonly string[] s_manyOfEach =
+    /// <summary>OpenTelemetry's variable for the time between two exports of metrics. The default is a minute.</summary>
+    private const string IntervalVariable = "OTEL_METRIC_EXPORT_INTERVAL";
+
+    private static readonly TimeSpan s_exportTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_shutdownTimeout = TimeSpan.FromSeconds(2);
+
+    private static readonly string[] s_perCoordinator =
     [
         "holdfast_coordinator_attempts", "holdfast_coordinator_contradictions", "holdfast_coordinator_state", "holdfast_coordinator_transitions",
         "holdfast_canary_runs",
@@ -47,7 +53,7 @@ internal static class MetricsExport
         .WithMetrics(metrics => metrics
             .AddMeter(s_meters)
             .OfThisServer()
-            .AddView(instrument => s_manyOfEach.Contains(instrument.Name) ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax } : null)
+            .AddView(instrument => s_perCoordinator.Contains(instrument.Name) ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax } : null)
             .AddPrometheusExporter(exporter =>
             {
                 exporter.ScopeInfoEnabled = false;
@@ -99,12 +105,9 @@ internal static class MetricsExport
             }
         };
     }
-}
 
-/// <summary>Metrics of the service as a whole: the build, the readiness and the log.</summary>
-internal static class ServiceMetrics
-{
-    public static void Register(
+    /// <summary>Metrics of the service as a whole: the build, the readiness and the log.</summary>
+    public static void RegisterServiceMetrics(
         IMeterFactory meters,
         ServiceHealth health,
         ConsoleLoggerProvider log,
@@ -151,20 +154,11 @@ internal static class ServiceMetrics
 
         return certificates.Count == 0 ? [] : [(setting, certificates.Min(one => one.NotAfter))];
     }
-}
 
-/// <summary>
-/// Exports metrics and traces to a collector, if the configuration has one. Background threads send them in batches from bounded queues. A
-/// full queue drops data, so a slow or unreachable collector never delays a request.
-/// </summary>
-internal static class OtlpExport
-{
-    /// <summary>OpenTelemetry's variable for the time between two exports of metrics. The default is a minute.</summary>
-    private const string IntervalVariable = "OTEL_METRIC_EXPORT_INTERVAL";
-
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(2);
-
+    /// <summary>
+    /// Exports to a collector, if the configuration has one. Background threads send batches from bounded queues. A full queue drops data, so a
+    /// slow or unreachable collector never delays a request.
+    /// </summary>
     /// <param name="logger">Called before the first log line.</param>
     public static void AddOtlpExport(this IServiceCollection services, HoldfastOptions options, Func<ILogger> logger)
     {
@@ -195,9 +189,9 @@ internal static class OtlpExport
     }
 
     /// <summary>Sends the remaining data, for at most two seconds. Does nothing without a collector.</summary>
-    public static Task LeaveAsync(IServiceProvider services)
+    public static Task ShutdownAsync(IServiceProvider services)
     {
-        var most = (int)s_farewell.TotalMilliseconds;
+        var most = (int)s_shutdownTimeout.TotalMilliseconds;
 
         // Shutdown blocks its thread, so both calls run on the thread pool at the same time.
         return services.GetService<TracerProvider>() is not { } traces ? Task.CompletedTask : Task.WhenAll(
@@ -210,7 +204,7 @@ internal static class OtlpExport
         var endpoint = options.OtlpEndpoint!;
         exporter.Protocol = options.OtlpProtocol;
         exporter.Endpoint = options.OtlpProtocol == OtlpExportProtocol.Grpc ? endpoint : new Uri($"{endpoint.AbsoluteUri.TrimEnd('/')}/v1/{signal}");
-        exporter.TimeoutMilliseconds = (int)s_patience.TotalMilliseconds;
+        exporter.TimeoutMilliseconds = (int)s_exportTimeout.TotalMilliseconds;
         exporter.Headers = options.OtlpHeaders ?? exporter.Headers;
         exporter.HttpClientFactory = () =>
         {
@@ -218,10 +212,10 @@ internal static class OtlpExport
             {
                 // The headers may contain credentials, which a redirect must not send to another address.
                 AllowAutoRedirect = false,
-                ConnectTimeout = s_patience,
+                ConnectTimeout = s_exportTimeout,
                 PooledConnectionLifetime = TimeSpan.FromMinutes(5),
             };
-            return new HttpClient(new OtlpExportMonitor(sockets, signal, endpoint, logger)) { Timeout = s_patience };
+            return new HttpClient(new OtlpExportMonitor(sockets, signal, endpoint, logger)) { Timeout = s_exportTimeout };
         };
     }
 }

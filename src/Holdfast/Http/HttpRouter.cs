@@ -37,14 +37,9 @@ internal sealed class HttpRouter(
     {
         var path = RequestPath.Decode(((IHttpRequestFeature)context.Features[typeof(IHttpRequestFeature)]!).RawTarget);
         var onAdmin = isAdmin(context);
-
-        // With the base URI '/', the paths for operators come before keys of the same name, as in Kask.
-        var baseLength = onAdmin ? 0
-            : path.Path.Span.StartsWith(_base) && !(_base.Length == 1 && FindEndpoint(context, path, onAdmin) is not null) ? _base.Length
-            : _acceptsKaskPath && path.Path.Span.StartsWith(KaskBase) ? KaskBase.Length : 0;
-        if (baseLength > 0)
+        if (!onAdmin && FindKeyStart(context, path) is { } keyStart)
         {
-            return sessions.HandleAsync(context, path.Under(baseLength));
+            return sessions.HandleAsync(context, path.Under(keyStart));
         }
 
         var isWebPage = !onAdmin && sessions.IsWebPage(context.Request);
@@ -72,6 +67,14 @@ internal sealed class HttpRouter(
             RequestIds.SetTraceIdentifier(context); // for the line that Kestrel logs
             throw;
         }
+    }
+
+    /// <summary>Null if the path names no session. With the base URI '/', paths for operators hide keys of the same name, as in Kask.</summary>
+    private int? FindKeyStart(HttpContext context, in RequestPath path)
+    {
+        var isHidden = _base.Length == 1 && FindEndpoint(context, path, onAdmin: false) is not null;
+        return path.Path.Span.StartsWith(_base) && !isHidden ? _base.Length
+            : _acceptsKaskPath && path.Path.Span.StartsWith(KaskBase) ? KaskBase.Length : null;
     }
 
     private RequestDelegate? FindEndpoint(HttpContext context, in RequestPath path, bool onAdmin)

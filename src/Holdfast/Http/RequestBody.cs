@@ -40,7 +40,7 @@ internal readonly record struct RequestBody(
                     return new RequestBody(reader, read.Buffer, budget, reserved, ProblemDetails.TooLarge);
                 }
 
-                if (length > BufferBudget.FreeBytes)
+                if (length > BufferBudget.ExemptBytes)
                 {
                     if (!budget.TryReserve(length - reserved))
                     {
@@ -87,7 +87,7 @@ internal sealed class BufferBudget(long maxBytes)
     /// Bodies and answers up to this size reserve nothing: <c>limits.max_connections</c> bounds them. So ordinary sessions are served while
     /// the budget is used up.
     /// </summary>
-    public const int FreeBytes = 16 * 1024;
+    public const int ExemptBytes = 16 * 1024;
 
     private long _reserved;
 

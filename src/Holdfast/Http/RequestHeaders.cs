@@ -75,7 +75,7 @@ internal static class TtlHeader
         exceedsLimit = seconds > longest || (seconds == 0 && !max.IsNever);
         if (exceedsLimit)
         {
-            return seconds == 0 ? "Holdfast-TTL 0 needs limits.max_ttl 0"
+            return seconds == 0 ? "Holdfast-TTL 0 (no expiry) is allowed only with limits.max_ttl 0"
                 : max.IsNever ? $"Holdfast-TTL {seconds} exceeds {longest}" : $"Holdfast-TTL {seconds} exceeds limits.max_ttl {longest}";
         }
 

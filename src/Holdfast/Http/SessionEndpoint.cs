@@ -24,12 +24,12 @@ internal sealed class SessionEndpoint(
     private readonly int _maxValueBytes = options.Limits.MaxValueBytes;
     private readonly RequestTracing _spans = new(options.Service.BaseUri);
 
-    /// <summary>Answers a request whose path starts with the base URI, and returns the target's buffer.</summary>
+    /// <summary>Answers a request whose path starts with the base URI, and returns the path's buffer.</summary>
     /// <remarks>
     /// Reads are cancelled when the client disconnects. Writes and deletes are not: a logout must take effect. The store is awaited in this
     /// method itself, because each further async method that has to wait costs about 1 µs.
     /// </remarks>
-    public async Task HandleAsync(HttpContext context, RequestPath target)
+    public async Task HandleAsync(HttpContext context, RequestPath path)
     {
         var started = time.GetTimestamp();
         var request = context.Request;
@@ -45,24 +45,24 @@ internal sealed class SessionEndpoint(
         try
         {
             var isTtlSet = false;
-            var problem = FindProblem(context, target)
+            var problem = FindProblem(context, path)
                 ?? (operation == StoreOperation.Delete ? null : FindTtlProblem(context, ref ttl, out isTtlSet));
-            SessionKey key = problem is null ? new(target.Key, context, s_requestId) : default;
+            SessionKey key = problem is null ? new(path.Key, context, s_requestId) : default;
             if (problem is not null)
             {
-                status = WriteProblem(context, target, problem);
+                status = WriteProblem(context, path, problem);
             }
             else if (operation == StoreOperation.Read)
             {
-                status = WriteValue(context, target, await store.GetAsync(key, context.RequestAborted), out unsentBytes, out var secondsLeft);
+                status = WriteValue(context, path, await store.GetAsync(key, context.RequestAborted), out unsentBytes, out var secondsLeft);
                 if (isTtlSet && secondsLeft is { } left && !ttl.IsMetBy(left))
                 {
-                    renewedKey = target.Key.ToArray();
+                    renewedKey = path.Key.ToArray();
                 }
             }
             else if (operation == StoreOperation.Delete)
             {
-                status = WriteAcknowledgement(context, target, operation, await store.DeleteAsync(key, CancellationToken.None));
+                status = WriteAcknowledgement(context, path, operation, await store.DeleteAsync(key, CancellationToken.None));
             }
             else
             {
@@ -74,11 +74,11 @@ internal sealed class SessionEndpoint(
                 }
                 else if (FindBodyProblem(context, body) is { } refusal)
                 {
-                    status = WriteProblem(context, target, refusal);
+                    status = WriteProblem(context, path, refusal);
                 }
                 else
                 {
-                    status = WriteAcknowledgement(context, target, operation, await store.SetAsync(key, body.Bytes, ttl, CancellationToken.None));
+                    status = WriteAcknowledgement(context, path, operation, await store.SetAsync(key, body.Bytes, ttl, CancellationToken.None));
                 }
             }
         }
@@ -110,7 +110,7 @@ internal sealed class SessionEndpoint(
             }
             else
             {
-                WriteProblem(context, target, ProblemDetails.ServerError);
+                WriteProblem(context, path, ProblemDetails.ServerError);
             }
         }
         finally
@@ -122,7 +122,7 @@ internal sealed class SessionEndpoint(
                 RequestTracing.End(span, status);
             }
 
-            target.Return();
+            path.Return();
         }
 
         if (unsentBytes > 0 || renewedKey is not null)
@@ -147,9 +147,9 @@ internal sealed class SessionEndpoint(
     public bool IsWebPage(HttpRequest request) =>
         CrossSiteGuard.HasOrigin(request) || (options.Service.OnlyLoopbackHosts && !CrossSiteGuard.NamesLoopback(request));
 
-    private static int WriteProblem(HttpContext context, in RequestPath target, ProblemDetails problem)
+    private static int WriteProblem(HttpContext context, in RequestPath path, ProblemDetails problem)
     {
-        problem.Write(context, problem.HidesKey ? target.Base.Span : target.Path.Span);
+        problem.Write(context, problem.HidesKey ? path.Base.Span : path.Path.Span);
         return problem.Status;
     }
 
@@ -174,7 +174,7 @@ internal sealed class SessionEndpoint(
     }
 
     /// <summary>Checks the caller, and then in Kask's order: query, number of segments, empty key, method.</summary>
-    private ProblemDetails? FindProblem(HttpContext context, in RequestPath target)
+    private ProblemDetails? FindProblem(HttpContext context, in RequestPath path)
     {
         var headers = context.Request.Headers;
 
@@ -202,12 +202,12 @@ internal sealed class SessionEndpoint(
             return ProblemDetails.NotAuthorized;
         }
 
-        if (target.IsMalformed || target.HasQuery)
+        if (path.IsMalformed || path.HasQuery)
         {
-            return target.IsMalformed ? ProblemDetails.MalformedPath : ProblemDetails.BadRequestFor("the path has a query string");
+            return path.IsMalformed ? ProblemDetails.MalformedPath : ProblemDetails.BadRequestFor("the path has a query string");
         }
 
-        var key = target.Key.Span;
+        var key = path.Key.Span;
         if (key.IsEmpty || key.Contains((byte)'/'))
         {
             return ProblemDetails.NotFound;
@@ -287,50 +287,50 @@ internal sealed class SessionEndpoint(
     }
 
     /// <summary>Writes the value into the connection's buffer. A large one is counted in the budget until the client has taken it.</summary>
-    private int WriteValue(HttpContext context, in RequestPath target, in ReadResult result, out long unsentBytes, out int? secondsLeft)
+    private int WriteValue(HttpContext context, in RequestPath path, in ReadResult result, out long unsentBytes, out int? secondsLeft)
     {
         unsentBytes = 0;
         secondsLeft = null;
-        using var lease = result.Value;
-        if (lease is null)
+        using var value = result.Value;
+        if (value is null)
         {
             return result.Status == StoreStatus.NotFound
-                ? WriteProblem(context, target, ProblemDetails.NotFound)
-                : WriteStorageFailure(context, target, StoreOperation.Read, result.Status, result.Reason);
+                ? WriteProblem(context, path, ProblemDetails.NotFound)
+                : WriteStorageFailure(context, path, StoreOperation.Read, result.Status, result.Reason);
         }
 
         var hasBody = context.Request.Method != HttpMethods.Head;
-        if (hasBody && lease.Length > BufferBudget.FreeBytes)
+        if (hasBody && value.Length > BufferBudget.ExemptBytes)
         {
-            if (!budget.TryReserve(lease.Length))
+            if (!budget.TryReserve(value.Length))
             {
                 metrics.LimitHit("max_buffered_bytes");
-                return WriteProblem(context, target, ProblemDetails.Unavailable);
+                return WriteProblem(context, path, ProblemDetails.Unavailable);
             }
 
-            unsentBytes = lease.Length;
+            unsentBytes = value.Length;
         }
 
-        secondsLeft = lease.TtlSecondsLeft;
+        secondsLeft = value.TtlSecondsLeft;
         var response = context.Response;
         response.Headers.ContentType = HeaderValues.OctetStream;
         response.Headers.CacheControl = HeaderValues.NoStore;
         response.Headers[HeaderValues.Ttl] = TtlHeader.Format(secondsLeft.Value);
-        response.ContentLength = lease.Length;
+        response.ContentLength = value.Length;
         if (hasBody)
         {
             response.StartResponse();
-            lease.CopyTo(response.BodyWriter);
+            value.CopyTo(response.BodyWriter);
         }
 
         return response.StatusCode;
     }
 
-    private int WriteAcknowledgement(HttpContext context, in RequestPath target, StoreOperation operation, in WriteResult result)
+    private int WriteAcknowledgement(HttpContext context, in RequestPath path, StoreOperation operation, in WriteResult result)
     {
         if (result.Status != StoreStatus.Ok)
         {
-            return WriteStorageFailure(context, target, operation, result.Status, result.Reason);
+            return WriteStorageFailure(context, path, operation, result.Status, result.Reason);
         }
 
         var response = context.Response;
@@ -345,10 +345,10 @@ internal sealed class SessionEndpoint(
     }
 
     private int WriteStorageFailure(
-        HttpContext context, in RequestPath target, StoreOperation operation, StoreStatus status, string? reason)
+        HttpContext context, in RequestPath path, StoreOperation operation, StoreStatus status, string? reason)
     {
         logger.StorageFailed(operation, reason ?? status.ToString(), RequestIds.Of(context.Request));
         metrics.StorageFailed(operation, status);
-        return WriteProblem(context, target, status == StoreStatus.OutOfSpace ? ProblemDetails.OutOfSpace : ProblemDetails.Unavailable);
+        return WriteProblem(context, path, status == StoreStatus.OutOfSpace ? ProblemDetails.OutOfSpace : ProblemDetails.Unavailable);
     }
 }

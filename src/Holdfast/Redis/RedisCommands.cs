@@ -183,7 +183,7 @@ internal sealed class RedisCommands(
             RedisAction.GetFields => 2L * value.Length,
             _ => 0,
         };
-        if (bytes > BufferBudget.FreeBytes)
+        if (bytes > BufferBudget.ExemptBytes)
         {
             if (!budget.TryReserve(bytes))
             {

@@ -21,8 +21,8 @@ internal sealed class RedisConnection(
 {
     private const int MaxStarted = 16;
 
-    /// <summary>A value of <see cref="BufferBudget.FreeBytes"/> with its key, options and lengths.</summary>
-    private const int FreeCommandBytes = BufferBudget.FreeBytes + (4 * 1024);
+    /// <summary>A value of <see cref="BufferBudget.ExemptBytes"/> with its key, options and lengths.</summary>
+    private const int ExemptCommandBytes = BufferBudget.ExemptBytes + (4 * 1024);
 
     private readonly PipeReader _input = connection.Transport.Input;
     private readonly PipeWriter _output = connection.Transport.Output;
@@ -169,7 +169,7 @@ internal sealed class RedisConnection(
     /// <param name="isRequired">False to send only if much has gathered.</param>
     private async ValueTask<bool> FlushAsync(bool isRequired)
     {
-        if (!isRequired && (_started.Count > 0 || (_reservedForOutput == 0 && _output.UnflushedBytes <= BufferBudget.FreeBytes)))
+        if (!isRequired && (_started.Count > 0 || (_reservedForOutput == 0 && _output.UnflushedBytes <= BufferBudget.ExemptBytes)))
         {
             return true;
         }
@@ -185,7 +185,7 @@ internal sealed class RedisConnection(
     /// <summary>Counts the received part of a command in the budget. Returns false when there is no room, or before the login.</summary>
     private bool TryReserveInput(long bytes)
     {
-        var reserved = bytes > FreeCommandBytes ? bytes : 0;
+        var reserved = bytes > ExemptCommandBytes ? bytes : 0;
         if (reserved > _reservedForInput && !(_login.IsComplete && budget.TryReserve(reserved - _reservedForInput)))
         {
             return false;

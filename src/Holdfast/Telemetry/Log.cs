@@ -41,7 +41,7 @@ internal static partial class Log
     [LoggerMessage(1101, LogLevel.Information, "Serving sessions at {Address}")]
     public static partial void Serving(this ILogger logger, string address, string addresses);
 
-    [LoggerMessage(1102, LogLevel.Information, "Draining for {DrainSeconds} s: serving on, not ready for more")]
+    [LoggerMessage(1102, LogLevel.Information, "Draining for {DrainSeconds} s: requests are still served, and /readyz returns 503")]
     public static partial void Draining(this ILogger logger, double drainSeconds);
 
     [LoggerMessage(1103, LogLevel.Information, "Stopping: finishing what is in flight, at most {TimeoutSeconds} s")]

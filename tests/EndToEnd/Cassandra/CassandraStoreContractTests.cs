@@ -30,7 +30,7 @@ public abstract class CassandraStoreContractTests : SessionStoreContract
 
     internal static async Task BecomeReadyAsync(CassandraSessionStore store)
     {
-        await Eventually.TrueAsync(async () => (await store.CheckHealthAsync(CancellationToken.None)).IsReady, "a store that is ready");
+        await Eventually.TrueAsync(async () => (await store.CheckHealthAsync(CancellationToken.None)).IsHealthy, "a store that is ready");
     }
 }
 

@@ -31,7 +31,7 @@ public sealed class FullDiskTests : IDisposable
         Assert.Equal(StoreStatus.Ok, (await DeleteAsync(store, stored[0])).Status);
         Assert.Null(await GetAsync(store, stored[0]));
         disk.Fill("rest"); // a compaction may have freed some space
-        await Eventually.TrueAsync(async () => !(await store.CheckHealthAsync(CancellationToken.None)).IsReady, "a store that is not ready");
+        await Eventually.TrueAsync(async () => !(await store.CheckHealthAsync(CancellationToken.None)).IsHealthy, "a store that is not ready");
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class FullDiskTests : IDisposable
             File.Delete(ballast);
             await WaitUntilWritableAsync(store);
             await AllThereAsync(store, stored);
-            Assert.True((await store.CheckHealthAsync(CancellationToken.None)).IsReady);
+            Assert.True((await store.CheckHealthAsync(CancellationToken.None)).IsHealthy);
             Assert.Equal(StoreStatus.Ok, (await DeleteAsync(store, stored[0])).Status);
         }
 

@@ -13,7 +13,7 @@ public sealed class SessionRowTests
         byte[] frame = [1, 2, 3, 4];
         FrameRows rows = new(frame);
         Destination destination = new();
-        using (ReceivedSessionValue value = new(rows))
+        using (CassandraSessionValue value = new(rows))
         {
             frame[0] = 9; // an earlier copy would not have it
             Assert.Equal((4, 60), (value.Length, value.TtlSecondsLeft));
@@ -30,7 +30,7 @@ public sealed class SessionRowTests
     [Fact]
     public void A_disposed_value_cannot_be_read()
     {
-        ReceivedSessionValue value = new(new FrameRows([1]));
+        CassandraSessionValue value = new(new FrameRows([1]));
         value.Dispose();
         value.Dispose();
 

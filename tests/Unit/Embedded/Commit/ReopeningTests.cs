@@ -32,32 +32,32 @@ public sealed class ReopeningTests : IDisposable
             Write(database, $"key{i}");
         }
 
-        CurrentDatabase slot = new(database);
+        CurrentDatabase current = new(database);
         string log = _folder.NewestLog();
         byte[] whole = File.ReadAllBytes(log);
         byte[] flipped = [.. whole];
         flipped[5] ^= 4; // the first record's length: RocksDB takes the rest for a torn end
         File.WriteAllBytes(log, flipped);
-        DatabaseRecovery reopener = Failed(new(
+        DatabaseRecovery recovery = Failed(new(
             () => folder.Reopen(TimeProvider.System), () => RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System), new LogCopies(folder.Database), _metrics,
             () => long.MaxValue, () => { }, NullLogger.Instance));
         Dictionary<string, string> before = _folder.Snapshot();
 
-        reopener.TryReopen(slot, Later);
+        recovery.TryReopen(current, Later);
 
-        Assert.Null(slot.TryAcquire());
-        Assert.Equal(StoreStatus.Unavailable, reopener.Fault?.Status);
+        Assert.Null(current.TryAcquire());
+        Assert.Equal(StoreStatus.Unavailable, recovery.Fault?.Status);
         Assert.Equal(before, _folder.Snapshot());
 
         File.WriteAllBytes(log, whole);
-        reopener.TryReopen(slot, Later + Later);
+        recovery.TryReopen(current, Later + Later);
 
-        Assert.Null(reopener.Fault);
-        RocksDatabase? reopened = slot.TryAcquire();
+        Assert.Null(recovery.Fault);
+        RocksDatabase? reopened = current.TryAcquire();
         Assert.NotNull(reopened);
         Assert.All(Enumerable.Range(0, 50), i => Assert.True(Holds(reopened, $"key{i}")));
         reopened.Dispose();
-        await slot.EmptyAsync();
+        await current.EmptyAsync();
     }
 
     [Theory]
@@ -68,8 +68,8 @@ public sealed class ReopeningTests : IDisposable
         (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
         using DataDirectory held = folder;
         Write(database, "key");
-        CurrentDatabase slot = new(database);
-        DatabaseRecovery reopener = Failed(new(
+        CurrentDatabase current = new(database);
+        DatabaseRecovery recovery = Failed(new(
             () => folder.Reopen(TimeProvider.System), () => RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System),
             new LogCopies(folder.Database), _metrics, () => long.MaxValue, () => { }, NullLogger.Instance));
         string log = _folder.NewestLog();
@@ -80,14 +80,14 @@ public sealed class ReopeningTests : IDisposable
             File.CreateSymbolicLink(log, "/proc/self/mem"); // a read of its first byte fails with EIO
         }
 
-        reopener.TryReopen(slot, Later);
+        recovery.TryReopen(current, Later);
 
-        Assert.Null(reopener.Fault);
-        RocksDatabase? reopened = slot.TryAcquire();
+        Assert.Null(recovery.Fault);
+        RocksDatabase? reopened = current.TryAcquire();
         Assert.NotNull(reopened);
         Assert.True(Holds(reopened, "key"));
         reopened.Dispose();
-        await slot.EmptyAsync();
+        await current.EmptyAsync();
     }
 
     [Fact]
@@ -96,37 +96,37 @@ public sealed class ReopeningTests : IDisposable
         (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
         using DataDirectory held = folder;
         Write(database, "key");
-        CurrentDatabase slot = new(database);
+        CurrentDatabase current = new(database);
         bool mended = false;
-        DatabaseRecovery reopener = Failed(new(
+        DatabaseRecovery recovery = Failed(new(
             () => mended ? folder.Reopen(TimeProvider.System) : throw new RocksDbException("IO error: While appending to file: File too large"),
             () => RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System), new LogCopies(folder.Database), _metrics, () => long.MaxValue,
             () => { }, NullLogger.Instance));
 
-        reopener.TryReopen(slot, Later);
+        recovery.TryReopen(current, Later);
 
-        RocksDatabase? forReads = slot.TryAcquire();
+        RocksDatabase? forReads = current.TryAcquire();
         Assert.NotNull(forReads);
         Assert.True(Holds(forReads, "key"));
         Assert.Throws<RocksDbException>(() => Write(forReads, "other"));
         forReads.Dispose();
-        Assert.NotNull(reopener.Fault);
+        Assert.NotNull(recovery.Fault);
 
         mended = true;
-        reopener.TryReopen(slot, Later + Later);
+        recovery.TryReopen(current, Later + Later);
 
-        Assert.Null(reopener.Fault);
-        RocksDatabase? reopened = slot.TryAcquire();
+        Assert.Null(recovery.Fault);
+        RocksDatabase? reopened = current.TryAcquire();
         Assert.NotNull(reopened);
         Write(reopened, "other");
         reopened.Dispose();
-        await slot.EmptyAsync();
+        await current.EmptyAsync();
     }
 
-    private static DatabaseRecovery Failed(DatabaseRecovery reopener)
+    private static DatabaseRecovery Failed(DatabaseRecovery recovery)
     {
-        reopener.Failed(new RocksDbException("IO error: While fsync: Input/output error"), TimeSpan.Zero);
-        return reopener;
+        recovery.Failed(new RocksDbException("IO error: While fsync: Input/output error"), TimeSpan.Zero);
+        return recovery;
     }
 
     private static void Write(RocksDatabase database, string key)

@@ -16,10 +16,10 @@ public sealed class RetryBackoffTests
         for (int i = 0; i < 9; i++)
         {
             _schedule.Failed(now);
-            TimeSpan wait = _schedule.Until(now);
+            TimeSpan wait = _schedule.TimeUntilRetry(now);
             waits.Add(wait.TotalMilliseconds);
             now += wait;
-            Assert.Equal(TimeSpan.Zero, _schedule.Until(now));
+            Assert.Equal(TimeSpan.Zero, _schedule.TimeUntilRetry(now));
         }
 
         Assert.Equal([100, 200, 400, 800, 1600, 3200, 5000, 5000, 5000], waits);
@@ -31,9 +31,9 @@ public sealed class RetryBackoffTests
         TimeSpan now = TimeSpan.FromHours(1);
         _schedule.Failed(now);
 
-        Assert.Equal(TimeSpan.FromMilliseconds(1), _schedule.Until(now + RetryBackoff.First - TimeSpan.FromMilliseconds(1)));
-        Assert.Equal(TimeSpan.Zero, _schedule.Until(now + RetryBackoff.First));
-        Assert.Equal(TimeSpan.Zero, _schedule.Until(now + TimeSpan.FromDays(1)));
+        Assert.Equal(TimeSpan.FromMilliseconds(1), _schedule.TimeUntilRetry(now + RetryBackoff.First - TimeSpan.FromMilliseconds(1)));
+        Assert.Equal(TimeSpan.Zero, _schedule.TimeUntilRetry(now + RetryBackoff.First));
+        Assert.Equal(TimeSpan.Zero, _schedule.TimeUntilRetry(now + TimeSpan.FromDays(1)));
     }
 
     [Fact]
@@ -48,6 +48,6 @@ public sealed class RetryBackoffTests
         _schedule.Succeeded();
         _schedule.Failed(now);
 
-        Assert.Equal(RetryBackoff.First, _schedule.Until(now));
+        Assert.Equal(RetryBackoff.First, _schedule.TimeUntilRetry(now));
     }
 }

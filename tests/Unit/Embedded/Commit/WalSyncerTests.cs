@@ -32,34 +32,34 @@ public sealed class WalSyncerTests : IDisposable
         (DataDirectory folder, RocksDatabase made) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
         using DataDirectory held = folder;
         await made.ReleaseAndCloseAsync();
-        CurrentDatabase slot = new(RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System));
-        DatabaseRecovery reopener = DatabaseRecovery(folder);
-        using WalSyncer syncer = new(slot, reopener, TimeSpan.FromHours(1), _metrics, TimeProvider.System);
+        CurrentDatabase current = new(RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System));
+        DatabaseRecovery recovery = DatabaseRecovery(folder);
+        using WalSyncer syncer = new(current, recovery, TimeSpan.FromHours(1), _metrics, TimeProvider.System);
 
         syncer.SyncOnce();
 
-        Assert.True(HasUnsyncedWrites(slot));
-        Assert.True(reopener.IsBroken);
+        Assert.True(HasUnsyncedWrites(current));
+        Assert.True(recovery.IsBroken);
         Assert.Equal(1, _failures.Of("sync"));
 
         syncer.SyncOnce(); // an fsync after one that failed proves nothing: it is not even tried
 
-        Assert.True(HasUnsyncedWrites(slot));
+        Assert.True(HasUnsyncedWrites(current));
         Assert.Equal(1, _failures.Of("sync"));
 
-        reopener.TakeReport(TimeSpan.Zero);
-        Assert.NotNull(reopener.Fault);
-        Assert.False(reopener.IsDue(TimeSpan.Zero));
-        Assert.True(reopener.IsDue(RetryBackoff.First));
-        reopener.TryReopen(slot, RetryBackoff.First);
-        Assert.False(reopener.IsBroken);
-        Assert.Null(reopener.Fault);
+        recovery.HandleSyncFailure(TimeSpan.Zero);
+        Assert.NotNull(recovery.Fault);
+        Assert.False(recovery.IsDue(TimeSpan.Zero));
+        Assert.True(recovery.IsDue(RetryBackoff.First));
+        recovery.TryReopen(current, RetryBackoff.First);
+        Assert.False(recovery.IsBroken);
+        Assert.Null(recovery.Fault);
 
         syncer.SyncOnce();
 
-        Assert.False(HasUnsyncedWrites(slot));
+        Assert.False(HasUnsyncedWrites(current));
         Assert.Equal(1, _failures.Of("sync"));
-        await slot.EmptyAsync();
+        await current.EmptyAsync();
     }
 
     [Fact]
@@ -68,22 +68,22 @@ public sealed class WalSyncerTests : IDisposable
         (DataDirectory folder, RocksDatabase made) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
         using DataDirectory held = folder;
         await made.ReleaseAndCloseAsync();
-        CurrentDatabase slot = new(RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System));
-        DatabaseRecovery reopener = DatabaseRecovery(folder);
+        CurrentDatabase current = new(RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System));
+        DatabaseRecovery recovery = DatabaseRecovery(folder);
         using CommitThread writer = new(
-            slot, reopener, new ValueCache(0), _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
+            current, recovery, new ValueCache(0), _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
             TimeProvider.System, NullLogger.Instance, sync: false);
-        using WalSyncer syncer = new(slot, reopener, TimeSpan.FromMilliseconds(10), _metrics, TimeProvider.System);
+        using WalSyncer syncer = new(current, recovery, TimeSpan.FromMilliseconds(10), _metrics, TimeProvider.System);
         writer.Start();
         syncer.Start();
 
-        await Eventually.TrueAsync(() => !HasUnsyncedWrites(slot), "a log on disk");
+        await Eventually.TrueAsync(() => !HasUnsyncedWrites(current), "a log on disk");
 
         Assert.False(writer.IsFailing);
         Assert.Equal(1, _failures.Of("sync"));
         await writer.StopAsync();
         syncer.Dispose();
-        await slot.EmptyAsync();
+        await current.EmptyAsync();
     }
 
     [Fact]
@@ -94,12 +94,12 @@ public sealed class WalSyncerTests : IDisposable
         RocksDatabase readOnly = RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System);
         RocksDbException failure = Assert.Throws<RocksDbException>(readOnly.SyncLog);
         await readOnly.ReleaseAndCloseAsync();
-        CurrentDatabase slot = new(made);
+        CurrentDatabase current = new(made);
         DatabaseRecovery neverOpens = new(
             () => throw failure, () => RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System), new LogCopies(folder.Database), _metrics,
             () => long.MaxValue, () => { }, NullLogger.Instance);
         using CommitThread writer = new(
-            slot, neverOpens, new ValueCache(0), _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
+            current, neverOpens, new ValueCache(0), _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
             TimeProvider.System, NullLogger.Instance, sync: false);
         writer.Start();
         Assert.Equal(StoreStatus.Ok, (await DeleteAsync()).Status);
@@ -108,7 +108,7 @@ public sealed class WalSyncerTests : IDisposable
 
         Assert.NotEqual(StoreStatus.Ok, (await DeleteAsync()).Status);
         await writer.StopAsync();
-        await slot.EmptyAsync();
+        await current.EmptyAsync();
 
         Task<WriteResult> DeleteAsync()
         {
@@ -119,9 +119,9 @@ public sealed class WalSyncerTests : IDisposable
         }
     }
 
-    private static bool HasUnsyncedWrites(CurrentDatabase slot)
+    private static bool HasUnsyncedWrites(CurrentDatabase current)
     {
-        using RocksDatabase? database = slot.TryAcquire();
+        using RocksDatabase? database = current.TryAcquire();
         return database is null or { HasUnsyncedWrites: true };
     }
 

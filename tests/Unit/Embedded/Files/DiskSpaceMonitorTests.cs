@@ -17,29 +17,29 @@ public sealed class DiskSpaceMonitorTests
     [InlineData(long.MaxValue, false)]
     public void Values_are_refused_below_the_bound(long freeBytes, bool refused)
     {
-        Assert.Equal(refused, Look(freeBytes));
+        Assert.Equal(refused, Update(freeBytes));
         Assert.Equal(refused, _guard.RefusesValues);
     }
 
     [Fact]
     public void Only_a_change_is_told_so_that_it_is_logged_once()
     {
-        Assert.True(Look(0));
-        Assert.False(Look(0));
-        Assert.False(Look(1));
-        Assert.True(Look(Bound * 2));
-        Assert.False(Look(Bound * 2));
+        Assert.True(Update(0));
+        Assert.False(Update(0));
+        Assert.False(Update(1));
+        Assert.True(Update(Bound * 2));
+        Assert.False(Update(Bound * 2));
     }
 
     [Fact]
     public void Values_are_taken_again_a_sixteenth_above_the_bound()
     {
-        Look(Bound - 1);
+        Update(Bound - 1);
 
-        Assert.False(Look(Bound));
-        Assert.False(Look(Bound + (Bound / 16) - 1));
+        Assert.False(Update(Bound));
+        Assert.False(Update(Bound + (Bound / 16) - 1));
         Assert.True(_guard.RefusesValues);
-        Assert.True(Look(Bound + (Bound / 16)));
+        Assert.True(Update(Bound + (Bound / 16)));
         Assert.False(_guard.RefusesValues);
     }
 
@@ -49,7 +49,7 @@ public sealed class DiskSpaceMonitorTests
         int changes = 0;
         for (int i = 0; i < 100; i++)
         {
-            changes += Look(Bound + (i % 2 == 0 ? -10 : 10)) ? 1 : 0;
+            changes += Update(Bound + (i % 2 == 0 ? -10 : 10)) ? 1 : 0;
         }
 
         Assert.Equal(1, changes);
@@ -60,12 +60,12 @@ public sealed class DiskSpaceMonitorTests
     {
         Assert.True(_guard.IsDue(TimeSpan.Zero));
 
-        _guard.Look(Bound, _now);
+        _guard.Update(Bound, _now);
 
         Assert.False(_guard.IsDue(_now));
         Assert.False(_guard.IsDue(_now + DiskSpaceMonitor.Interval - TimeSpan.FromTicks(1)));
         Assert.True(_guard.IsDue(_now + DiskSpaceMonitor.Interval));
     }
 
-    private bool Look(long freeBytes) => _guard.Look(freeBytes, _now += DiskSpaceMonitor.Interval);
+    private bool Update(long freeBytes) => _guard.Update(freeBytes, _now += DiskSpaceMonitor.Interval);
 }

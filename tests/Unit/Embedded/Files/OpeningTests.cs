@@ -324,7 +324,7 @@ public sealed class OpeningTests : IDisposable
 
         await using EmbeddedSessionStore store = _folder.Open();
 
-        Assert.True((await store.CheckHealthAsync(CancellationToken.None)).IsReady);
+        Assert.True((await store.CheckHealthAsync(CancellationToken.None)).IsHealthy);
     }
 
     private static string Value(int i) => $"value {i} " + new string('x', 300);

@@ -29,7 +29,7 @@ public sealed class ReadinessTests
         var store = Open();
 
         // The store is ready until its first check of the disk.
-        await Eventually.TrueAsync(async () => !(await store.CheckHealthAsync(CancellationToken.None)).IsReady, "a full disk");
+        await Eventually.TrueAsync(async () => !(await store.CheckHealthAsync(CancellationToken.None)).IsHealthy, "a full disk");
         await using var full = Server(store);
         await full.StartAsync(CancellationToken.None);
         await Eventually.TrueAsync(

@@ -63,7 +63,7 @@ internal sealed class ScriptedStore : ISessionStore
     /// <summary>Forgets everything, as a store must not.</summary>
     public void Lose() => _entries.Clear();
 
-    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) => new(StoreHealth.Ready);
+    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) => new(StoreHealth.Healthy);
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

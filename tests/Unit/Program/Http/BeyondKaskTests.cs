@@ -70,7 +70,7 @@ public sealed class BeyondKaskTests
 
     [Theory]
     [InlineData("Holdfast-TTL: 34560001", "Holdfast-TTL 34560001 exceeds limits.max_ttl 34560000")]
-    [InlineData("Holdfast-TTL: 0", "Holdfast-TTL 0 needs limits.max_ttl 0")]
+    [InlineData("Holdfast-TTL: 0", "Holdfast-TTL 0 (no expiry) is allowed only with limits.max_ttl 0")]
     [InlineData("Holdfast-TTL: 1.5", "Holdfast-TTL is not a whole number of seconds")]
     [InlineData("Holdfast-TTL: 1\r\nHoldfast-TTL: 1", "Holdfast-TTL is given more than once")]
     public async Task A_request_with_a_wrong_life_is_answered_with_the_cause(string header, string cause)

@@ -18,7 +18,7 @@ internal sealed class MemoryStore(TimeProvider time) : ISessionStore
     /// <summary>Makes a lease fail when its bytes are copied.</summary>
     public bool FailsCopying { get; set; }
 
-    public StoreHealth Readiness { get; set; } = StoreHealth.Ready;
+    public StoreHealth Readiness { get; set; } = StoreHealth.Healthy;
 
     /// <summary>Thrown when the store is asked whether it is ready.</summary>
     public Exception? ReadinessFault { get; set; }

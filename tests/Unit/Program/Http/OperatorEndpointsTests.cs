@@ -149,10 +149,10 @@ public sealed class OperatorEndpointsTests
         Assert.Equal(200, (await server.SendAsync("GET", "/healthz")).Status);
         Assert.Equal(201, (await server.SendAsync("POST", TestServer.Base + "foo", [1])).Status);
 
-        server.Store.Readiness = StoreHealth.Ready;
+        server.Store.Readiness = StoreHealth.Healthy;
         await Eventually.TrueAsync(async () => (await server.SendAsync("GET", "/readyz")).Status == 200, "ready");
 
-        server.Store.Readiness = StoreHealth.NotReady("disk full");
+        server.Store.Readiness = StoreHealth.Unhealthy("disk full");
         Assert.Equal(200, (await server.SendAsync("GET", "/readyz")).Status);
     }
 
@@ -164,9 +164,9 @@ public sealed class OperatorEndpointsTests
         await using var server = await TestServer.StartAsync(options);
         await Eventually.TrueAsync(async () => (await server.SendAsync("GET", "/readyz")).Status == 200, "ready");
 
-        server.Store.Readiness = StoreHealth.NotReady("gone");
+        server.Store.Readiness = StoreHealth.Unhealthy("gone");
         Assert.Equal(503, (await server.SendAsync("GET", "/readyz")).Status);
-        server.Store.Readiness = StoreHealth.Ready;
+        server.Store.Readiness = StoreHealth.Healthy;
         Assert.Equal(200, (await server.SendAsync("GET", "/readyz")).Status);
     }
 }

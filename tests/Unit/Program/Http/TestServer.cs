@@ -57,7 +57,7 @@ internal sealed class TestServer : IAsyncDisposable
     {
         var clock = time ?? TimeProvider.System;
         var store = new MemoryStore(clock);
-        store.Readiness = storageReady ? StoreHealth.Ready : StoreHealth.NotReady("starting");
+        store.Readiness = storageReady ? StoreHealth.Healthy : StoreHealth.Unhealthy("starting");
         var log = new LogCapture();
         var server = new HoldfastServer(options ?? Options(), _ => store, clock, adminEndpoints, log);
         await server.StartAsync(CancellationToken.None);

@@ -16,7 +16,7 @@ internal sealed record AdminError(string Title, int Status, string Detail)
 }
 
 /// <summary>Reads requests and writes answers of the admin endpoints, as JSON. Errors are problem documents.</summary>
-internal static class AdminExchange
+internal static class AdminHttp
 {
     /// <summary>Reads the body. If the body is invalid, refuses the request and returns null.</summary>
     /// <param name="example">An example of a valid body, for the error message.</param>
@@ -79,7 +79,7 @@ internal sealed class AdminGuard(string listenAddress, Func<HttpContext, bool> i
     public AdminEndpoint Protect(AdminEndpoint endpoint) => endpoint with
     {
         HandleAsync = (context, store) => FindRefusal(context) is { } refusal
-            ? AdminExchange.RefuseAsync(context, new AdminError("Forbidden", StatusCodes.Status403Forbidden, refusal))
+            ? AdminHttp.RefuseAsync(context, new AdminError("Forbidden", StatusCodes.Status403Forbidden, refusal))
             : endpoint.HandleAsync(context, store),
     };
 
