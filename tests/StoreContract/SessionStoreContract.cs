@@ -155,11 +155,12 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
     [Fact]
     public async Task Readers_beside_a_writer_see_whole_values_that_never_go_back()
     {
+        int writes = TestRun.Count(100, whenLong: 500);
         using CancellationTokenSource done = new();
         Task writer = Task.Run(
             async () =>
             {
-                for (int i = 1; i <= 500; i++)
+                for (int i = 1; i <= writes; i++)
                 {
                     await SetAsync("watched", [.. Enumerable.Repeat(BitConverter.GetBytes(i), 64).SelectMany(b => b)]);
                 }
@@ -176,7 +177,7 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
                     if (await GetAsync("watched") is { } value)
                     {
                         int now = BitConverter.ToInt32(value);
-                        Assert.InRange(now, last, 500);
+                        Assert.InRange(now, last, writes);
                         Assert.All(value.Chunk(4), part => Assert.Equal(now, BitConverter.ToInt32(part)));
                         last = now;
                     }

@@ -334,7 +334,18 @@ internal sealed class CoordinatorPool(
         }
     }
 
-    private bool HasPromptCoordinator() => Array.Exists(All, one => one.Weight > 0 && one.Promptness.IsPrompt(core.Now));
+    private bool HasPromptCoordinator()
+    {
+        foreach (Coordinator coordinator in All) // no lambda, because each waiting request of a slow cluster comes here many times
+        {
+            if (coordinator.Weight > 0 && coordinator.Promptness.IsPrompt(core.Now))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>
     /// A setup without a response is given up soon, so that a recovered host gets another one. A slow host needs more time, so the limit doubles

@@ -111,7 +111,7 @@ public sealed class HostileRedisClientTests
         Assert.Contains(Refused, replies);
         await Eventually.TrueAsync(async () => await honest.AskAsync("SET", "half", new string('x', Mebibyte)) == "+OK\r\n", "room for a large value");
 
-        string manyReads = string.Concat(Enumerable.Repeat(RedisSocket.Encode("GET", "half"), 100));
+        string manyReads = string.Concat(Enumerable.Repeat(RedisSocket.Encode("GET", "half"), TestRun.Count(10, whenLong: 100)));
         RedisSocket[] readers = await ConnectAsync();
         await Task.WhenAll(readers.Select(client => TrySendAsync(client, manyReads)));
         Assert.StartsWith("$16384\r\n", await honest.AskAsync("GET", "k"), StringComparison.Ordinal);
