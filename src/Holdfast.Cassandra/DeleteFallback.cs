@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Cassandra;
 
 /// <summary>
-/// Deletes a session in all data centres. If that fails or would take too long, a delete in the local one is enough. Cassandra sends it to the
-/// others too, and keeps hints for them.
+/// Deletes a session in all data centres. If that fails or would take too long, a delete in the local one is enough. Cassandra still forwards
+/// the delete, and keeps hints for unreachable nodes.
 /// </summary>
 /// <param name="cluster">The client.</param>
 /// <param name="everywhere">The delete at EACH_QUORUM.</param>

@@ -165,6 +165,29 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
         Assert.Equal(0, load.Requests.Count(request => !request.IsServed));
     }
 
+    /// <summary>
+    /// After an overload, a real Cassandra waits seconds for a dead replica before it reads from another one. Writes still reach a quorum. A needless
+    /// change of the data centre can return old values.
+    /// </summary>
+    [Theory]
+    [InlineData(60)]
+    [InlineData(300)]
+    public void Reads_that_wait_for_one_dead_replica_send_nothing_to_the_other_data_centre(double rate)
+    {
+        using RequestSite site = new();
+        site.Lab.Fault("kill", "eqiad-1");
+        site.Transport.Script = asked => site.Local.Contains(asked.Node) && asked is { Level: ConsistencyLevel.LocalQuorum, Timestamp: null }
+            ? Reply.Nothing.Late(5_000) : null;
+        Random random = new(1);
+        for (int key = 0; key < rate * 15; key++)
+        {
+            _ = random.Next(4) == 0 ? site.Write(key, version: 1) : site.Ask(key);
+            site.Run(1 / rate);
+        }
+
+        Assert.Equal(0, site.Transport.Since(TimeSpan.Zero).Count(asked => !site.Local.Contains(asked.Node)));
+    }
+
     /// <summary>Not a key of the load.</summary>
     private static int KeyOf(int login) => 1_000 + login;
 

@@ -14,7 +14,10 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
     /// <summary>The maximum number of coordinators that one choice compares.</summary>
     private const int SampleMax = 8;
 
+    private static readonly TimeSpan s_aboveLimitEvery = TimeSpan.FromMilliseconds(100);
+
     private int _roundRobin;
+    private TimeSpan _aboveLimitAt;
 
     /// <summary>The next coordinator; null when all have been asked.</summary>
     public Coordinator? Pick(Request request)
@@ -30,7 +33,7 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
             return preferred;
         }
 
-        return Healthy(request) ?? LastResort(request);
+        return Healthy(request) ?? LastResort(request) ?? AboveLimit(request);
     }
 
     /// <summary>True if a coordinator in service has not been asked yet and has as many requests as it can take.</summary>
@@ -117,6 +120,23 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// Reads that wait for one dead replica can fill all coordinators, and the data centre then seems lost. A write needs no particular replica. So
+    /// while nothing is served, a few writes may exceed the in-flight limit to prove a quorum.
+    /// </summary>
+    private Coordinator? AboveLimit(Request request)
+    {
+        CoordinatorPool pool = dataCenters.InUse;
+        bool isNewLocalWrite = request is { Timestamp: not null, Attempts: 0 } && request.Statement.Consistency.IsLocal();
+        if (!isNewLocalWrite || core.Now < _aboveLimitAt || pool.UnservedFor < s_aboveLimitEvery || pool.IsSlow)
+        {
+            return null;
+        }
+
+        _aboveLimitAt = core.Now + s_aboveLimitEvery;
+        return InTurn(request);
     }
 
     private Coordinator? InTurn(Request request)
