@@ -89,7 +89,7 @@ internal sealed class DatabaseRecovery(
             return;
         }
 
-        // The commit thread may block here: it has no other work, and a read takes only microseconds.
+        // The commit thread has no other work, so blocking is harmless. A read takes only microseconds.
 #pragma warning disable VSTHRD002 // not a pool thread, and no context to come back to
         current.EmptyAsync().GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002

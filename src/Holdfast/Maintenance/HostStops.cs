@@ -31,7 +31,7 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
             return NotHere(host);
         }
 
-        // This test can take seconds. It comes first, so that the clearance is written right after it was read.
+        // This test can take seconds. This step comes first, to keep the time between reading and writing the clearance short.
         var peers = asked is null ? null : await _cluster.CheckPeersAsync(asked.Address);
         var read = await store.GetAtQuorumAsync(Key, cancellationToken);
         using var value = read.Value;
