@@ -165,6 +165,22 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
         Assert.Equal(0, load.Requests.Count(request => !request.IsServed));
     }
 
+    [Theory]
+    [InlineData("900ms", "eqiad")]
+    [InlineData("1m", "codfw")]
+    public void A_pause_of_the_instance_does_not_count_against_the_local_data_centre(string localOutage, string used)
+    {
+        using RequestSite site = new();
+        SteadyLoad load = new(site, Rate);
+        site.Lab.Fault("pause", "eqiad", $"for={localOutage}");
+        site.Run(0.6);
+        site.ClientTime.Jump(seconds: 20);
+        site.Run(3);
+        load.Stop();
+
+        Assert.Equal(used, site.Cluster.DataCenterInUse);
+    }
+
     /// <summary>
     /// After an overload, a real Cassandra waits seconds for a dead replica before it reads from another one. Writes still reach a quorum. A needless
     /// change of the data centre can return old values.

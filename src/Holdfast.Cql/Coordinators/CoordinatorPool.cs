@@ -116,6 +116,9 @@ internal sealed class CoordinatorPool(
     /// <summary>A coordinator did not reach a quorum, or does not answer.</summary>
     public void NotServed() => _unservedSince ??= core.Now;
 
+    /// <summary>Takes a pause of this process out of <see cref="UnservedFor"/>.</summary>
+    public void SubtractPause(TimeSpan pause) => _unservedSince += pause < UnservedFor ? pause : UnservedFor;
+
     /// <summary>Probes every coordinator at once.</summary>
     public void HurryProbes()
     {

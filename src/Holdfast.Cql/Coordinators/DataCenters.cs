@@ -28,6 +28,9 @@ internal sealed class DataCenters
     /// <summary>When nothing has been served for this long, missing connections are opened without their usual pause.</summary>
     private static readonly TimeSpan s_reconnectAfter = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>A longer gap between two calls of <see cref="Maintain"/> means that this process was paused and could receive nothing.</summary>
+    private static readonly TimeSpan s_gapMax = TimeSpan.FromMilliseconds(200);
+
     private static readonly TimeSpan s_hintsTake = TimeSpan.FromSeconds(15);
 
     private readonly ClusterLock _core;
@@ -36,6 +39,7 @@ internal sealed class DataCenters
     private readonly Func<CoordinatorPool, ProbeRunner>? _makeProbes;
     private readonly List<ProbeRunner> _probes = [];
     private TimeSpan? _localServesSince;
+    private TimeSpan _maintainedAt;
     private bool _hasServed;
 
     /// <param name="core">The lock, and its clock.</param>
@@ -123,8 +127,15 @@ internal sealed class DataCenters
     /// <returns>True when requests go to another data centre from now on.</returns>
     public bool Maintain(bool need)
     {
+        TimeSpan gap = _core.Now - _maintainedAt;
+        _maintainedAt = _core.Now;
         foreach (CoordinatorPool pool in All)
         {
+            if (gap > s_gapMax)
+            {
+                pool.SubtractPause(gap - s_gapMax);
+            }
+
             pool.Maintain(pool == InUse && (need || pool.UnservedFor >= s_reconnectAfter));
         }
 

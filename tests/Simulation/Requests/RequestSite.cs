@@ -32,6 +32,7 @@ internal sealed class RequestSite : IDisposable
         _statements = statements ?? new Statements();
         Lab = new SimulatedLab(20_230_124, new ClusterOptions { Datacenters = [new("eqiad", nodes), new("codfw", 3)] });
         _log = new SimulationLog(Lab.Scheduler);
+        ClientTime = new JumpingTime(Lab.Time);
         Schema.Create(Lab);
         Transport = new ScriptedTransport(new LabTransport(Lab.Clients), Lab.Scheduler);
         CqlClusterOptions options = new()
@@ -61,6 +62,8 @@ internal sealed class RequestSite : IDisposable
     }
 
     public SimulatedLab Lab { get; }
+
+    public JumpingTime ClientTime { get; }
 
     public ScriptedTransport Transport { get; }
 
@@ -130,5 +133,5 @@ internal sealed class RequestSite : IDisposable
     public void Dispose() => _log.Dispose();
 
     private CqlCluster Connect(CqlClusterOptions options, IReadOnlyList<CqlStatement> statements) =>
-        new(options, statements, Lab.Time, _log.Of("client"), _meters, Transport, new Random(1));
+        new(options, statements, ClientTime, _log.Of("client"), _meters, Transport, new Random(1));
 }

@@ -1,0 +1,18 @@
+namespace Holdfast.Simulation.Tests.Client;
+
+/// <summary>The clock of a process that can be paused. The process sees a pause as a jump of its clock, during which no timer ran.</summary>
+internal sealed class JumpingTime(TimeProvider time) : TimeProvider
+{
+    private long _jumped;
+
+    public override long TimestampFrequency => time.TimestampFrequency;
+
+    public void Jump(int seconds) => _jumped += seconds * TimestampFrequency;
+
+    public override long GetTimestamp() => time.GetTimestamp() + _jumped;
+
+    public override DateTimeOffset GetUtcNow() => time.GetUtcNow();
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        time.CreateTimer(callback, state, dueTime, period);
+}
