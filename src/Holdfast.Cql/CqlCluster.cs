@@ -263,9 +263,9 @@ public sealed class CqlCluster : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-#pragma warning disable CA1849, VSTHRD103 // CancelAsync runs callbacks on another thread, and a simulation has only one
+#pragma warning disable CA1849 // CancelAsync runs callbacks on another thread, and a simulation has only one
         _closing.Cancel();
-#pragma warning restore CA1849, VSTHRD103
+#pragma warning restore CA1849
         await _ticking;
         if (_timer is not null)
         {

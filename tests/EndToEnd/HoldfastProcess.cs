@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Xunit;
 
 namespace Holdfast.Acceptance;
 
@@ -18,6 +19,9 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
         _process = process;
         _folder = folder;
     }
+
+    /// <summary>With this variable, a paused machine makes requests late instead of failing them.</summary>
+    public static (string Name, string Value) LongDeadline => ("HOLDFAST_TEST_DEADLINE_SECONDS", "59");
 
     /// <summary>Where sessions are, base URI included.</summary>
     public Uri Sessions { get; private set; } = null!;
@@ -64,7 +68,7 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
     public static async Task<HoldfastProcess> StartOnSocketAsync(string data, int port, int descriptor)
     {
         HoldfastProcess started = await StartWithAsync(
-            folder => Embedded(folder, data, "sync", "2s", port), [],
+            folder => Embedded(folder, data, "sync", "2s", port), [LongDeadline],
             "bash", "-c", $"exec 3<&{descriptor} {descriptor}<&-; LISTEN_FDS=1 LISTEN_PID=$$ exec \"$@\"", "bash");
         return await started.ReadyAsync();
     }
@@ -94,7 +98,7 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
     public static async Task<HoldfastProcess> StartOnClusterAsync(
         Cluster.ClusterOnSockets cluster, bool protection, params (string Name, string Value)[] environment)
     {
-        HoldfastProcess started = await StartUnreadyAsync(cluster, protection, "eqiad", [.. environment, ("HOLDFAST_TEST_DEADLINE_SECONDS", "60")]);
+        HoldfastProcess started = await StartUnreadyAsync(cluster, protection, "eqiad", [.. environment, LongDeadline]);
         return await started.ReadyAsync();
     }
 
@@ -122,6 +126,7 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
               protection: {(protection ? "on" : "off")}
             shutdown:
               drain: 100ms
+              timeout: 5m
             admin:
               listen_port: 0
               socket: {Path.Combine(folder.FullName, "admin.sock")}
@@ -140,6 +145,7 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
             min_free_bytes: 0
         shutdown:
           drain: {drain}
+          timeout: 5m
         admin:
           listen_port: 0
           socket: {Path.Combine(folder.FullName, "admin.sock")}
@@ -204,6 +210,7 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _process.DisposeAsync();
+        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', Output.Split('\n').TakeLast(60))); // shown if the test fails
         _folder.Delete(recursive: true);
     }
 

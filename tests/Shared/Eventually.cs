@@ -6,8 +6,6 @@ namespace Holdfast.Testing;
 internal static class Eventually
 {
 #pragma warning disable RS0030 // the one place that may limit a wait
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
-
     /// <summary>Only ends tests that hang: a slow machine, or one that stands still for a while, does not reach it.</summary>
     public static TimeSpan Limit { get; } = TimeSpan.FromMinutes(10);
 
@@ -18,12 +16,14 @@ internal static class Eventually
         long began = TimeProvider.System.GetTimestamp();
         while (!await condition())
         {
-            if (TimeProvider.System.GetElapsedTime(began) > Limit)
+            TimeSpan waited = TimeProvider.System.GetElapsedTime(began);
+            if (waited > Limit)
             {
                 throw new TimeoutException($"Never came: {what}");
             }
 
-            await Task.Delay(s_pause, TimeProvider.System);
+            // A check is often an HTTP request, so a long wait checks less often.
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 10, 20, 200)), TimeProvider.System);
         }
     }
 

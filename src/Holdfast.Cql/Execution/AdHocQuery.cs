@@ -32,7 +32,8 @@ internal sealed class AdHocQuery(bool completeInline) : PendingResponse
                 return new CqlResult(CqlOutcome.Unavailable, null, RequestExecutor.Closing);
             }
 
-            await Task.Delay(s_lookEvery, time, cancellationToken);
+            // A cancelled Task.Delay continues on the thread pool, and a simulation has only one thread.
+            await Task.Delay(s_lookEvery, time, CancellationToken.None).WaitAsync(cancellationToken);
         }
 
         try

@@ -82,7 +82,7 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
         connection.CheckHeartbeat();
         if (_reading && core.Now >= _readingUntil)
         {
-            connection.Close($"the topology was not told within {s_readingMax.TotalSeconds:0} s");
+            connection.Close($"the node did not return the topology within {s_readingMax.TotalSeconds:0} s");
         }
         else if (!_reading && core.Now >= _nextReading)
         {

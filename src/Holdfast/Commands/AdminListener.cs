@@ -100,7 +100,7 @@ internal static class AdminClient
     /// <summary>No proxy: the listener is on this machine. No time limit: some answers take as long as the disk does.</summary>
     public static HttpClient Connect(AdminListener admin)
     {
-        SocketsHttpHandler handler = new() { UseProxy = false, ConnectTimeout = TimeSpan.FromSeconds(5) };
+        SocketsHttpHandler handler = new() { UseProxy = false, ConnectTimeout = s_patience };
         if (admin.FindSocket() is { } path)
         {
             handler.ConnectCallback = async (_, cancellation) =>

@@ -21,7 +21,7 @@ namespace Holdfast.Hosting;
 internal sealed class HoldfastServer : IAsyncDisposable
 {
     /// <summary>MediaWiki gives up after three seconds.</summary>
-    private static readonly TimeSpan s_openingPatience = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan s_openingPatience = StoreFactory.TestDeadline ?? TimeSpan.FromSeconds(2.5);
 
     private readonly HoldfastOptions _options;
     private readonly Func<IServiceProvider, ISessionStore> _openStore;

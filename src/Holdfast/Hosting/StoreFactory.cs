@@ -14,10 +14,11 @@ namespace Holdfast.Hosting;
 /// <summary>Opens the store that the configuration selects.</summary>
 internal static class StoreFactory
 {
-    /// <summary>
-    /// The longest time in seconds that a request may take. Only for tests, where a paused machine must not make requests fail.
-    /// </summary>
-    private const string DeadlineVariable = "HOLDFAST_TEST_DEADLINE_SECONDS";
+    /// <summary>The longest time that a request may take. Null except in tests, where a paused machine must not fail requests.</summary>
+    public static TimeSpan? TestDeadline =>
+        int.TryParse(Environment.GetEnvironmentVariable("HOLDFAST_TEST_DEADLINE_SECONDS"), CultureInfo.InvariantCulture, out var seconds)
+            ? TimeSpan.FromSeconds(seconds)
+            : null;
 
     /// <summary>Opens the embedded store, or begins to connect to the cluster.</summary>
     public static ISessionStore Open(HoldfastOptions options, TimeProvider time, IServiceProvider services)
@@ -57,9 +58,7 @@ internal static class StoreFactory
 
     public static CqlClusterOptions Cluster(HoldfastOptions options, CassandraOptions cassandra)
     {
-        var longest = int.TryParse(Environment.GetEnvironmentVariable(DeadlineVariable), CultureInfo.InvariantCulture, out var seconds)
-            ? TimeSpan.FromSeconds(seconds)
-            : new CqlClusterOptions { ContactPoints = [], Keyspace = cassandra.Keyspace }.Deadline;
+        var longest = TestDeadline ?? new CqlClusterOptions { ContactPoints = [], Keyspace = cassandra.Keyspace }.Deadline;
         CqlClusterOptions cluster = new()
         {
             ContactPoints = cassandra.Hosts,

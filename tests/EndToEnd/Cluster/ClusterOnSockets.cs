@@ -88,12 +88,10 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
         await using CqlCluster schema = new(client, [], TimeProvider.System, NullLoggerFactory.Instance, null);
         schema.Start();
         using CancellationTokenSource patience = Eventually.CancelAtLimit();
-        string? problem = await SchemaInstaller.ApplyAsync(
-            schema,
-            [SchemaText.Keyspace("kask", [new("eqiad", 3), new("codfw", 3)]), SchemaText.Table("kask", "values")],
-            TimeProvider.System,
-            patience.Token);
-        return problem is null ? cluster : throw new InvalidOperationException(problem);
+        string[] statements = [SchemaText.Keyspace("kask", [new("eqiad", 3), new("codfw", 3)]), SchemaText.Table("kask", "values")];
+        await Eventually.TrueAsync( // a pause of this machine can end the connection
+            async () => await SchemaInstaller.ApplyAsync(schema, statements, TimeProvider.System, patience.Token) is null, "the schema");
+        return cluster;
     }
 
     /// <summary>Faults begin when the plan says, counted from now.</summary>

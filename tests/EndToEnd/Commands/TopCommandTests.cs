@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
 using Xunit;
@@ -52,25 +51,18 @@ public sealed class TopCommandTests : IDisposable
         Assert.DoesNotContain("busy", output, StringComparison.Ordinal);
     }
 
-    /// <summary>As a person has it: on a terminal, which util-linux's script gives it, drawn anew every two seconds until Ctrl-C.</summary>
+    /// <summary>The table is drawn again every two seconds until Ctrl-C.</summary>
     [Fact]
     public async Task On_a_terminal_it_draws_itself_anew_until_it_is_interrupted()
     {
-        Assert.SkipUnless(File.Exists("/usr/bin/script"), "util-linux's script is not installed");
         _folder.Write("one.yaml", Yaml);
         await using var server = HoldfastProcess.Start(_folder.Path, ["serve", "--config", "one.yaml"]);
         var (main, admin) = await server.ServingAsync();
         using HttpClient client = new();
         using CancellationTokenSource enough = new();
         var writing = OverwriteAsync(client, main, enough.Token);
-        // A shell that runs tests in the background lets them ignore Ctrl-C, and so would whatever they start.
-        var typed = $"stty cols 110 rows 40; exec env --default-signal=INT '{Path.Combine(AppContext.BaseDirectory, "holdfast")}' top --admin {admin}";
-        ProcessStartInfo start = new("/usr/bin/script", ["-q", "-e", "-c", typed, "/dev/null"])
-        {
-            WorkingDirectory = _folder.Path, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-        };
-        start.Environment["TERM"] = "xterm-256color";
-        using var top = Process.Start(start)!;
+        using HoldfastOnTerminal terminal = new($"top --admin {admin}", columns: 110, rows: 40);
+        var top = terminal.Process;
         using CancellationTokenSource ceiling = Eventually.CancelAtLimit();
         try
         {
@@ -95,10 +87,6 @@ public sealed class TopCommandTests : IDisposable
         {
             await enough.CancelAsync();
             await writing;
-            if (!top.HasExited)
-            {
-                top.Kill(entireProcessTree: true);
-            }
         }
     }
 
@@ -123,6 +111,7 @@ public sealed class TopCommandTests : IDisposable
         while (!enough.IsCancellationRequested)
         {
             using var answer = await client.PostAsync(Session(main, "busy"), new ByteArrayContent(new byte[2_048]), CancellationToken.None);
+            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, CancellationToken.None);
         }
     }
 }

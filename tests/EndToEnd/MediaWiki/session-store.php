@@ -5,6 +5,7 @@
 $wgServer = getenv( 'WIKI_SERVER' );
 require __DIR__ . '/../../../examples/mediawiki/LocalSettings.php';
 $wgObjectCaches['kask']['url'] = getenv( 'WIKI_SESSION_STORE' );
+$wgObjectCaches['kask']['connTimeout'] = $wgObjectCaches['kask']['reqTimeout'] = 600; // seconds; this machine may pause
 
 $wgRateLimits = [];
 $wgPasswordAttemptThrottle = [];

@@ -109,7 +109,7 @@ public sealed partial class RestartTests
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(16);
         await using HoldfastProcess a = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true);
         await using HoldfastProcess b = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true);
-        await using HoldfastProcess remote = await HoldfastProcess.StartUnreadyAsync(cluster, protection: true, "codfw");
+        await using HoldfastProcess remote = await HoldfastProcess.StartUnreadyAsync(cluster, protection: true, "codfw", HoldfastProcess.LongDeadline);
         await remote.WaitUntilReadyAsync();
         using TemporaryFolder folder = new();
         int port = Ports.Free();
@@ -164,6 +164,8 @@ public sealed partial class RestartTests
         }
 
         string configuration = folder.Write("haproxy.cfg", example
+            .Replace("timeout connect 1s", "timeout connect 10m", StringComparison.Ordinal) // this machine may pause
+            .Replace("timeout server 10s", "timeout server 10m", StringComparison.Ordinal)
             .Replace("10.0.0.1:8080", $"127.0.0.1:{a}", StringComparison.Ordinal)
             .Replace("10.0.0.2:8080", $"127.0.0.1:{b}", StringComparison.Ordinal)
             .Replace("127.0.0.1:8080", $"127.0.0.1:{port}", StringComparison.Ordinal));
@@ -181,6 +183,9 @@ public sealed partial class RestartTests
     /// <summary>Eight users that write and read their sessions until they are disposed of. Disposing throws if a request failed.</summary>
     private sealed class UsersOfOnePort : IAsyncDisposable
     {
+        // Without a pause, these users take all processors from the other tests.
+        private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(TestRun.Count(20, whenLong: 0));
+
         private readonly HttpClient _http = new();
         private readonly int _port;
         private readonly Task[] _users;
@@ -216,6 +221,7 @@ public sealed partial class RestartTests
                 Assert.Equal(HttpStatusCode.Created, stored.StatusCode);
                 Assert.Equal($"value {i}", await _http.GetStringAsync(session));
                 Interlocked.Increment(ref _served);
+                await Task.Delay(s_pause, TimeProvider.System);
             }
         }
     }

@@ -11,7 +11,7 @@ public sealed class StatusPageTests
     private const string Browser = "/usr/bin/chromium";
 
     [Fact]
-    [Trait("Run", "long")]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task It_names_a_host_that_came_back_without_its_peers()
     {
         ForeignProgram.SkipUnlessInstalled(Browser);
@@ -24,7 +24,7 @@ public sealed class StatusPageTests
     }
 
     [Fact]
-    [Trait("Run", "long")]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task It_shows_the_disk_of_an_embedded_store()
     {
         ForeignProgram.SkipUnlessInstalled(Browser);

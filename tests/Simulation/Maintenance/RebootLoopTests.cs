@@ -73,14 +73,7 @@ public sealed class RebootLoopTests(ITestOutputHelper output)
                 // The next question goes to the other instance: both must know of the host that is away.
                 Task<StopAnswer> asking = instances[dataCenter].ElementAt(question % 2).AskAsync(host, claim: true, CancellationToken.None);
                 Visit(TimeSpan.FromSeconds(5));
-
-                // A host without power does not answer at all. The thread pool runs a part of the question, in real time.
-                for (int second = 5; second < 10 && !asking.IsCompleted; second++)
-                {
-                    await Task.WhenAny(asking, Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, TestContext.Current.CancellationToken));
-                    Visit(asking.IsCompleted ? TimeSpan.Zero : s_second);
-                }
-
+                Visit(TimeSpan.FromSeconds(asking.IsCompleted ? 0 : 5)); // a host without power does not answer at all
                 Assert.True(asking.IsCompleted, "no answer in 10 s");
                 if ((await asking).Verdict == StopVerdict.Yes)
                 {

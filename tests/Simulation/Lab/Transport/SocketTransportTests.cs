@@ -40,8 +40,7 @@ public sealed class SocketTransportTests
         Assert.Equal(SocketError.ConnectionReset, reset.SocketErrorCode);
         await AssertRefusedAsync(lab);
         await lab.StartNodeAsync(0);
-        await AssertRefusedAsync(lab);
-        await lab.UntilOpenAsync(0, stop);
+        await AssertRefusedUntilOpenAsync(lab);
         using var again = await lab.ConnectAsync(0, stop);
         Assert.Equal(0x06, await OpcodeOfAnswerAsync(again));
     }
@@ -60,8 +59,7 @@ public sealed class SocketTransportTests
         await lab.StartNodeAsync(0);
         var reset = await Assert.ThrowsAsync<SocketException>(() => socket.ReceiveAsync(new byte[1], stop).AsTask());
         Assert.Equal(SocketError.ConnectionReset, reset.SocketErrorCode);
-        await AssertRefusedAsync(lab);
-        await lab.UntilOpenAsync(0, stop);
+        await AssertRefusedUntilOpenAsync(lab);
         using var again = await lab.ConnectAsync(0, stop);
         Assert.Equal(0x06, await OpcodeOfAnswerAsync(again));
     }
@@ -182,6 +180,22 @@ public sealed class SocketTransportTests
         var refused = await Assert.ThrowsAsync<SocketException>(() => lab.ConnectAsync(0, stop));
         Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode);
     }
+
+    private Task AssertRefusedUntilOpenAsync(SocketLab lab) => Eventually.TrueAsync(
+        async () =>
+        {
+            try
+            {
+                using var socket = await lab.ConnectAsync(0, stop);
+                Assert.True(await lab.IsOpenAsync(0), "a node accepted a client before the end of its start");
+                return true;
+            }
+            catch (SocketException refused) when (refused.SocketErrorCode == SocketError.ConnectionRefused)
+            {
+                return false;
+            }
+        },
+        "a node that accepts clients");
 
     private static async Task AssertSilentAsync(Func<CancellationToken, Task> attempt)
     {

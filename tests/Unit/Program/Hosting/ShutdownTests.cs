@@ -69,7 +69,9 @@ public sealed class ShutdownTests
     [Fact]
     public async Task What_is_in_flight_when_the_drain_ends_is_finished_and_the_store_is_closed_after_it()
     {
-        await using var server = await TestServer.StartAsync();
+        var options = TestServer.Options();
+        options.Shutdown.Timeout = Eventually.Limit;
+        await using var server = await TestServer.StartAsync(options);
         var arrived = new TaskCompletionSource();
         var release = new TaskCompletionSource();
         server.Store.Intercept = async _ =>
