@@ -6,7 +6,21 @@ namespace Holdfast.Simulation.Tests;
 /// <summary>Every incident by name, each with two instances whose clocks differ by 2 ms, one on protocol v5 and one on v4.</summary>
 public sealed class IncidentTests(ITestOutputHelper output)
 {
-    public static TheoryData<string> Names => [.. IncidentCatalog.All.Select(incident => incident.Name)];
+    /// <summary>Only <c>./test --long</c> plays these. Each is a long variant of another incident, or of <c>RebootLoopTests</c>.</summary>
+    private static readonly string[] s_longReplays =
+    [
+        "nodes are rebooted in turn and rejoin blind",
+        "more nodes than replicas, rebooted in turn, and blind",
+        "blind for ever",
+        "rejoins blind to some peers only",
+        "everybody is blind to some",
+        "everybody answers late",
+        "everybody loses power",
+        "a node goes",
+    ];
+
+    public static TheoryData<string> Names =>
+        [.. IncidentCatalog.All.Except(TestRun.IsLong ? [] : s_longReplays.Select(IncidentCatalog.Named)).Select(incident => incident.Name)];
 
     [Theory]
     [MemberData(nameof(Names))]

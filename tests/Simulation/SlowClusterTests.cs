@@ -26,7 +26,8 @@ public sealed class SlowClusterTests(ITestOutputHelper output)
         ["300 to 800 ms, 300 requests a second"] = new(300, Delay),
     };
 
-    public static TheoryData<string> Names => [.. s_all.Keys];
+    /// <summary>The highest rate takes the most time, so only <c>./test --long</c> compares it.</summary>
+    public static TheoryData<string> Names => [.. s_all.Keys.Where(name => TestRun.IsLong || s_all[name].Rate < 700)];
 
     [Theory]
     [MemberData(nameof(Names))]

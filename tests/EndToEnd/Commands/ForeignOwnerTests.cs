@@ -32,7 +32,8 @@ public sealed class ForeignOwnerTests : IDisposable
             using var stored = await client.PostAsync(new Uri(main, "/sessions/v1/key"), new ByteArrayContent([7]));
             Assert.Equal(HttpStatusCode.Created, stored.StatusCode);
         });
-        foreach (var what in (string[])["", "FORMAT", "LOCK", "sessions", "sessions/CURRENT", "sessions/MANIFEST-*", "sessions/*.log"])
+        string[] paths = ["", "sessions/*.log", "FORMAT", "LOCK", "sessions", "sessions/CURRENT", "sessions/MANIFEST-*"];
+        foreach (var what in paths.Take(TestRun.Count(2, whenLong: paths.Length)))
         {
             var path = Find(what);
             var mode = Mode(path, UnixFileMode.None);

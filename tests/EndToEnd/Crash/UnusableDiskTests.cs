@@ -43,6 +43,7 @@ public sealed class UnusableDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Too_few_open_files()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/prlimit"), "needs prlimit");
@@ -56,7 +57,7 @@ public sealed class UnusableDiskTests : IDisposable
 
         // Fewer and fewer, so that every step of opening is the one that fails: whichever it is, nothing is called damaged.
         int told = 0;
-        for (int files = enough; files > enough - TestRun.Count(4, whenLong: 24); files--)
+        for (int files = enough; files > enough - 24; files--)
         {
             string limit = files.ToString(CultureInfo.InvariantCulture);
             (int ExitCode, string Output)? refusal =

@@ -28,7 +28,7 @@ public sealed partial class RestartTests
             string data = folder.Combine("data");
             HoldfastProcess running = await HoldfastProcess.StartOnSocketAsync(data, port, inherited);
             await using UsersOfOnePort users = new(port, keepsConnections);
-            for (int restart = 0; restart < 2; restart++)
+            for (int restart = 0; restart < TestRun.Count(1, whenLong: 2); restart++)
             {
                 await users.ServedMoreAsync();
                 running.Signal(HoldfastProcess.SigTerm);
