@@ -16,7 +16,6 @@ public sealed class IncidentTests(ITestOutputHelper output)
         "everybody is blind to some",
         "everybody answers late",
         "everybody loses power",
-        "a node goes",
     ];
 
     public static TheoryData<string> Names =>

@@ -181,6 +181,23 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
         Assert.Equal(used, site.Cluster.DataCenterInUse);
     }
 
+    [Fact]
+    public void A_pause_of_the_instance_does_not_shorten_the_wait_for_hints()
+    {
+        using RequestSite site = new();
+        SteadyLoad load = new(site, Rate);
+        site.Lab.Fault("pause", "eqiad");
+        site.Lab.Fault("pause", "codfw", "for=4s");
+        site.Run(7);
+        site.ClientTime.Jump(seconds: 8);
+        site.Run(2);
+        Assert.Equal("eqiad", site.Cluster.DataCenterInUse);
+
+        site.Run(15);
+        load.Stop();
+        Assert.Equal("codfw", site.Cluster.DataCenterInUse);
+    }
+
     /// <summary>
     /// After an overload, a real Cassandra waits seconds for a dead replica before it reads from another one. Writes still reach a quorum. A needless
     /// change of the data centre can return old values.

@@ -48,6 +48,7 @@ internal sealed class CoordinatorPool(
     private ProbeKeys? _probeKeys;
     private TimeSpan _slowUntil;
     private TimeSpan? _unservedSince;
+    private TimeSpan _paused;
     private bool _closed;
 
     public ClusterHealth Health { get; } = new(connections.Cluster.Health, random);
@@ -70,8 +71,11 @@ internal sealed class CoordinatorPool(
     /// <summary>For a remote data centre: when it began to serve; null while it does not serve.</summary>
     public TimeSpan? ServesSince { get; set; }
 
-    /// <summary>The time since requests and probes began to fail; zero after a success.</summary>
-    public TimeSpan UnservedFor => core.Now - (_unservedSince ?? core.Now);
+    /// <summary>When requests and probes began to fail; now after a success.</summary>
+    public TimeSpan UnservedSince => _unservedSince ?? core.Now;
+
+    /// <summary>The time since <see cref="UnservedSince"/>, without the pauses of this process.</summary>
+    public TimeSpan UnservedFor => core.Now - UnservedSince - _paused;
 
     public TimeSpan LastServed { get; private set; }
 
@@ -108,7 +112,7 @@ internal sealed class CoordinatorPool(
     }
 
     /// <summary>A coordinator reached a quorum of its data centre.</summary>
-    public void Served() => (_unservedSince, LastServed) = (null, core.Now);
+    public void Served() => (_unservedSince, _paused, LastServed) = (null, TimeSpan.Zero, core.Now);
 
     /// <summary>A coordinator served a late request. A data centre that hangs serves none.</summary>
     public void ServedLate() => _slowUntil = HasPromptCoordinator() ? _slowUntil : core.Now + _options.Deadline;
@@ -116,8 +120,12 @@ internal sealed class CoordinatorPool(
     /// <summary>A coordinator did not reach a quorum, or does not answer.</summary>
     public void NotServed() => _unservedSince ??= core.Now;
 
-    /// <summary>Takes a pause of this process out of <see cref="UnservedFor"/>.</summary>
-    public void SubtractPause(TimeSpan pause) => _unservedSince += pause < UnservedFor ? pause : UnservedFor;
+    /// <summary>A pause of this process has just ended. It does not add to <see cref="UnservedFor"/>, nor end <see cref="IsSlow"/>.</summary>
+    public void SubtractPause(TimeSpan pause)
+    {
+        _paused += pause < UnservedFor ? pause : UnservedFor;
+        _slowUntil = TimeSpan.FromTicks(Math.Min((_slowUntil + pause).Ticks, (core.Now + _options.Deadline).Ticks));
+    }
 
     /// <summary>Probes every coordinator at once.</summary>
     public void HurryProbes()

@@ -28,7 +28,7 @@ internal sealed class DataCenters
     /// <summary>When nothing has been served for this long, missing connections are opened without their usual pause.</summary>
     private static readonly TimeSpan s_reconnectAfter = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A longer gap between two calls of <see cref="Maintain"/> means that this process was paused and could receive nothing.</summary>
+    /// <summary>If two calls of <see cref="Maintain"/> are further apart than this, the process was paused and could receive nothing.</summary>
     private static readonly TimeSpan s_gapMax = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan s_hintsTake = TimeSpan.FromSeconds(15);
@@ -203,9 +203,9 @@ internal sealed class DataCenters
 
     /// <summary>True if the data centre was not lost together with the local one, or has had time to get the writes that it missed.</summary>
     private bool HasAllWrites(CoordinatorPool pool) => pool.ServesSince is { } since && HasServedSinceLoss(pool)
-        && (!_hasServed || since <= _core.Now - Local.UnservedFor || _core.Now - since >= s_hintsTake);
+        && (!_hasServed || since <= Local.UnservedSince || _core.Now - since >= s_hintsTake);
 
-    private bool HasServedSinceLoss(CoordinatorPool pool) => pool.LastServed > _core.Now - Local.UnservedFor;
+    private bool HasServedSinceLoss(CoordinatorPool pool) => pool.LastServed > Local.UnservedSince;
 
     private static bool Serves(CoordinatorPool pool) => pool.UpCount > 0 && pool.UnservedFor < s_lostAfter;
 }

@@ -149,7 +149,7 @@ internal sealed class ClusterHealth
     /// <summary>A live request succeeded through the coordinator.</summary>
     /// <param name="id">The coordinator.</param>
     /// <param name="set">The replica set it was for.</param>
-    /// <param name="latency">How long it took; null if it depends on another data centre.</param>
+    /// <param name="latency">The duration of the attempt; null if another data centre took part.</param>
     /// <param name="now">The present moment.</param>
     public void Succeeded(HostId id, ReplicaSetId set, TimeSpan? latency, TimeSpan now)
     {

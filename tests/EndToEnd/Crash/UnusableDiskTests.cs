@@ -55,7 +55,7 @@ public sealed class UnusableDiskTests : IDisposable
             enough = Directory.GetFiles($"/proc/{server.Id}/fd").Length;
         }
 
-        // Fewer and fewer, so that every step of opening is the one that fails: whichever it is, nothing is called damaged.
+        // Each limit makes a different step of the start fail. No error message may say that the data is damaged.
         int told = 0;
         for (int files = enough; files > enough - 24; files--)
         {

@@ -20,7 +20,6 @@ internal static class IncidentCatalog
     };
 
     // Only ./test --long plays the long incidents in full.
-    private static readonly int s_reboots = TestRun.Count(2, whenLong: 6);
     private static readonly int s_blindMinutes = TestRun.Count(4, whenLong: 15);
 
     public static IReadOnlyList<Incident> All { get; } =
@@ -29,13 +28,13 @@ internal static class IncidentCatalog
         {
             Lasts = Minutes(6), Site = s_busy, Bars = [Bars.OutAtLast("eqiad-1"), Bars.Left("eqiad-1", 1)],
         },
-        new("nodes are rebooted in turn and rejoin blind", FaultPlan.InTurn(Nodes("eqiad", 3).Concat(Nodes("codfw", 3)).Take(s_reboots), Seconds(150), "rejoin-blind", "down=20s", "for=60s"))
+        new("nodes are rebooted in turn and rejoin blind", FaultPlan.InTurn(Nodes("eqiad", 3).Concat(Nodes("codfw", 3)), Seconds(150), "rejoin-blind", "down=20s", "for=60s"))
         {
-            Lasts = Minutes((2.5 * s_reboots) + 2), Site = s_busy, Bars = [Bars.EvenAtLast()],
+            Lasts = Minutes(17), Site = s_busy, Bars = [Bars.EvenAtLast()],
         },
-        new("more nodes than replicas, rebooted in turn, and blind", FaultPlan.InTurn(Nodes("eqiad", s_reboots), Seconds(150), "rejoin-blind", "down=20s", "for=60s"))
+        new("more nodes than replicas, rebooted in turn, and blind", FaultPlan.InTurn(Nodes("eqiad", 6), Seconds(150), "rejoin-blind", "down=20s", "for=60s"))
         {
-            Lasts = Minutes((2.5 * s_reboots) + 2), Site = s_busy with { NodesPerDataCenter = 6 }, Bars = [Bars.EvenAtLast()],
+            Lasts = Minutes(17), Site = s_busy with { NodesPerDataCenter = 6 }, Bars = [Bars.EvenAtLast()],
         },
         new("blind for ever", At(5, "rejoin-blind", "eqiad-2", "down=20s", "stuck=true")) { Lasts = Minutes(s_blindMinutes), Bars = [Bars.OutAtLast("eqiad-2")] },
         new("blind for many minutes", At(5, "rejoin-blind", "eqiad-2", "down=20s", $"for={s_blindMinutes}m")) { Lasts = Seconds((s_blindMinutes * 60) + 80), Bars = [Bars.EvenAtLast()] },

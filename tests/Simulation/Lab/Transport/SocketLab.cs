@@ -57,14 +57,6 @@ internal sealed class SocketLab : IAsyncDisposable
 
     public Task<bool> IsOpenAsync(int node) => driver.InvokeAsync(() => Cluster.Nodes[node].Process is { IsOpen: true });
 
-    public async Task UntilOpenAsync(int node, CancellationToken stop)
-    {
-        while (!await IsOpenAsync(node))
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, stop);
-        }
-    }
-
     public async Task<Socket> ConnectAsync(int node, CancellationToken stop)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
