@@ -19,7 +19,7 @@ internal enum Operation
     /// <summary>Reads of keys that were never stored.</summary>
     GetMiss,
 
-    /// <summary>Writes, with a life of a day.</summary>
+    /// <summary>Writes, with a TTL of one day.</summary>
     Post,
 
     /// <summary>Writes of every key once, in order, to fill a store.</summary>

@@ -40,9 +40,9 @@ internal static class ClusterRounds
         Compare(document, full, rateBar: 1, p99Bar: null);
         document.Figures($"Both at {rate:N0} requests/s", same);
         Compare(document, same, rateBar: null, p99Bar: 1);
-        document.Paragraph($"While they went as fast as they could, the lab's nodes used {nodes.TotalSeconds:F0} s of processor time "
-            + $"and the contestants {all.Sum(one => full[one.Name].Sum(sample => sample.Processor.TotalSeconds)):F0} s in the rounds: "
-            + "where both ask the same of the nodes, the nodes bound the rate of both.");
+        document.Paragraph($"At full load the simulated nodes used {nodes.TotalSeconds:F0} s of processor time "
+            + $"and the contestants {all.Sum(one => full[one.Name].Sum(sample => sample.Processor.TotalSeconds)):F0} s. "
+            + "So the nodes limit the rate of both contestants.");
         return document;
     }
 
@@ -69,14 +69,14 @@ internal static class ClusterRounds
     };
 
     private static string Method(ClusterRun run, Operation operation) =>
-        $"{(operation == Operation.Post ? "POST with a life of a day" : "GET")} on 32 connections that stay open; "
+        $"{(operation == Operation.Post ? "POST with a TTL of one day" : "GET")} on 32 connections that stay open; "
         + $"{run.Settings.Sessions.ValueBytes} B values, {run.Settings.Sessions.Count:N0} keys drawn evenly; {Nodes} nodes of the lab in one "
-        + "process, one data centre, replication 3, LOCAL_QUORUM, native protocol v5 for Holdfast and v4, gocql's highest, for the peer. "
+        + "process, one data centre, replication 3, LOCAL_QUORUM. Holdfast uses native protocol v5. The peer uses v4, because gocql has no v5. "
         + $"{run.Settings.Rounds} rounds of {run.Settings.RoundLength.TotalSeconds:0.#} s a contestant after a warm-up, in turn, the order "
         + "changing from round to round, all up throughout; every answer's status, length and value is checked. Processor time is the "
         + "service's own, by the kernel (`/proc/PID/stat`). Figures are medians over rounds; ratios are taken within a round, and their "
         + "interval is Student's on their logarithms. Holdfast runs twice: the ratio of the two is the noise. Holdfast has health, "
-        + "routing and all metrics on; the peer (`bench/peers/gocql-http`) has none, and Kask's own metrics would cost it more. At the "
+        + "routing and all metrics on. The peer (`bench/peers/gocql-http`) has no metrics, unlike Kask. At the "
         + "fixed rate a latency counts from the moment its request was due.";
 }
 

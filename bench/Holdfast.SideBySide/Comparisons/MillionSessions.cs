@@ -49,8 +49,8 @@ internal static class MillionSessions
         document.Paragraph($"GET at full load: {full.Median:N0}/s ({full.Least:N0}–{full.Greatest:N0}); at half of it: p50 "
             + $"{Spread.Of(half.Select(s => s.P50Ms)).Median:F2} ms, CPU {Spread.Of(half.Select(s => s.ProcessorUs)).Median:F1} µs. GET of "
             + $"unknown keys at full load: {missFull:N0}/s; at half of it: p99 {missHalf.P99Ms:F2} ms.");
-        document.Paragraph($"Directly after the start RocksDB sorts what was just written: for {settled.TotalSeconds:F0} s more it used the "
-            + $"processor without being asked anything. In that time, at {UnsettledRate:N0} GET/s, p99 was {unsettled.P99Ms:F1} ms. The "
+        document.Paragraph($"After the start RocksDB compacts the new files. For {settled.TotalSeconds:F0} s the server used the "
+            + $"processor although no requests came. In that time, at {UnsettledRate:N0} GET/s, p99 was {unsettled.P99Ms:F1} ms. The "
             + "figures below are of the time after it.");
         document.BeginBars();
         document.AtMost(
@@ -60,6 +60,10 @@ internal static class MillionSessions
         document.AtMost("p99 GET at half the full rate, ms", p99, P99MaxMs);
         document.Paragraph($"Of the resident memory after all reads, {MiB(holdfast.Resident("RssAnon")):F0} MiB is the process's own and "
             + $"{MiB(holdfast.Resident("RssFile")):F0} MiB are mapped files.");
+        await holdfast.KillAsync();
+        var recovery = await RecoverAsync(run, settings);
+        document.Paragraph($"Start to ready after SIGKILL at the end of a round of writes: {recovery.Median:F2} s "
+            + $"({recovery.Least:F2}–{recovery.Greatest:F2}).");
         return document;
 
         Sample One(int round, Operation operation, double rate) =>
@@ -85,6 +89,20 @@ internal static class MillionSessions
         }
 
         return new Filled(load, filled, MiB(holdfast.Resident("VmRSS")));
+    }
+
+    /// <summary>The seconds of five starts that have to read the log of a killed server.</summary>
+    private static async Task<Spread> RecoverAsync(ComparisonRun run, RunSettings settings)
+    {
+        var starts = new List<double>();
+        for (var i = 0; i <= 5; i++)
+        {
+            await using var holdfast = await StartAsync(run, starts);
+            _ = PairedRounds.One(holdfast, settings, Operation.Post, round: 3000 + i);
+            await holdfast.KillAsync();
+        }
+
+        return Spread.Of(starts.Skip(1)); // no writes came before the first start
     }
 
     private static async Task<Contestant> StartAsync(ComparisonRun run, List<double> starts)

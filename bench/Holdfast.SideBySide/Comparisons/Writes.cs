@@ -14,13 +14,13 @@ internal static class Writes
 
     public static Task<Document> RelaxedAsync(ComparisonRun run) => RunAsync(
         run, "Writes, relaxed", "relaxed", appendAlways: false, bar: 1,
-        "`durability: relaxed` (in the kernel's hands when acknowledged), Redis's default (in the process's memory, no file)");
+        "`durability: relaxed` (written without fsync), Redis in memory only");
 
     private static async Task<Document> RunAsync(
         ComparisonRun run, string title, string durability, bool appendAlways, double bar, string setting)
     {
         var document = run.Begin(
-            title, $"POST with a life of a day; {setting}, snapshots and log rewrites of Redis off; data on {run.Disk}");
+            title, $"POST with a TTL of one day; {setting}. Redis takes no snapshots and does not rewrite its log. Data on {run.Disk}");
         await using var field = await Field.StartAsync(run.Starter, durability, appendAlways);
         PairedRounds.Fill(field.All, run.Settings);
         var before = await BatchCount.ReadAsync(field.Holdfast);

@@ -19,6 +19,8 @@ internal sealed class Contestant(string name, Dialect dialect, int port, IReadOn
 
     public long Resident(string kind) => processes.Sum(process => process.Resident(kind));
 
+    public Task KillAsync() => Task.WhenAll(processes.Select(process => process.KillAsync()));
+
     public async ValueTask DisposeAsync()
     {
         foreach (var process in processes)

@@ -119,6 +119,12 @@ internal sealed class ServerProcess : IAsyncDisposable
         _process.Dispose();
     }
 
+    public Task KillAsync()
+    {
+        _process.Kill();
+        return _process.WaitForExitAsync();
+    }
+
     /// <summary>A port that was free a moment ago.</summary>
     public static int FreePort()
     {
