@@ -67,8 +67,8 @@ public sealed class CassandraSessionStore : ISessionStore
     internal long DeletesLocalOnly => _deleteFallback?.LocalOnly ?? 0;
 
     /// <inheritdoc/>
-    public async ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) => ToReadResult(
-        await Cluster.ExecuteAsync(_statements.Get, new SessionValues(key), null, cancellationToken).ConfigureAwait(false), cancellationToken);
+    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) =>
+        ToReadResultAsync(Cluster.ExecuteAsync(_statements.Get, new SessionValues(key), null, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<WriteResult> SetAsync(
@@ -80,8 +80,8 @@ public sealed class CassandraSessionStore : ISessionStore
     }
 
     /// <summary>As <see cref="GetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
-    public async ValueTask<ReadResult> GetAtQuorumAsync(SessionKey key, CancellationToken cancellationToken) => ToReadResult(
-        await Cluster.ExecuteAsync(_statements.GetAtQuorum, new SessionValues(key), null, cancellationToken).ConfigureAwait(false), cancellationToken);
+    public ValueTask<ReadResult> GetAtQuorumAsync(SessionKey key, CancellationToken cancellationToken) =>
+        ToReadResultAsync(Cluster.ExecuteAsync(_statements.GetAtQuorum, new SessionValues(key), null, cancellationToken), cancellationToken);
 
     /// <summary>As <see cref="SetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
     public async ValueTask<WriteResult> SetAtQuorumAsync(SessionKey key, byte[] value, SessionTtl ttl, CancellationToken cancellationToken)
@@ -138,10 +138,11 @@ public sealed class CassandraSessionStore : ISessionStore
         _closing.Dispose();
     }
 
-    /// <summary>Converts the result of a read.</summary>
+    /// <summary>Waits for a read and converts its result.</summary>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
-    internal ReadResult ToReadResult(in CqlResult result, CancellationToken cancellationToken)
+    internal async ValueTask<ReadResult> ToReadResultAsync(ValueTask<CqlResult> read, CancellationToken cancellationToken)
     {
+        CqlResult result = await read.ConfigureAwait(false);
         if (result.Outcome != CqlOutcome.Success)
         {
             return ReadResult.Unavailable(ReasonOf(result, cancellationToken));
@@ -156,7 +157,7 @@ public sealed class CassandraSessionStore : ISessionStore
 
         if (SessionRow.WriteTime(rows) is { } written)
         {
-            Cluster.ObserveTimestamp(written);
+            await Cluster.ObserveTimestampAsync(written).ConfigureAwait(false);
         }
 
         return ReadResult.Found(new CassandraSessionValue(rows));
@@ -215,6 +216,7 @@ public sealed class CassandraSessionStore : ISessionStore
         CqlResult read = await Cluster.ExecuteAsync(_statements.GetWriteTime, key, null, _deadline / 8, cancellationToken).ConfigureAwait(false);
         using CqlRows? row = read.Rows;
         long written = row is not null && row.Read() ? SessionRow.WriteTime(row, column: 0) ?? 0 : 0;
+        await Cluster.ObserveTimestampAsync(written).ConfigureAwait(false); // the next write of this instance must win
         return Math.Max(Cluster.NextTimestamp(), written + TimestampGenerator.AfterRead);
     }
 }

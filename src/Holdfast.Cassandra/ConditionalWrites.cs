@@ -39,7 +39,7 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
             return WriteResult.Unavailable("Cassandra returned no write time");
         }
 
-        cluster.ObserveTimestamp(written);
+        await cluster.ObserveTimestampAsync(written).ConfigureAwait(false);
         SessionValues renewed = new(key, new ReadOnlySequence<byte>(row.Column(0).ToArray()), ttl.WithMargin);
         return CassandraSessionStore.ToWriteResult(
             await execute(statements.Set, renewed, written + 1, cancellationToken).ConfigureAwait(false), cancellationToken);

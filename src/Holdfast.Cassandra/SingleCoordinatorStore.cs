@@ -9,8 +9,8 @@ internal sealed class SingleCoordinatorStore(CassandraSessionStore store, Sessio
 {
     private readonly CqlCluster _cluster = store.Cluster;
 
-    public async ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) => store.ToReadResult(
-        await ExecuteAsync(statements.Get, new SessionValues(key), null, cancellationToken).ConfigureAwait(false), cancellationToken);
+    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) =>
+        store.ToReadResultAsync(ExecuteAsync(statements.Get, new SessionValues(key), null, cancellationToken), cancellationToken);
 
     public async ValueTask<WriteResult> SetAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) => CassandraSessionStore.ToWriteResult(

@@ -115,8 +115,8 @@ public sealed class CqlCluster : IAsyncDisposable
     /// <summary>A timestamp for a new write or delete: microseconds since 1970, never going back in this process.</summary>
     public long NextTimestamp() => Core.Timestamps.Next();
 
-    /// <summary>A read returned a value with this write time. The next writes get later timestamps.</summary>
-    public void ObserveTimestamp(long writeTime) => Core.Timestamps.Observe(writeTime);
+    /// <inheritdoc cref="Execution.TimestampGenerator.ObserveAsync"/>
+    public ValueTask ObserveTimestampAsync(long timestamp) => Core.Timestamps.ObserveAsync(timestamp);
 
     /// <summary>Executes a prepared statement within its deadline. Errors of the cluster are in the result, not thrown.</summary>
     /// <param name="statement">A statement that the constructor got.</param>

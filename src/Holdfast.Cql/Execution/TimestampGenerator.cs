@@ -45,10 +45,33 @@ public sealed class TimestampGenerator
         }
     }
 
-    /// <summary>A read returned a value with this timestamp.</summary>
-    public void Observe(long timestamp)
+    /// <summary>
+    /// A read returned a value with this timestamp. When the task has ended, new timestamps are at least <see cref="AfterRead"/> later.
+    /// A timestamp that is more than <see cref="TrustAhead"/> ahead of the clock is ignored.
+    /// </summary>
+    /// <remarks>
+    /// Before it moves the timestamps ahead of the clock, the task waits for at least 1 ms. Without the wait, a fast loop of writes and reads
+    /// would advance the timestamps faster than the clock. Writes of this process would then hide later writes of other instances.
+    /// </remarks>
+    public async ValueTask ObserveAsync(long timestamp)
     {
-        if (timestamp > Clock() + (TrustAhead.Ticks / TimeSpan.TicksPerMicrosecond))
+        if (timestamp + AfterRead > Math.Max(Clock(), Volatile.Read(ref _floor) + 1) && IsTrusted(timestamp))
+        {
+            TimeSpan wait = TimeSpan.FromMicroseconds(AfterRead);
+            long began = _time.GetTimestamp();
+            while (_time.GetElapsedTime(began) < wait) // a timer can fire early
+            {
+                await Task.Delay(wait, _time).ConfigureAwait(false);
+            }
+        }
+
+        Observe(timestamp);
+    }
+
+    /// <summary>As <see cref="ObserveAsync"/>, without the wait.</summary>
+    internal void Observe(long timestamp)
+    {
+        if (!IsTrusted(timestamp))
         {
             Interlocked.Increment(ref _ignored);
             return;
@@ -67,6 +90,8 @@ public sealed class TimestampGenerator
             floor = found;
         }
     }
+
+    private bool IsTrusted(long timestamp) => timestamp <= Clock() + (TrustAhead.Ticks / TimeSpan.TicksPerMicrosecond);
 
     private long Clock() => (_time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
 }

@@ -42,6 +42,44 @@ public sealed class WriteTimeTests
         Assert.InRange(WriteTime(site), written + 1_000, long.MaxValue);
     }
 
+    [Theory]
+    [InlineData("read")]
+    [InlineData("renew")]
+    [InlineData("delete")]
+    public void Requests_right_after_writes_do_not_push_timestamps_ahead_of_the_clock(string request)
+    {
+        using RequestSite site = new(store: new CassandraStoreOptions { DeleteConsistency = ConsistencyLevel.LocalQuorum });
+        site.Lab.Clients.Latency = new(TimeSpan.Zero, TimeSpan.Zero);
+        List<Task<WriteResult>> writes = [];
+        for (int i = 0; i < 1_000; i++)
+        {
+            writes.Add(site.Store!.SetAsync(s_key, new([2]), new SessionTtl(60), CancellationToken.None).AsTask());
+            _ = request switch
+            {
+                "read" => (Task)site.Store.GetAsync(s_key, CancellationToken.None).AsTask(),
+                "renew" => site.Store.TouchAsync(s_key, new SessionTtl(1_000), CancellationToken.None).AsTask(),
+                _ => site.Store.DeleteAsync(s_key, CancellationToken.None).AsTask(),
+            };
+            site.Run(0.000_2);
+        }
+
+        long clock = (site.ClientTime.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+        Assert.InRange(site.Cluster.NextTimestamp() - clock, 0, 10);
+        Assert.All(writes, write => Assert.Equal(StoreStatus.Ok, site.Await(write).Result.Status));
+    }
+
+    [Fact]
+    public void A_delete_of_a_value_from_a_clock_that_is_ahead_does_not_hide_the_next_write()
+    {
+        using RequestSite site = new(store: new CassandraStoreOptions());
+        WriteAhead(site, secondsAhead: 5);
+
+        site.Await(site.Store!.DeleteAsync(s_key, CancellationToken.None).AsTask());
+        site.Await(site.Store.SetAsync(s_key, new([2]), new SessionTtl(60), CancellationToken.None).AsTask());
+
+        Assert.Equal(StoreStatus.Ok, site.Await(site.Store.GetAsync(s_key, CancellationToken.None).AsTask()).Result.Status);
+    }
+
     private static StoreStatus Touch(RequestSite site) =>
         site.Await(site.Store!.TouchAsync(s_key, new SessionTtl(1_000), CancellationToken.None).AsTask()).Result.Status;
 

@@ -194,7 +194,7 @@ internal sealed class SimulatedSite : IDisposable
         {
             (int whose, int found) = SampleValues.Read(rows.Column(0));
             version = found;
-            instance.ObserveTimestamp(BinaryPrimitives.ReadInt64BigEndian(rows.Column(2)));
+            await instance.ObserveTimestampAsync(BinaryPrimitives.ReadInt64BigEndian(rows.Column(2))).ConfigureAwait(false);
             if (whose != key)
             {
                 Judge.Violations.Add($"{Now}: a read of key {key} was answered with a value of key {whose}");
