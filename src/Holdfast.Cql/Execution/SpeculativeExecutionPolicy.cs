@@ -181,7 +181,8 @@ internal sealed class SpeculativeExecutionPolicy(
         bool requestStandsOut = IsOutlier(request, TimeSpan.Max(_usualLatency, _recentLatency)) && IsOvertaken(request.Out[0].Sent);
         bool coordinatorStandsOut = core.Now - lastResponse >= Attempt.UnansweredAfter && IsOvertaken(lastResponse);
         bool earlierStepHung = HasShortDeadline(request) && !request.Statement.IsOptional; // such as a delete that falls back
-        return _usualLatency < Attempt.UnansweredAfter && (requestStandsOut || coordinatorStandsOut || earlierStepHung);
+        bool isVerySlow = TimeSpan.Min(_usualLatency, _recentLatency) >= Attempt.UnansweredAfter; // the percentile stays high long after a peak
+        return !isVerySlow && (requestStandsOut || coordinatorStandsOut || earlierStepHung);
 
         bool IsOvertaken(TimeSpan moment) => _newestServedSent - moment >= s_silentAfter;
     }
