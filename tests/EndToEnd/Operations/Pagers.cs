@@ -54,9 +54,8 @@ internal sealed class Pagers : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _listener.Stop();
+        _listener.Close(); // after Stop, Close would bind the port again
         await _listening;
-        _listener.Close();
     }
 
     private async Task ListenAsync()

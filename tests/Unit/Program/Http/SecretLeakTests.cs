@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
@@ -21,18 +22,13 @@ public sealed class SecretLeakTests
     [Fact]
     public async Task A_key_and_a_value_are_in_nothing_but_the_client_s_own_answers()
     {
-        var traces = new List<string>();
+        var traces = new ConcurrentQueue<string>();
         using var listener = new ActivityListener
         {
             ShouldListenTo = _ => true,
             Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = activity =>
-            {
-                lock (traces)
-                {
-                    traces.Add($"{activity.DisplayName} {string.Join(' ', activity.TagObjects)} {string.Join(' ', activity.Baggage)}");
-                }
-            },
+                traces.Enqueue($"{activity.DisplayName} {string.Join(' ', activity.TagObjects)} {string.Join(' ', activity.Baggage)}"),
         };
         ActivitySource.AddActivityListener(listener);
 
@@ -71,7 +67,7 @@ public sealed class SecretLeakTests
         Assert.All((string[])["408", "499"], code => Assert.Contains($"code=\"{code}\"", metrics));
         Assert.NotEmpty(traces);
         Assert.Contains(traces, trace => trace.Contains("HttpRequestIn"));
-        foreach (var output in (string[])[log, metrics, events, console.ToString(), .. traces])
+        foreach (var output in (string[])[log, metrics, events, console.ToString(), .. traces.ToArray()])
         {
             Assert.DoesNotContain("MARKER", output, StringComparison.OrdinalIgnoreCase);
         }
