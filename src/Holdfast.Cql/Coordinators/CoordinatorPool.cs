@@ -68,10 +68,10 @@ internal sealed class CoordinatorPool(
     /// <summary>How many are Up.</summary>
     public int UpCount { get; private set; }
 
-    /// <summary>For a remote data centre: when it began to serve; null while it does not serve.</summary>
+    /// <summary>The time when a remote data centre became available; null during an outage.</summary>
     public TimeSpan? ServesSince { get; set; }
 
-    /// <summary>When requests and probes began to fail; now after a success.</summary>
+    /// <summary>The time of the first failure since the last success. Without a failure, the current time.</summary>
     public TimeSpan UnservedSince => _unservedSince ?? core.Now;
 
     /// <summary>The time since <see cref="UnservedSince"/>, without the pauses of this process.</summary>
@@ -123,8 +123,8 @@ internal sealed class CoordinatorPool(
     /// <summary>A pause of this process has just ended. It does not add to <see cref="UnservedFor"/>, nor end <see cref="IsSlow"/>.</summary>
     public void SubtractPause(TimeSpan pause)
     {
-        _paused += pause < UnservedFor ? pause : UnservedFor;
-        _slowUntil = TimeSpan.FromTicks(Math.Min((_slowUntil + pause).Ticks, (core.Now + _options.Deadline).Ticks));
+        _paused += TimeSpan.Min(pause, UnservedFor);
+        _slowUntil = TimeSpan.Min(_slowUntil + pause, core.Now + _options.Deadline);
     }
 
     /// <summary>Probes every coordinator at once.</summary>

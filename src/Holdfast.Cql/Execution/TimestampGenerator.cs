@@ -55,7 +55,15 @@ public sealed class TimestampGenerator
     /// </remarks>
     public async ValueTask ObserveAsync(long timestamp)
     {
-        if (timestamp + AfterRead > Math.Max(Clock(), Volatile.Read(ref _floor) + 1) && IsTrusted(timestamp))
+        long clock = Clock();
+        if (timestamp > clock + (TrustAhead.Ticks / TimeSpan.TicksPerMicrosecond))
+        {
+            Interlocked.Increment(ref _ignored);
+            return;
+        }
+
+        long least = timestamp + AfterRead - 1;
+        if (least >= clock && least > Volatile.Read(ref _floor))
         {
             TimeSpan wait = TimeSpan.FromMicroseconds(AfterRead);
             long began = _time.GetTimestamp();
@@ -65,19 +73,6 @@ public sealed class TimestampGenerator
             }
         }
 
-        Observe(timestamp);
-    }
-
-    /// <summary>As <see cref="ObserveAsync"/>, without the wait.</summary>
-    internal void Observe(long timestamp)
-    {
-        if (!IsTrusted(timestamp))
-        {
-            Interlocked.Increment(ref _ignored);
-            return;
-        }
-
-        long least = timestamp + AfterRead - 1;
         long floor = Volatile.Read(ref _floor);
         while (least > floor)
         {
@@ -90,8 +85,6 @@ public sealed class TimestampGenerator
             floor = found;
         }
     }
-
-    private bool IsTrusted(long timestamp) => timestamp <= Clock() + (TrustAhead.Ticks / TimeSpan.TicksPerMicrosecond);
 
     private long Clock() => (_time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
 }

@@ -22,17 +22,20 @@ public sealed class ExecutionRulesTests
     }
 
     [Fact]
-    public void A_write_after_a_read_beats_what_was_read_even_from_a_faster_clock()
+    public async Task A_write_after_a_read_beats_what_was_read_even_from_a_faster_clock()
     {
         FakeTimeProvider clock = new(DateTimeOffset.UnixEpoch.AddYears(50));
         TimestampGenerator source = new(clock);
         long seen = source.Next() + 9_000_000;
 
-        source.Observe(seen);
+        ValueTask read = source.ObserveAsync(seen);
+        Assert.False(read.IsCompleted);
+        clock.Advance(TimeSpan.FromMilliseconds(1));
+        await read;
         Assert.Equal(seen + 1_000, source.Next());
         Assert.Equal(0, source.Ignored);
 
-        source.Observe(seen + 10_000_000); // more than ten seconds ahead: a broken clock
+        await source.ObserveAsync(seen + 10_000_000); // more than ten seconds ahead: a broken clock
         Assert.Equal(seen + 1_001, source.Next());
         Assert.Equal(1, source.Ignored);
     }
