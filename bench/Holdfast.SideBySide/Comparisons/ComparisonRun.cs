@@ -8,9 +8,9 @@ namespace Holdfast.SideBySide.Comparisons;
 internal sealed record ComparisonRun(Starter Starter, RunSettings Settings, string Machine, string Disk, TimeProvider Time)
 {
     public string Method(string load) =>
-        $"{load}; {Settings.Sessions.ValueBytes} B values of random bytes, {Settings.Sessions.Count:N0} keys drawn evenly, "
-        + $"32 connections, {Settings.Rounds} rounds of {Settings.RoundLength.TotalSeconds:0.#} s after a warm-up, the order changing from "
-        + "round to round, all servers up throughout. Every answer's status, length and value is checked. "
+        $"{load}. The load has {Settings.Sessions.ValueBytes} B values of random bytes, {Settings.Sessions.Count:N0} random keys and "
+        + $"32 connections. There are {Settings.Rounds} rounds of {Settings.RoundLength.TotalSeconds:0.#} s after a warm-up. The order changes from "
+        + "round to round. All servers keep running. Every answer's status, length and value is checked. "
         + "Processor time is the kernel's (`/proc/PID/stat`); "
         + "webdis and Redis count together. Tables give medians over rounds; ratios are taken within a round, against the mean of "
         + "both bare hosts, which are the same program twice: their ratio is the noise.";
