@@ -101,6 +101,15 @@ public sealed class CassandraSessionStore : ISessionStore
         WithOneDeadline().TouchAsync(key, ttl, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken) =>
+        WithOneDeadline().RenewAsync(key, ((CassandraSessionValue)served).Rows, ttl, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> SetIfPresentAsync(
+        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
+        WithOneDeadline().SetIfPresentAsync(key, value, ttl, cancellationToken);
+
+    /// <inheritdoc/>
     public async ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken)
     {
         long began = _time.GetTimestamp();

@@ -29,6 +29,13 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
             return WriteResult.NotFound;
         }
 
+        return await RenewAsync(key, row, ttl, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Renews a row that was read before. It is not read again: a later write would get the life that was meant for this one.</summary>
+    /// <param name="row">Not used after the first wait.</param>
+    public async ValueTask<WriteResult> RenewAsync(SessionKey key, CqlRows row, SessionTtl ttl, CancellationToken cancellationToken)
+    {
         if (ttl.IsMetBy(SessionRow.Ttl(row)))
         {
             return WriteResult.Ok;
@@ -39,10 +46,34 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
             return WriteResult.Unavailable("Cassandra returned no write time");
         }
 
-        await cluster.ObserveTimestampAsync(written).ConfigureAwait(false);
         SessionValues renewed = new(key, new ReadOnlySequence<byte>(row.Column(0).ToArray()), ttl.WithMargin);
+        await cluster.ObserveTimestampAsync(written).ConfigureAwait(false);
         return CassandraSessionStore.ToWriteResult(
             await execute(statements.Set, renewed, written + 1, cancellationToken).ConfigureAwait(false), cancellationToken);
+    }
+
+    public async ValueTask<WriteResult> SetIfPresentAsync(
+        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken)
+    {
+        CqlResult read = await execute(statements.Get, new SessionValues(key), null, cancellationToken).ConfigureAwait(false);
+        if (read.Outcome != CqlOutcome.Success)
+        {
+            return CassandraSessionStore.ToWriteResult(read, cancellationToken);
+        }
+
+        using (CqlRows row = read.Rows!)
+        {
+            if (!row.Read() || row.IsNull(0))
+            {
+                return WriteResult.NotFound;
+            }
+
+            await cluster.ObserveTimestampAsync(SessionRow.WriteTime(row) ?? 0).ConfigureAwait(false);
+        }
+
+        return CassandraSessionStore.ToWriteResult(
+            await execute(statements.Set, new SessionValues(key, value, ttl), cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false),
+            cancellationToken);
     }
 
     public async ValueTask<WriteResult> SetIfAbsentAsync(

@@ -26,7 +26,7 @@ internal sealed class CassandraSessionValue(CqlRows rows) : SessionValue
 
     public override int TtlSecondsLeft => SessionRow.Ttl(Rows);
 
-    private CqlRows Rows => _rows ?? throw new ObjectDisposedException(nameof(CassandraSessionValue));
+    public CqlRows Rows => _rows ?? throw new ObjectDisposedException(nameof(CassandraSessionValue));
 
     public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(Rows.Column(0));
 

@@ -24,6 +24,9 @@ internal sealed class SingleCoordinatorStore(CassandraSessionStore store, Sessio
     public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
         new ConditionalWrites(_cluster, statements, ExecuteAsync).TouchAsync(key, ttl, cancellationToken);
 
+    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken) =>
+        new ConditionalWrites(_cluster, statements, ExecuteAsync).RenewAsync(key, ((CassandraSessionValue)served).Rows, ttl, cancellationToken);
+
     public async ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken)
     {
         SessionValues values = new(key);

@@ -153,6 +153,21 @@ public sealed class EmbeddedSessionStore : ISessionStore
     }
 
     /// <inheritdoc/>
+    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken) =>
+        ttl.IsMetBy(served.TtlSecondsLeft)
+            ? new ValueTask<WriteResult>(WriteResult.Ok)
+            : Enqueue(new WriteRequest(WriteKind.Renew, key, new ReadOnlySequence<byte>(served.Copy().ToArray()), ttl), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> SetIfPresentAsync(
+        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
+        Enqueue(new WriteRequest(WriteKind.SetIfPresent, key, value, ttl), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> DeleteIfPresentAsync(SessionKey key, CancellationToken cancellationToken) =>
+        Enqueue(new WriteRequest(WriteKind.DeleteIfPresent, key), cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) =>
         Enqueue(new WriteRequest(WriteKind.Delete, key), cancellationToken);
 

@@ -9,6 +9,7 @@ internal sealed class RedisSocket : IAsyncDisposable
 {
     private readonly TcpClient _tcp = new() { NoDelay = true };
     private readonly byte[] _received = new byte[64 * 1024];
+    private NetworkStream? _stream;
     private int _next;
     private int _end;
 
@@ -16,6 +17,7 @@ internal sealed class RedisSocket : IAsyncDisposable
     {
         RedisSocket socket = new();
         await socket._tcp.ConnectAsync(address.Host, address.Port);
+        socket._stream = socket._tcp.GetStream(); // now, because it refuses after FinishSending
         return socket;
     }
 
@@ -30,7 +32,7 @@ internal sealed class RedisSocket : IAsyncDisposable
         return await ReadReplyAsync();
     }
 
-    public async Task SendAsync(string bytes) => await _tcp.GetStream().WriteAsync(Encoding.Latin1.GetBytes(bytes));
+    public async Task SendAsync(string bytes) => await _stream!.WriteAsync(Encoding.Latin1.GetBytes(bytes));
 
     public async Task<string> ReadReplyAsync()
     {
@@ -55,7 +57,7 @@ internal sealed class RedisSocket : IAsyncDisposable
     {
         try
         {
-            return _next == _end && await _tcp.GetStream().ReadAsync(_received).AsTask().WithinLimitAsync() == 0;
+            return _next == _end && await _stream!.ReadAsync(_received).AsTask().WithinLimitAsync() == 0;
         }
         catch (IOException)
         {
@@ -78,7 +80,7 @@ internal sealed class RedisSocket : IAsyncDisposable
         {
             if (_next == _end)
             {
-                (_next, _end) = (0, await _tcp.GetStream().ReadAsync(_received).AsTask().WithinLimitAsync());
+                (_next, _end) = (0, await _stream!.ReadAsync(_received).AsTask().WithinLimitAsync());
                 if (_end == 0)
                 {
                     throw new EndOfStreamException($"The server closed the connection after '{text}'.");

@@ -77,6 +77,13 @@ internal sealed class InVirtualTime(ISessionStore store, Scheduler scheduler) : 
     public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
         RunAsync(cancel => store.TouchAsync(key, ttl, cancel), cancellationToken);
 
+    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken) =>
+        RunAsync(cancel => store.RenewAsync(key, served, ttl, cancel), cancellationToken);
+
+    public ValueTask<WriteResult> SetIfPresentAsync(
+        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
+        RunAsync(cancel => store.SetIfPresentAsync(key, value, ttl, cancel), cancellationToken);
+
     public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) =>
         RunAsync(cancel => store.DeleteAsync(key, cancel), cancellationToken);
 

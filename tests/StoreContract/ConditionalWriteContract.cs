@@ -130,6 +130,74 @@ public abstract partial class SessionStoreContract
     }
 
     [Fact]
+    public async Task The_value_that_was_served_is_renewed()
+    {
+        await SetAsync("served", [1], new SessionTtl(10));
+
+        ValueTask<WriteResult> renewal;
+        using (SessionValue served = (await Store.GetAsync(Key("served"), None)).Value!)
+        {
+            renewal = Store.RenewAsync(Key("served"), served, new SessionTtl(1_000), None);
+        }
+
+        Assert.Equal(StoreStatus.Ok, (await renewal).Status);
+        Assert.Equal([1], await GetAsync("served"));
+        Assert.InRange(await TtlLeftAsync("served") ?? -1, 1_000, 1_100);
+    }
+
+    [Fact]
+    public async Task The_renewal_of_a_served_value_leaves_the_life_of_a_later_write()
+    {
+        await SetAsync("rewritten", [1], new SessionTtl(1_000));
+        using SessionValue served = (await Store.GetAsync(Key("rewritten"), None)).Value!;
+        await SetAsync("rewritten", [2], new SessionTtl(86_400));
+
+        await Store.RenewAsync(Key("rewritten"), served, new SessionTtl(3), None);
+
+        Assert.Equal([2], await GetAsync("rewritten"));
+        Assert.InRange(await TtlLeftAsync("rewritten") ?? -1, 86_000, 86_400);
+    }
+
+    [Fact]
+    public async Task A_write_of_the_same_bytes_during_a_renewal_keeps_its_life()
+    {
+        await SetAsync("same", [1], new SessionTtl(1_000));
+        using SessionValue served = (await Store.GetAsync(Key("same"), None)).Value!;
+
+        ValueTask<WriteResult> renewal = Store.RenewAsync(Key("same"), served, new SessionTtl(3), None);
+        await SetAsync("same", [1], new SessionTtl(86_400));
+        await renewal;
+
+        Assert.InRange(await TtlLeftAsync("same") ?? -1, 86_000, 86_400);
+    }
+
+    [Fact]
+    public async Task The_renewal_of_a_served_value_does_not_undo_a_later_delete()
+    {
+        await SetAsync("ended", [1], new SessionTtl(1_000));
+        using SessionValue served = (await Store.GetAsync(Key("ended"), None)).Value!;
+        await DeleteAsync("ended");
+
+        await Store.RenewAsync(Key("ended"), served, new SessionTtl(5_000), None);
+
+        Assert.Null(await GetAsync("ended"));
+    }
+
+    [Fact]
+    public async Task Only_a_live_entry_is_replaced_or_deleted_on_the_condition_that_it_is_present()
+    {
+        Assert.Equal(StoreStatus.NotFound, (await Store.SetIfPresentAsync(Key("present"), new([1]), SessionTtl.Never, None)).Status);
+        Assert.Null(await GetAsync("present"));
+        await SetAsync("present", [1]);
+
+        Assert.Equal(StoreStatus.Ok, (await Store.SetIfPresentAsync(Key("present"), new([2]), SessionTtl.Never, None)).Status);
+        Assert.Equal([2], await GetAsync("present"));
+        Assert.Equal(StoreStatus.Ok, (await Store.DeleteIfPresentAsync(Key("present"), None)).Status);
+        Assert.Null(await GetAsync("present"));
+        Assert.Equal(StoreStatus.NotFound, (await Store.DeleteIfPresentAsync(Key("present"), None)).Status);
+    }
+
+    [Fact]
     public async Task Callers_that_gave_up_before_they_asked_renew_and_create_nothing()
     {
         CancellationToken gaveUp = new(canceled: true);

@@ -24,26 +24,28 @@ internal sealed class CommitBatch(CurrentDatabase databases) : IDisposable
     public bool TryAdd(WriteRequest request, long nowMs, bool refusesValues)
     {
         EntryKey key = new(request.Key.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
-        if (request.IsDelete)
-        {
-            Writes.Delete(key);
-            _entries[request.Key] = (Absent, default);
-            return true;
-        }
-
         (EntryHeader Header, ReadOnlySequence<byte> Value) earlier = (Absent, default);
-        if (request.Kind != WriteKind.Set && !_entries.TryGetValue(request.Key, out earlier))
+        if (request.IsConditional && !_entries.TryGetValue(request.Key, out earlier) && !TryRead(request, key, out earlier))
         {
-            return TryAddByDatabase(request, key, nowMs, refusesValues);
+            return false;
         }
 
-        if (Decide(request, earlier.Header, nowMs, refusesValues) is { } outcome)
+        if (Decide(request, earlier.Header, earlier.Value, nowMs, refusesValues) is { } outcome)
         {
             request.Outcome = outcome;
             return false;
         }
 
-        Put(request, key, earlier.Value, nowMs);
+        if (request.IsDelete)
+        {
+            Writes.Delete(key);
+            _entries[request.Key] = (Absent, default);
+        }
+        else
+        {
+            Put(request, key, earlier.Value, nowMs);
+        }
+
         return true;
     }
 
@@ -56,22 +58,29 @@ internal sealed class CommitBatch(CurrentDatabase databases) : IDisposable
     public void Dispose() => Writes.Dispose();
 
     /// <summary>The outcome of a request that writes nothing, or null if it writes.</summary>
-    private static WriteResult? Decide(WriteRequest request, EntryHeader found, long nowMs, bool refusesValues)
+    private static WriteResult? Decide(
+        WriteRequest request, EntryHeader found, in ReadOnlySequence<byte> value, long nowMs, bool refusesValues)
     {
         bool isLive = !found.IsExpired(nowMs);
         return request.Kind switch
         {
             WriteKind.SetIfAbsent when isLive => WriteResult.Exists,
-            WriteKind.Touch when !isLive => WriteResult.NotFound,
-            WriteKind.Touch when request.Ttl.IsMetBy(found.SecondsLeft(nowMs)) => WriteResult.Ok,
-            _ when refusesValues => WriteResult.OutOfSpace("free space is below storage.embedded.min_free_bytes"),
+            WriteKind.SetIfPresent or WriteKind.DeleteIfPresent or WriteKind.Touch or WriteKind.Renew when !isLive => WriteResult.NotFound,
+            WriteKind.Touch or WriteKind.Renew when request.Ttl.IsMetBy(found.SecondsLeft(nowMs)) => WriteResult.Ok,
+
+            // The queue puts every later write behind this request. An earlier write of the same bytes may as well be the one that was served.
+            WriteKind.Renew when !BytesOf(value).SequenceEqual(BytesOf(request.Value)) => WriteResult.Ok,
+            _ when refusesValues && !request.IsDelete => WriteResult.OutOfSpace("free space is below storage.embedded.min_free_bytes"),
             _ => null,
         };
     }
 
-    /// <summary>Adds a conditional write whose key is not in this batch.</summary>
-    private bool TryAddByDatabase(WriteRequest request, EntryKey key, long nowMs, bool refusesValues)
+    private static ReadOnlySpan<byte> BytesOf(in ReadOnlySequence<byte> value) => value.IsSingleSegment ? value.FirstSpan : value.ToArray();
+
+    /// <summary>Reads the entry that a conditional write depends on, with its value for a renewal. After a failure, the request has its outcome.</summary>
+    private bool TryRead(WriteRequest request, EntryKey key, out (EntryHeader Header, ReadOnlySequence<byte> Value) found)
     {
+        found = (Absent, default);
         using RocksDatabase? database = databases.TryAcquire();
         if (database is null)
         {
@@ -83,14 +92,11 @@ internal sealed class CommitBatch(CurrentDatabase databases) : IDisposable
         {
             using PinnedEntry pinned = database.Get(key);
             ReadOnlySpan<byte> entry = pinned.Bytes;
-            EntryHeader header = entry.IsEmpty ? Absent : EntryHeader.Read(entry);
-            if (Decide(request, header, nowMs, refusesValues) is { } outcome)
+            if (!entry.IsEmpty)
             {
-                request.Outcome = outcome;
-                return false;
+                found = (EntryHeader.Read(entry), new ReadOnlySequence<byte>(request.IsRenewal ? key.Decrypt(entry) : []));
             }
 
-            Put(request, key, new ReadOnlySequence<byte>(request.Kind == WriteKind.Touch ? key.Decrypt(entry) : []), nowMs);
             return true;
         }
         catch (RocksDbException error)
@@ -104,7 +110,7 @@ internal sealed class CommitBatch(CurrentDatabase databases) : IDisposable
     private void Put(WriteRequest request, EntryKey key, in ReadOnlySequence<byte> earlier, long nowMs)
     {
         (SessionTtl ttl, ReadOnlySequence<byte> value) =
-            request.Kind == WriteKind.Touch ? (request.Ttl.WithMargin, earlier) : (request.Ttl, request.Value);
+            request.IsRenewal ? (request.Ttl.WithMargin, earlier) : (request.Ttl, request.Value);
         EntryHeader header = EntryHeader.For(ttl.Seconds, nowMs);
         Writes.Put(key, header, value);
         _entries[request.Key] = (header, value);

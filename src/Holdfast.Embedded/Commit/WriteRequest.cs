@@ -8,8 +8,13 @@ internal enum WriteKind
 {
     Set,
     SetIfAbsent,
+    SetIfPresent,
     Touch,
+
+    /// <summary>As <see cref="Touch"/>, if the entry still has the request's value.</summary>
+    Renew,
     Delete,
+    DeleteIfPresent,
 }
 
 /// <summary>One write or delete for the commit thread, and the task that the caller awaits.</summary>
@@ -23,7 +28,12 @@ internal sealed record WriteRequest(WriteKind Kind, SessionKey Key, ReadOnlySequ
     private CancellationTokenRegistration _registration;
     private bool _isTaken;
 
-    public bool IsDelete => Kind == WriteKind.Delete;
+    public bool IsDelete => Kind is WriteKind.Delete or WriteKind.DeleteIfPresent;
+
+    public bool IsRenewal => Kind is WriteKind.Touch or WriteKind.Renew;
+
+    /// <summary>Whether the outcome depends on the entry that is there.</summary>
+    public bool IsConditional => Kind is not (WriteKind.Set or WriteKind.Delete);
 
     /// <summary>The result if the commit succeeds. The commit thread decides it.</summary>
     public WriteResult Outcome { get; set; } = WriteResult.Ok;

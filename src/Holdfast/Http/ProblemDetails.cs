@@ -29,6 +29,9 @@ internal sealed class ProblemDetails(int status, string name, string title, stri
 
     public static ProblemDetails NotFound { get; } = new(404, "not_found", "Not found", "The value you requested was not found");
 
+    public static ProblemDetails PreconditionFailed { get; } = new(
+        412, "precondition_failed", "Precondition failed", "The condition in If-Match or If-None-Match does not hold");
+
     public static ProblemDetails TooLarge { get; } = new(413, "value_too_large", "Value too large", "The value is larger than this service accepts");
 
     public static ProblemDetails ServerError { get; } = new(

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Health;
@@ -38,7 +39,7 @@ internal sealed class SessionEndpoint(
         var operation = method == HttpMethods.Post || method == HttpMethods.Put ? StoreOperation.Write
             : method == HttpMethods.Delete ? StoreOperation.Delete : StoreOperation.Read;
         var ttl = options.Service.DefaultTtl;
-        byte[]? renewedKey = null;
+        Task? renewal = null;
         RequestBody body = default;
         long unsentBytes = 0;
         var status = 0;
@@ -54,15 +55,17 @@ internal sealed class SessionEndpoint(
             }
             else if (operation == StoreOperation.Read)
             {
-                status = WriteValue(context, path, await store.GetAsync(key, context.RequestAborted), out unsentBytes, out var secondsLeft);
-                if (isTtlSet && secondsLeft is { } left && !ttl.IsMetBy(left))
+                var result = await store.GetAsync(key, context.RequestAborted);
+                using var value = result.Value;
+                status = WriteValue(context, path, result, out unsentBytes);
+                if (isTtlSet && status == StatusCodes.Status200OK && !ttl.IsMetBy(value!.TtlSecondsLeft))
                 {
-                    renewedKey = path.Key.ToArray();
+                    renewal = RenewAsync(new SessionKey(path.Key.ToArray(), context, s_requestId), value, ttl);
                 }
             }
             else if (operation == StoreOperation.Delete)
             {
-                status = WriteAcknowledgement(context, path, operation, await store.DeleteAsync(key, CancellationToken.None));
+                status = WriteAcknowledgement(context, path, operation, await DeleteAsync(key, Preconditions.Of(request.Headers)));
             }
             else
             {
@@ -78,7 +81,7 @@ internal sealed class SessionEndpoint(
                 }
                 else
                 {
-                    status = WriteAcknowledgement(context, path, operation, await store.SetAsync(key, body.Bytes, ttl, CancellationToken.None));
+                    status = WriteAcknowledgement(context, path, operation, await SetAsync(key, body.Bytes, ttl, Preconditions.Of(request.Headers)));
                 }
             }
         }
@@ -125,7 +128,7 @@ internal sealed class SessionEndpoint(
             path.Return();
         }
 
-        if (unsentBytes > 0 || renewedKey is not null)
+        if (unsentBytes > 0 || renewal is not null)
         {
             try
             {
@@ -133,13 +136,9 @@ internal sealed class SessionEndpoint(
             }
             finally
             {
+                await (renewal ?? Task.CompletedTask);
                 budget.Release(unsentBytes);
             }
-        }
-
-        if (renewedKey is not null)
-        {
-            await RenewAsync(new SessionKey(renewedKey, context, s_requestId), ttl);
         }
     }
 
@@ -256,6 +255,11 @@ internal sealed class SessionEndpoint(
             return refusal;
         }
 
+        if (context.Request.Headers.ContentRange.Count > 0)
+        {
+            return ProblemDetails.BadRequestFor("Content-Range is given, but a value is only written as a whole");
+        }
+
         if (body.Bytes.IsEmpty)
         {
             logger.EmptyBody(RequestIds.Of(context.Request));
@@ -265,14 +269,44 @@ internal sealed class SessionEndpoint(
         return null;
     }
 
+    private ValueTask<WriteResult> SetAsync(SessionKey key, in ReadOnlySequence<byte> value, SessionTtl ttl, Precondition condition) =>
+        condition switch
+        {
+            Precondition.None => store.SetAsync(key, value, ttl, CancellationToken.None),
+            Precondition.Absent => store.SetIfAbsentAsync(key, value, ttl, CancellationToken.None),
+            Precondition.Present => store.SetIfPresentAsync(key, value, ttl, CancellationToken.None),
+            _ => new(WriteResult.NotFound),
+        };
+
+    private ValueTask<WriteResult> DeleteAsync(SessionKey key, Precondition condition) => condition switch
+    {
+        Precondition.None => store.DeleteAsync(key, CancellationToken.None),
+        Precondition.Present => store.DeleteIfPresentAsync(key, CancellationToken.None),
+        Precondition.Absent => ConfirmAbsenceAsync(key),
+        _ => new(WriteResult.NotFound),
+    };
+
+    private async ValueTask<WriteResult> ConfirmAbsenceAsync(SessionKey key)
+    {
+        var read = await store.GetAsync(key, CancellationToken.None);
+        read.Value?.Dispose();
+        return read.Status switch
+        {
+            StoreStatus.Ok => WriteResult.Exists,
+            StoreStatus.NotFound => WriteResult.Ok,
+            _ => new(read.Status, read.Reason),
+        };
+    }
+
     /// <summary>
-    /// Renews a session after its value was sent. So a slow or failed renewal never costs the client its value, which would log out a user.
+    /// Renews the value that is being sent. The renewal begins before the answer leaves, so that the client's next write comes after it. The
+    /// answer does not wait: a slow or failed renewal must never cost the client its value, which would log out a user.
     /// </summary>
-    private async Task RenewAsync(SessionKey key, SessionTtl ttl)
+    private async Task RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl)
     {
         try
         {
-            var result = await store.TouchAsync(key, ttl, CancellationToken.None);
+            var result = await store.RenewAsync(key, served, ttl, CancellationToken.None);
             if (result.Status is StoreStatus.Unavailable or StoreStatus.OutOfSpace)
             {
                 logger.StorageFailed(StoreOperation.Write, result.Reason ?? result.Status.ToString(), key.RequestId!);
@@ -287,12 +321,10 @@ internal sealed class SessionEndpoint(
     }
 
     /// <summary>Writes the value into the connection's buffer. A large one is counted in the budget until the client has taken it.</summary>
-    private int WriteValue(HttpContext context, in RequestPath path, in ReadResult result, out long unsentBytes, out int? secondsLeft)
+    private int WriteValue(HttpContext context, in RequestPath path, in ReadResult result, out long unsentBytes)
     {
         unsentBytes = 0;
-        secondsLeft = null;
-        using var value = result.Value;
-        if (value is null)
+        if (result.Value is not { } value)
         {
             return result.Status == StoreStatus.NotFound
                 ? WriteProblem(context, path, ProblemDetails.NotFound)
@@ -311,11 +343,10 @@ internal sealed class SessionEndpoint(
             unsentBytes = value.Length;
         }
 
-        secondsLeft = value.TtlSecondsLeft;
         var response = context.Response;
         response.Headers.ContentType = HeaderValues.OctetStream;
         response.Headers.CacheControl = HeaderValues.NoStore;
-        response.Headers[HeaderValues.Ttl] = TtlHeader.Format(secondsLeft.Value);
+        response.Headers[HeaderValues.Ttl] = TtlHeader.Format(value.TtlSecondsLeft);
         response.ContentLength = value.Length;
         if (hasBody)
         {
@@ -328,6 +359,11 @@ internal sealed class SessionEndpoint(
 
     private int WriteAcknowledgement(HttpContext context, in RequestPath path, StoreOperation operation, in WriteResult result)
     {
+        if (result.Status is StoreStatus.Exists or StoreStatus.NotFound)
+        {
+            return WriteProblem(context, path, ProblemDetails.PreconditionFailed);
+        }
+
         if (result.Status != StoreStatus.Ok)
         {
             return WriteStorageFailure(context, path, operation, result.Status, result.Reason);

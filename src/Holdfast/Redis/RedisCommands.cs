@@ -27,8 +27,8 @@ internal sealed class RedisCommands(
 
     /// <summary>Writes the reply. Returns the number of bytes that the reply reserves in the budget. Release them after sending.</summary>
     /// <remarks>
-    /// Reads are cancelled when the client disconnects. Writes are not: a logout must take effect. No exception leaves this method, because
-    /// other commands may still use the same input.
+    /// Nothing is cancelled when the connection closes: a client that has closed only its sending side still waits for its replies. No
+    /// exception leaves this method, because other commands may still use the same input.
     /// </remarks>
     public async ValueTask<long> ExecuteAsync(RedisCommand command, RespWriter reply, ConnectionContext connection)
     {
@@ -52,21 +52,21 @@ internal sealed class RedisCommands(
         long reserved = 0;
         try
         {
-            if (operation != StoreOperation.Read)
+            if (operation == StoreOperation.Read || command.Action == RedisAction.TouchAndGet)
+            {
+                var result = await store.GetAsync(command.Key, CancellationToken.None);
+                using var value = result.Value;
+                hasReply = true;
+                status = WriteValue(command, reply, result, out reserved);
+                if (command.Action == RedisAction.TouchAndGet && status == StatusCodes.Status200OK)
+                {
+                    await RenewAsync(command.Key, value!, command.Ttl);
+                }
+            }
+            else
             {
                 status = WriteAcknowledgement(command, operation, reply, await WriteAsync(command));
             }
-
-            if (operation == StoreOperation.Read || (command.Action == RedisAction.TouchAndGet && status == StatusCodes.Status200OK))
-            {
-                var result = await store.GetAsync(command.Key, connection.ConnectionClosed);
-                hasReply = true;
-                status = WriteValue(command, reply, result, out reserved);
-            }
-        }
-        catch (OperationCanceledException) when (connection.ConnectionClosed.IsCancellationRequested)
-        {
-            status = RequestMetrics.ClientGone;
         }
         catch (Exception fault)
         {
@@ -117,6 +117,25 @@ internal sealed class RedisCommands(
         }
     }
 
+    /// <summary>A failed renewal must not cost the client its value, which would log out a user.</summary>
+    private async ValueTask RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl)
+    {
+        try
+        {
+            var result = await store.RenewAsync(key, served, ttl, CancellationToken.None);
+            if (result.Status is StoreStatus.Unavailable or StoreStatus.OutOfSpace)
+            {
+                logger.StorageFailed(StoreOperation.Write, result.Reason ?? result.Status.ToString(), RequestIds.None);
+                metrics.StorageFailed(StoreOperation.Write, result.Status);
+            }
+        }
+        catch (Exception fault)
+        {
+            logger.StoreFault(fault, StoreOperation.Write, RequestIds.None);
+            metrics.StoreFaulted(StoreOperation.Write);
+        }
+    }
+
     private ValueTask<WriteResult> WriteAsync(in RedisCommand command) => command.Action switch
     {
         RedisAction.Set => store.SetAsync(command.Key, command.Value, command.Ttl, CancellationToken.None),
@@ -145,8 +164,6 @@ internal sealed class RedisCommands(
             case StoreStatus.Ok when command.Action == RedisAction.Delete:
                 reply.WriteInteger(1 + command.MoreKeys.Length); // the store does not tell whether they existed
                 return StatusCodes.Status204NoContent;
-            case StoreStatus.Ok when command.Action == RedisAction.TouchAndGet:
-                return StatusCodes.Status200OK; // the value follows
             case StoreStatus.Ok when command.Action == RedisAction.Touch:
                 reply.WriteInteger(1);
                 return StatusCodes.Status200OK;
@@ -156,11 +173,8 @@ internal sealed class RedisCommands(
             case StoreStatus.Exists:
                 reply.WriteLine(command.Action == RedisAction.SetNx ? ":0" : reply.Null);
                 return StatusCodes.Status200OK;
-            case StoreStatus.NotFound when command.Action == RedisAction.Touch:
-                reply.WriteInteger(0);
-                return StatusCodes.Status404NotFound;
             case StoreStatus.NotFound:
-                reply.WriteLine(reply.Null);
+                reply.WriteInteger(0);
                 return StatusCodes.Status404NotFound;
             default:
                 return WriteFailure(operation, reply, result.Status, result.Reason);
@@ -170,7 +184,7 @@ internal sealed class RedisCommands(
     private int WriteValue(in RedisCommand command, RespWriter reply, in ReadResult result, out long reserved)
     {
         reserved = 0;
-        using var value = result.Value;
+        var value = result.Value;
         if (value is null && result.Status != StoreStatus.NotFound)
         {
             return WriteFailure(StoreOperation.Read, reply, result.Status, result.Reason);

@@ -28,7 +28,7 @@ public sealed class ConditionalWriteTests
                 Touch(store, "b", 1_000), Touch(store, "b", 2_000), Touch(store, "b", 2_000),
                 store.Set("c", "new", 10), Touch(store, "c", 1_000),
                 Touch(store, "d", 1_000), store.Set("d", "new", 10),
-                Touch(store, "e", 1_000), store.Delete("e"), Touch(store, "e", 1_000),
+                Touch(store, "e", 1_000), store.Delete("e"), Touch(store, "e", 5_000), // a life that the first renewal does not meet
             ];
 
             WriteResult[] results = await Task.WhenAll(writes);

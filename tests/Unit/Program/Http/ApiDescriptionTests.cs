@@ -135,8 +135,8 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
             _ => "foo",
         });
         var size = code == "413" ? (1024 * 1024) + 1 : 1;
-        return await _server.SendAsync(
-            method.ToUpperInvariant(), target, method is "post" or "put" ? new byte[size] : null, code == "403" ? ["Origin: http://example.org"] : []);
+        string[] headers = code switch { "403" => ["Origin: http://example.org"], "412" => ["If-Match: \"tag\""], _ => [] };
+        return await _server.SendAsync(method.ToUpperInvariant(), target, method is "post" or "put" ? new byte[size] : null, headers);
     }
 
     private static async Task<RawResponse> UnreadyAsync()

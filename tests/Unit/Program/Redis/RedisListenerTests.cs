@@ -119,6 +119,44 @@ public sealed class RedisListenerTests
     }
 
     [Fact]
+    public async Task A_client_that_closes_its_sending_side_gets_every_reply()
+    {
+        await using var server = await RedisCommandTests.StartAsync();
+        await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
+        server.Store.Intercept = async cancellationToken =>
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, cancellationToken); // lets the end of the input arrive
+            return WriteResult.Ok;
+        };
+
+        await client.SendAsync(
+            RedisSocket.Encode("SET", "k", "v") + RedisSocket.Encode("GET", "k") + RedisSocket.Encode("GET", "k") + RedisSocket.Encode("DEL", "k"));
+        client.FinishSending();
+
+        foreach (var reply in (string[])[Ok, "$1\r\nv\r\n", "$1\r\nv\r\n", ":1\r\n"])
+        {
+            Assert.Equal(reply, await client.ReadReplyAsync());
+        }
+
+        Assert.True(await client.IsClosedAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task GETEX_returns_the_value_when_only_its_renewal_fails(bool throws)
+    {
+        await using var server = await RedisCommandTests.StartAsync();
+        await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
+        Assert.Equal(Ok, await client.AskAsync("SET", "k", "v"));
+        server.Store.OnTouch = () => throws ? throw new InvalidOperationException() : new(WriteResult.OutOfSpace("full"));
+
+        Assert.Equal("$1\r\nv\r\n", await client.AskAsync("GETEX", "k", "EX", "60"));
+
+        await server.LogLineAsync(throws ? "The store failed" : "Error writing to storage (full)");
+    }
+
+    [Fact]
     public async Task A_large_value_that_does_not_arrive_gives_its_memory_back()
     {
         FakeTimeProvider time = new();
