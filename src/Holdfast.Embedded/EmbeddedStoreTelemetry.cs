@@ -93,4 +93,9 @@ internal static partial class Log
 
     [LoggerMessage(212, LogLevel.Information, "The unencrypted sessions of an earlier version were deleted from {Folder}")]
     public static partial void PlainDeleted(ILogger logger, string folder);
+
+    [LoggerMessage(213, LogLevel.Warning,
+        "The last record of {Path} ends in zeros, as after a power cut, and was dropped ({Bytes} bytes from byte {Offset}). "
+        + "All records before it are kept. If the machine did not crash or lose power, check the disk")]
+    public static partial void TornRecordDropped(ILogger logger, string path, long bytes, long offset);
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Embedded.RocksDb;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Embedded.Files;
 
@@ -14,7 +15,7 @@ namespace Holdfast.Embedded.Files;
 /// </remarks>
 /// <param name="path">The absolute path.</param>
 /// <param name="held">The open file <c>LOCK</c>.</param>
-internal sealed class DataDirectory(string path, FileStream held) : IDisposable
+internal sealed class DataDirectory(string path, FileStream held, ILogger logger) : IDisposable
 {
     /// <summary>The format that this version writes, and the newest it reads.</summary>
     public const int FormatVersion = 2;
@@ -53,10 +54,10 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
         RocksDatabase? database = null;
         try
         {
-            folder = Lock(full, RefuseForeign);
-            folder.Restrict(logger);
-            database = IsThere(folder.Format) ? folder.OpenExisting(time, logger) : folder.Create(time);
-            folder.Finish(logger);
+            folder = Lock(full, RefuseForeign, logger);
+            folder.Restrict();
+            database = IsThere(folder.Format) ? folder.OpenExisting(time) : folder.Create(time);
+            folder.Finish();
             return (folder, database);
         }
         catch (Exception error)
@@ -77,7 +78,7 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
     /// <summary>Creates and locks an absent or empty folder for a restore.</summary>
     /// <exception cref="StoreOpenException">Another process has locked the folder.</exception>
     /// <exception cref="IOException">The folder is not empty.</exception>
-    public static DataDirectory Claim(string path) => Lock(System.IO.Path.GetFullPath(path), RefuseFull);
+    public static DataDirectory Claim(string path) => Lock(System.IO.Path.GetFullPath(path), RefuseFull, NullLogger.Instance);
 
     /// <summary>Opens the database again after its log has failed. Checks the logs as at a start.</summary>
     /// <exception cref="RocksDbException">It cannot be opened now.</exception>
@@ -85,7 +86,7 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
     /// <exception cref="IOException">Its logs cannot be read.</exception>
     public RocksDatabase Reopen(TimeProvider time)
     {
-        RefuseDamaged(Database);
+        CheckLogs(Database);
         while (true)
         {
             try
@@ -114,14 +115,14 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
 
     public void Dispose() => held.Dispose();
 
-    private RocksDatabase OpenExisting(TimeProvider time, ILogger logger)
+    private RocksDatabase OpenExisting(TimeProvider time)
     {
         string database = DatabaseOf(ReadFormat());
         try
         {
             if (database != Database)
             {
-                Convert(database, time, logger);
+                Convert(database, time);
             }
 
             return OpenOrReadOnly(time);
@@ -138,9 +139,9 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
     /// Makes the database of this format from the one of format 1. FORMAT is written when the new database is complete and on disk. After an
     /// interruption, the next start begins again.
     /// </summary>
-    private void Convert(string old, TimeProvider time, ILogger logger)
+    private void Convert(string old, TimeProvider time)
     {
-        RefuseDamaged(old);
+        CheckLogs(old);
         Remove(Database);
         try
         {
@@ -178,9 +179,9 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
 
     /// <summary>
     /// Checks the write-ahead logs and the manifest. The manifest is a log too: if RocksDB drops one of its records, a file of sessions is
-    /// lost.
+    /// lost. Drops a torn last record, and refuses all other damage.
     /// </summary>
-    private static void RefuseDamaged(string database)
+    private void CheckLogs(string database)
     {
         string pointer = System.IO.Path.Combine(database, "CURRENT");
         if (!IsThere(pointer))
@@ -193,13 +194,23 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
         string current = File.ReadAllText(pointer).TrimEnd('\n');
         IEnumerable<string> manifests = Directory.EnumerateFiles(database, "MANIFEST-*")
             .Where(file => System.IO.Path.GetFileName(file) == current); // where there is none of that name, RocksDB refuses
-        foreach (string log in Directory.EnumerateFiles(database, "*.log").Order(StringComparer.Ordinal).Concat(manifests))
+        string[] logs = [.. Directory.GetFiles(database, "*.log").OrderBy(log => log.Length).ThenBy(log => log, StringComparer.Ordinal)];
+        string[] beforeLaterRecords = logs[..Math.Max(0, Array.FindLastIndex(logs, log => !WalVerifier.IsBlank(log)))];
+        List<TornRecord> torn = [];
+        foreach (string log in logs.Concat(manifests))
         {
-            if (WalVerifier.FindDamage(log) is { } damage)
+            LogCheck check = WalVerifier.Check(log);
+            if (check.TornAt is { } at && !beforeLaterRecords.Contains(log))
+            {
+                torn.Add(new TornRecord(log, at));
+            }
+            else if (check.Damage is { } damage)
             {
                 throw Damaged(log, damage);
             }
         }
+
+        torn.ForEach(record => record.Drop(logger)); // only now, because a refusal changes nothing
     }
 
     private static StoreOpenException Damaged(string path, string damage, Exception? cause = null) => new(
@@ -225,7 +236,7 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
     /// Finishes the creation or conversion of a store, also after an interruption. CREATING must be deleted: if FORMAT were lost later, the next start
     /// would delete the data as unfinished.
     /// </summary>
-    private void Finish(ILogger logger)
+    private void Finish()
     {
         if (!IsThere(Format))
         {
@@ -247,7 +258,7 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
     }
 
     /// <summary>Removes the rights of other accounts from the folder and all its files. Earlier versions did not restrict them.</summary>
-    private void Restrict(ILogger logger)
+    private void Restrict()
     {
         (int restricted, bool isReadable) = PrivateFiles.RestrictAll(Path);
         if (restricted > 0)
@@ -329,7 +340,7 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
 
     /// <summary>Creates and locks the folder.</summary>
     /// <param name="check">Throws if the folder cannot be used. Called again after the lock, because another process may have used the folder before.</param>
-    private static DataDirectory Lock(string path, Action<string> check)
+    private static DataDirectory Lock(string path, Action<string> check, ILogger logger)
     {
         check(path);
         AtomicFile.MakePrivateFolder(path);
@@ -339,7 +350,7 @@ internal sealed class DataDirectory(string path, FileStream held) : IDisposable
         {
             held = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             check(path);
-            return new DataDirectory(path, held);
+            return new DataDirectory(path, held, logger);
         }
         catch (IOException error) when (held is null && error.HResult == Held)
         {

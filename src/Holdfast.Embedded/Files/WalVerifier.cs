@@ -5,8 +5,8 @@ namespace Holdfast.Embedded.Files;
 
 /// <summary>
 /// Checks a write-ahead log before RocksDB replays it. RocksDB treats a record with a damaged length or type as the end of the log, and
-/// drops all later records without an error. Only a record that is cut off by the end of the file is valid: its write was never
-/// acknowledged.
+/// drops all later records without an error. Only the last record may be incomplete: cut off by the end of the file, or ending in
+/// sectors of zeros. A power cut leaves both, before the record was synced.
 /// </summary>
 /// <remarks>
 /// A log has blocks of 32 KiB. Each record has a masked CRC-32C of its type and payload (4 bytes), a length (2), a type (1) and the
@@ -17,18 +17,32 @@ internal static class WalVerifier
 {
     private const int BlockBytes = 32 * 1024;
     private const int HeaderBytes = 7;
+    private const int SectorBytes = 512; // the smallest unit that a disk writes
     private const uint MaskDelta = 0xA282EAD8;
 
-    /// <summary>Returns null if the log may be replayed, or else the kind and the position of the damage.</summary>
+    /// <summary>Returns null if the log may be replayed as it is, or else the kind and the position of the damage.</summary>
     /// <exception cref="IOException">The log cannot be read.</exception>
-    public static string? FindDamage(string path)
-    {
-        using FileStream log = File.OpenRead(path);
-        return FindDamage(log);
-    }
+    public static string? FindDamage(string path) => Check(path).Damage;
 
     /// <inheritdoc cref="FindDamage(string)"/>
-    public static string? FindDamage(Stream log)
+    public static string? FindDamage(Stream log) => Check(log).Damage;
+
+    /// <exception cref="IOException">The log cannot be read.</exception>
+    public static LogCheck Check(string path)
+    {
+        using FileStream log = File.OpenRead(path);
+        return Check(log);
+    }
+
+    /// <summary>True if the log is empty or has only zeros.</summary>
+    /// <exception cref="IOException">The log cannot be read.</exception>
+    public static bool IsBlank(string path)
+    {
+        using FileStream log = File.OpenRead(path);
+        return IsZeroToItsEnd(log);
+    }
+
+    private static LogCheck Check(Stream log)
     {
         byte[] block = new byte[BlockBytes];
         for (long start = 0; ; start += BlockBytes)
@@ -38,19 +52,32 @@ internal static class WalVerifier
             (int end, string? damage) = Walk(block.AsSpan(0, length), isLast);
             if (damage is not null)
             {
-                if (IsZero(block.AsSpan(end, length - end)) && IsZeroToItsEnd(log))
-                {
-                    return null; // room that was given to the file and never written
-                }
-
-                return $"{damage} at byte {start + end}";
+                ReadOnlySpan<byte> rest = block.AsSpan(end, length - end);
+                bool isTorn = EndsInZeroSectors(rest, end) && IsZeroToItsEnd(log);
+                bool isUnused = isTorn && IsZero(rest); // room that was given to the file and never written
+                return new LogCheck(isUnused ? null : $"{damage} at byte {start + end}", isTorn ? start + end : null);
             }
 
             if (isLast)
             {
-                return null;
+                return new LogCheck(Damage: null, TornAt: null);
             }
         }
+    }
+
+    /// <summary>True if the first record is explained by sectors that were never written, from within it to the end of its block.</summary>
+    /// <param name="rest">The block, from the header of a record that failed its check.</param>
+    /// <param name="at">The position of this record in its block.</param>
+    private static bool EndsInZeroSectors(ReadOnlySpan<byte> rest, int at)
+    {
+        if (IsZero(rest))
+        {
+            return true;
+        }
+
+        int recordEnd = at + HeaderBytes + BinaryPrimitives.ReadUInt16LittleEndian(rest[4..]);
+        int firstZeroSector = (((at + rest.LastIndexOfAnyExcept((byte)0)) / SectorBytes) + 1) * SectorBytes;
+        return recordEnd <= BlockBytes && firstZeroSector < Math.Min(recordEnd, at + rest.Length) && !HoldsRecord(rest);
     }
 
     /// <summary>Returns the end of the block's valid records, and the damage at this position.</summary>
