@@ -7,7 +7,7 @@ namespace Holdfast.Cql;
 /// <summary>The addresses of the cluster, and all limits of the client.</summary>
 public sealed record CqlClusterOptions
 {
-    private static readonly TimeSpan s_readyWithinMin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_setupStepMin = TimeSpan.FromSeconds(5);
 
     /// <summary>Host names or addresses to begin with; at least one.</summary>
     public required IReadOnlyList<string> ContactPoints { get; init; }
@@ -42,11 +42,11 @@ public sealed record CqlClusterOptions
     /// <summary>The version that a new connection offers first.</summary>
     internal Protocol.ProtocolVersion NewestVersion => ProtocolVersionMax >= 5 ? Protocol.ProtocolVersion.V5 : Protocol.ProtocolVersion.V4;
 
-    /// <summary>The limit for TCP and TLS together.</summary>
+    /// <summary>The limit for TCP and TLS together. Each later step, such as the login, gets as much, and at least 5 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The limit until a connection is ready for requests.</summary>
-    internal TimeSpan ReadyWithin => TimeSpan.Max(ConnectTimeout, s_readyWithinMin);
+    /// <summary>The limit for one step of making a connection ready for requests.</summary>
+    internal TimeSpan SetupStepMax => TimeSpan.Max(ConnectTimeout, s_setupStepMin);
 
     /// <summary>How long one request may take, all attempts together. MediaWiki gives up after 3 s.</summary>
     public TimeSpan Deadline { get; init; } = TimeSpan.FromSeconds(2.8);

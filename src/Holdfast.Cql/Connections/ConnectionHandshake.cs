@@ -7,7 +7,7 @@ namespace Holdfast.Cql.Connections;
 /// Makes an open connection ready for requests, one step after another: STARTUP, authentication, the host's id, and then PREPARE for every
 /// statement, or REGISTER for the control connection.
 /// </summary>
-internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOptions options) : PendingResponse
+internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOptions options, IConnectionOwner owner) : PendingResponse
 {
     private const string HostIdQuery = "SELECT host_id FROM system.local WHERE key = 'local'";
     private static readonly string[] s_events = ["TOPOLOGY_CHANGE", "STATUS_CHANGE"];
@@ -30,10 +30,50 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
         Prepare,
     }
 
+    /// <summary>True once the host has sent a response.</summary>
+    public bool IsAnswered { get; private set; }
+
+    /// <summary>The server speaks only an older protocol.</summary>
+    public bool VersionRefused { get; private set; }
+
+    public bool HasSentPassword { get; private set; }
+
+    /// <summary>True once the connection has become ready.</summary>
+    public bool IsDone { get; private set; }
+
+    /// <summary>True if <see cref="CheckTimeout"/> has closed the connection.</summary>
+    public bool IsTimedOut { get; private set; }
+
+    /// <summary>Closes the connection if one step takes too long. Each step has its own time, so a slow host that answers gets ready.</summary>
+    public void CheckTimeout(TimeSpan now)
+    {
+        TimeSpan limit = options.Cluster.SetupStepMax;
+        if (IsDone || connection.IsClosed || now - connection.LastHeard < limit)
+        {
+            return;
+        }
+
+        IsTimedOut = true;
+        connection.Close(_step == Step.Authenticate
+            ? $"no answer to the login within {limit.TotalSeconds:0.#} s; a busy host needs a higher cassandra.connect_timeout_ms"
+            : $"not ready: no answer within {limit.TotalSeconds:0.#} s");
+    }
+
     public void Begin() => Send(Step.Startup, (output, version, stream) => RequestWriter.Startup(output, version, stream, s_startup));
 
     public override void OnResponse(CqlConnection from, in Envelope response)
     {
+        if (!IsAnswered)
+        {
+            IsAnswered = true;
+            owner.Answered(connection);
+        }
+
+        if (connection.IsClosed)
+        {
+            return;
+        }
+
         if (response.Opcode == Opcode.Error)
         {
             Refused(ErrorResponse.Read(response));
@@ -54,7 +94,7 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
                 break;
             case Step.Register:
                 Require(response, Opcode.Ready);
-                connection.BecomeReady();
+                Finish();
                 break;
             default:
                 connection.Prepared[_statement++] = ResponseReader.ReadPrepared(response);
@@ -70,10 +110,10 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
 
     private void Refused(ErrorResponse error)
     {
-        connection.VersionRefused |= _step == Step.Startup && error.Code == ErrorCode.ProtocolError;
+        VersionRefused |= _step == Step.Startup && error.Code == ErrorCode.ProtocolError;
         string refused = _step switch
         {
-            Step.Startup when connection.VersionRefused => $"protocol v{(int)connection.Version} is refused",
+            Step.Startup when VersionRefused => $"protocol v{(int)connection.Version} is refused",
             Step.Startup => "STARTUP is refused",
             Step.Authenticate => "authentication failed",
             Step.Prepare => $"'{options.Statements[_statement].Name}' cannot be prepared",
@@ -104,6 +144,7 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
 
         // PLAIN (RFC 4616): an authorization identity, here empty, the user and the password, separated by NUL.
         byte[] token = Encoding.UTF8.GetBytes($"\0{options.Cluster.Username}\0{options.Cluster.Password}");
+        HasSentPassword = true;
         Send(Step.Authenticate, (output, version, stream) => RequestWriter.AuthResponse(output, version, stream, token));
     }
 
@@ -134,11 +175,17 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
     {
         if (_statement == options.Statements.Count)
         {
-            connection.BecomeReady();
+            Finish();
             return;
         }
 
         Send(Step.Prepare, (output, version, stream) => RequestWriter.Prepare(output, version, stream, options.Statements[_statement].Cql));
+    }
+
+    private void Finish()
+    {
+        IsDone = true;
+        connection.BecomeReady();
     }
 
     private void Send(Step step, Action<OutputBuffer, ProtocolVersion, short> write)

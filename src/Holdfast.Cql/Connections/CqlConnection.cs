@@ -21,7 +21,6 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     private readonly StreamIdTable<PendingResponse> _streams;
     private readonly OutputBuffer _unframed = new();
     private readonly WriteCoalescing _coalescing = new();
-    private readonly ConnectionHandshake _handshake;
     private readonly Preparations _preparations;
     private volatile ITransportConnection? _transport;
     private Heartbeat? _heartbeat;
@@ -38,12 +37,15 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
         Purpose = purpose;
         _reader = new EnvelopeReader(options.Cluster.EnvelopeBytesMax);
         _streams = new StreamIdTable<PendingResponse>(options.Cluster.InFlightMax + StreamIdTable<PendingResponse>.OrphansMax);
-        _handshake = new ConnectionHandshake(this, options);
+        Handshake = new ConnectionHandshake(this, options, owner);
+        LastHeard = core.Now;
         _preparations = new Preparations(this, core, options);
         Prepared = new PreparedStatement?[options.Statements.Count];
     }
 
     public ConnectionPurpose Purpose { get; }
+
+    public ConnectionHandshake Handshake { get; }
 
     public ProtocolVersion Version => Purpose.Version;
 
@@ -54,9 +56,6 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     public bool IsReady { get; private set; }
 
     public bool IsClosed => _closeReason is not null;
-
-    /// <summary>The server speaks only an older protocol.</summary>
-    public bool VersionRefused { get; set; }
 
     /// <summary>The host's id, known once the connection is ready.</summary>
     public HostId Host { get; set; }
@@ -72,7 +71,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     /// <summary>Requests that the server works on. Orphans count for a while: later, their response will not come any more.</summary>
     public int Load => _streams.InFlight + (_core.Now - _lastAbandoned < ConnectionOptions.OrphanWorksFor ? _streams.Orphans : 0);
 
-    /// <summary>When the last response came, or the connection opened.</summary>
+    /// <summary>When the last response came. Before that, when the connection opened or the attempt began.</summary>
     public TimeSpan LastHeard { get; private set; }
 
     /// <summary>True while one more request may be written.</summary>
@@ -244,7 +243,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
             IsOpen = true;
             if (!IsClosed)
             {
-                _handshake.Begin();
+                Handshake.Begin();
             }
         }
         finally

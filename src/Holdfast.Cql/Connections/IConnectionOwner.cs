@@ -5,6 +5,11 @@ namespace Holdfast.Cql.Connections;
 /// <summary>Owns connections. Called under the cluster's lock.</summary>
 internal interface IConnectionOwner
 {
+    /// <summary>The first response has come. If the owner closes the connection now, no password is sent.</summary>
+    void Answered(CqlConnection connection)
+    {
+    }
+
     /// <summary>The connection may take requests.</summary>
     void Ready(CqlConnection connection);
 

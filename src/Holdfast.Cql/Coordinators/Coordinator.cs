@@ -7,7 +7,7 @@ using Holdfast.Cql.Topology;
 namespace Holdfast.Cql.Coordinators;
 
 /// <summary>One host as a coordinator: its connection, its load and its state.</summary>
-internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolVersion version, TimeSpan deadline) : IConnectionOwner
+internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolVersion version, CqlClusterOptions options) : IConnectionOwner
 {
     public HostId Id => Host.Id;
 
@@ -20,22 +20,10 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     public ProtocolVersion Version { get; set; } = version;
 
     /// <summary>The connection, while there is one or one is being made.</summary>
-    public CqlConnection? Connection { get; set; }
+    public CqlConnection? Connection => Connector.Connection;
 
-    /// <summary>When the present connection attempt began.</summary>
-    public TimeSpan ConnectBegan { get; set; }
-
-    /// <summary>When the present connection attempt is given up.</summary>
-    public TimeSpan ConnectUntil { get; set; }
-
-    /// <summary>When the next connection attempt is due.</summary>
-    public TimeSpan ConnectAt { get; set; }
-
-    /// <summary>Setups in a row that were given up because the host fell silent in the middle of one.</summary>
-    public int SilentSetups { get; set; }
-
-    /// <summary>When the last connection, or attempt at one, ended.</summary>
-    public TimeSpan DisconnectedAt { get; set; }
+    /// <summary>Makes <see cref="Connection"/>.</summary>
+    public Connector Connector { get; } = new(options);
 
     /// <summary>The state; updated with <see cref="Weight"/>.</summary>
     public CoordinatorState State { get; set; }
@@ -132,7 +120,7 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     public Promptness Promptness { get; } = new();
 
     /// <summary>Computes <see cref="InFlightMax"/>.</summary>
-    public InFlightLimit Limit { get; } = new(deadline);
+    public InFlightLimit Limit { get; } = new(options.Deadline);
 
     /// <summary>Requests that it gets at a time; brought up to date with <see cref="Weight"/>.</summary>
     public int InFlightMax { get; set; } = int.MaxValue;
@@ -152,6 +140,8 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     public bool IsFull => Connection is { IsReady: true } && !TakesMore;
 
     public CoordinatorLoad Load => new(Connection?.Load ?? 0, PeakEwma, Weight);
+
+    void IConnectionOwner.Answered(CqlConnection connection) => Connector.Answered(connection);
 
     void IConnectionOwner.Ready(CqlConnection connection) => pool.Connected(this, connection);
 

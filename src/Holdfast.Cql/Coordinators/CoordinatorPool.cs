@@ -36,12 +36,6 @@ internal interface ICoordinatorListener
 internal sealed class CoordinatorPool(
     ClusterLock core, ConnectionOptions connections, ITransport transport, Random random, ICoordinatorListener listener)
 {
-    // Requests for an unavailable range wait for at least 0.5 s. In this time, each coordinator is tried once. A host without power does not refuse a
-    // connection, so these limits are short.
-    private static readonly TimeSpan s_openInNeed = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan s_silenceInNeed = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan s_openInNeedTls = TimeSpan.FromSeconds(1);
-
     private readonly CqlClusterOptions _options = connections.Cluster;
     private readonly SortedDictionary<HostId, Coordinator> _byId = [];
     private Coordinator[][] _bySet = [];
@@ -83,8 +77,7 @@ internal sealed class CoordinatorPool(
     public bool IsSlow => core.Now < _slowUntil && UpCount >= 2 && !HasPromptCoordinator();
 
     /// <summary>True while a host accepts connections, but none is ready yet.</summary>
-    public bool IsConnecting =>
-        Array.Exists(All, static coordinator => coordinator.SilentSetups > 0 || coordinator.Connection is { IsOpen: true, IsReady: false });
+    public bool IsConnecting => Array.Exists(All, static coordinator => coordinator.Connector.IsConnecting);
 
     /// <summary>
     /// True if the data centre is slow as a whole, and each coordinator in service last needed more than this time and is still busy. An idle
@@ -165,7 +158,7 @@ internal sealed class CoordinatorPool(
             Coordinator? known = Find(host.Id);
             if (known is null)
             {
-                _byId.Add(host.Id, new Coordinator(host, this, version, _options.Deadline) { ConnectAt = core.Now });
+                _byId.Add(host.Id, new Coordinator(host, this, version, _options));
                 Health.Add(host.Id, atStart, core.Now);
                 continue;
             }
@@ -173,7 +166,7 @@ internal sealed class CoordinatorPool(
             if (!known.Host.EndPoint.Equals(host.EndPoint))
             {
                 known.Connection?.Close("the host has another address now");
-                known.ConnectAt = core.Now;
+                known.Connector.ConnectAt = core.Now;
             }
 
             known.Host = host;
@@ -209,29 +202,15 @@ internal sealed class CoordinatorPool(
         TimeSpan now = core.Now;
         foreach (Coordinator coordinator in All)
         {
-            if (coordinator.Connection is not { } connection)
+            coordinator.Connection?.Handshake.CheckTimeout(now);
+            coordinator.Connection?.CheckHeartbeat();
+            if (!_closed && coordinator.Connector.IsDue(need, now))
             {
-                if (!_closed && (now >= coordinator.ConnectAt || (need && now >= coordinator.DisconnectedAt + _options.Health.ReconnectInNeed)))
-                {
-                    Connect(coordinator);
-                }
+                Connect(coordinator);
             }
-            else if (!connection.IsReady && now >= coordinator.ConnectUntil)
+            else if (need && coordinator.Connector.IsSpareDue(now))
             {
-                connection.Close($"not ready within {_options.ReadyWithin.TotalSeconds:0.#} s");
-            }
-            else if (need && !connection.IsOpen && now >= coordinator.ConnectBegan + OpenInNeed)
-            {
-                connection.Close($"not open within {OpenInNeed.TotalSeconds:0.#} s");
-            }
-            else if (need && connection is { IsOpen: true, IsReady: false } && now >= connection.LastHeard + SilenceInNeed(coordinator))
-            {
-                connection.Close($"silent for {SilenceInNeed(coordinator).TotalSeconds:0.##} s before it was ready");
-                coordinator.SilentSetups++;
-            }
-            else
-            {
-                connection.CheckHeartbeat();
+                coordinator.Connector.BeginSpare(Open(coordinator));
             }
         }
 
@@ -274,7 +253,7 @@ internal sealed class CoordinatorPool(
 
             if (up && coordinator.Connection is null)
             {
-                coordinator.ConnectAt = core.Now;
+                coordinator.Connector.ConnectAt = core.Now;
             }
             else if (!up)
             {
@@ -294,31 +273,33 @@ internal sealed class CoordinatorPool(
         }
 
         coordinator.LastTrouble = null;
-        coordinator.SilentSetups = 0;
+        coordinator.Connector.Ready(core.Now);
         Health.Connected(coordinator.Id, core.Now);
         ReportStateChanges();
     }
 
     public void Disconnected(Coordinator coordinator, CqlConnection connection, string reason)
     {
-        coordinator.Connection = null;
+        if (!coordinator.Connector.Closed(connection, core.Now))
+        {
+            return;
+        }
+
         coordinator.IsProbing = false;
-        coordinator.SilentSetups = connection.IsOpen ? coordinator.SilentSetups : 0;
         bool again = coordinator.LastTrouble is { } last && IsSameTrouble(last, reason);
         coordinator.LastTrouble = reason;
-        coordinator.DisconnectedAt = core.Now;
-        if (connection is { VersionRefused: true, Version: ProtocolVersion.V5 })
+        if (connection is { Handshake.VersionRefused: true, Version: ProtocolVersion.V5 })
         {
             coordinator.Version = ProtocolVersion.V4;
             Health.ConnectFailed(coordinator.Id, core.Now, blame: false);
-            coordinator.ConnectAt = core.Now;
+            coordinator.Connector.ConnectAt = core.Now;
             ReportStateChanges();
             return;
         }
 
         coordinator.Version = _options.NewestVersion; // the host may be restarting with a newer Cassandra
         TimeSpan wait = Health.ConnectionEnded(coordinator.Id, core.Now);
-        coordinator.ConnectAt = core.Now + wait;
+        coordinator.Connector.ConnectAt = core.Now + wait;
         if (!_closed)
         {
             listener.Troubled(coordinator, reason, again);
@@ -358,24 +339,19 @@ internal sealed class CoordinatorPool(
         return false;
     }
 
-    /// <summary>
-    /// A setup without a response is given up soon, so that a recovered host gets another one. A slow host needs more time, so the limit doubles
-    /// twice and then starts again.
-    /// </summary>
-    private static TimeSpan SilenceInNeed(Coordinator coordinator) => s_silenceInNeed * (1 << (coordinator.SilentSetups % 3));
-
-    private TimeSpan OpenInNeed => _options.Tls is null ? s_openInNeed : s_openInNeedTls;
-
     private void Connect(Coordinator coordinator)
+    {
+        Health.ConnectBegan(coordinator.Id, core.Now);
+        ReportStateChanges();
+        coordinator.Connector.Begin(Open(coordinator));
+    }
+
+    private CqlConnection Open(Coordinator coordinator)
     {
         CqlConnection connection = new(
             core, connections, new ConnectionPurpose(coordinator.Host.EndPoint, coordinator.Version, IsControl: false), coordinator);
-        coordinator.Connection = connection;
-        coordinator.ConnectBegan = core.Now;
-        coordinator.ConnectUntil = core.Now + _options.ReadyWithin;
-        Health.ConnectBegan(coordinator.Id, core.Now);
-        ReportStateChanges();
         connection.Open(transport);
+        return connection;
     }
 
     private void Reread()

@@ -14,6 +14,7 @@ namespace Holdfast.Cql.Coordinators;
 /// data centre is then slow, and another one would be, too, with all its requests. The coordinators of a lost data centre need probation.
 /// When half of them are in service, requests still wait a while before they go back. Meanwhile Cassandra delivers the missed writes.
 /// For the same reason, another data centre that was lost too is not used at once when it serves again.
+/// At the start, the local data centre is not lost while its hosts are still connecting or logging in.
 /// </remarks>
 internal sealed class DataCenters
 {
@@ -24,6 +25,9 @@ internal sealed class DataCenters
 
     /// <summary>The same at the start of the process, when connecting takes its time.</summary>
     private static readonly TimeSpan s_lostAtStartAfter = TimeSpan.FromSeconds(5);
+
+    /// <summary>The longest wait for local hosts that are slow to log in, because their data centre may be unable to check passwords.</summary>
+    private static readonly TimeSpan s_startMax = TimeSpan.FromSeconds(30);
 
     /// <summary>When nothing has been served for this long, missing connections are opened without their usual pause.</summary>
     private static readonly TimeSpan s_reconnectAfter = TimeSpan.FromMilliseconds(250);
@@ -40,6 +44,7 @@ internal sealed class DataCenters
     private readonly List<ProbeRunner> _probes = [];
     private TimeSpan? _localServesSince;
     private TimeSpan _maintainedAt;
+    private TimeSpan? _startedAt;
     private bool _hasServed;
 
     /// <param name="core">The lock, and its clock.</param>
@@ -167,6 +172,7 @@ internal sealed class DataCenters
     private bool Choose(TimeSpan now)
     {
         _hasServed |= Local.UpCount > 0;
+        _startedAt ??= Local.All.Length > 0 ? now : null;
         foreach (CoordinatorPool pool in Remote)
         {
             pool.ServesSince = Serves(pool) ? pool.ServesSince ?? now : null;
@@ -183,7 +189,7 @@ internal sealed class DataCenters
         bool isUnserved = InUse.UnservedFor >= (_hasServed ? s_lostAfter : s_lostAtStartAfter) && !InUse.IsSlow;
         if (InUse == Local)
         {
-            if (!isUnserved || Remote.FirstOrDefault(HasAllWrites) is not { } next)
+            if (!isUnserved || IsLocalStarting(now) || Remote.FirstOrDefault(HasAllWrites) is not { } next)
             {
                 return false;
             }
@@ -199,6 +205,21 @@ internal sealed class DataCenters
             : isUnserved || !Remote.Contains(InUse) ? Remote.FirstOrDefault(pool => pool != InUse && HasAllWrites(pool)) ?? Local : null;
         InUse = other ?? InUse;
         return other is not null;
+    }
+
+    private bool IsLocalStarting(TimeSpan now) =>
+        now - _startedAt < s_startMax && Array.Exists(Local.All, coordinator => IsStarting(coordinator.Connector, now));
+
+    /// <summary>True while a host makes its first connection, and then for the time that it needs to prove a quorum.</summary>
+    private bool IsStarting(Connector connector, TimeSpan now)
+    {
+        if (connector.IsStarting)
+        {
+            // Beside hosts that have served, one that does not answer at all is no reason to wait.
+            return !_hasServed || connector.Connection is { Handshake.IsAnswered: true };
+        }
+
+        return now - connector.FirstReady < (_hasServed ? s_lostAfter : s_lostAtStartAfter);
     }
 
     /// <summary>True if the data centre was not lost together with the local one, or has had time to get the writes that it missed.</summary>

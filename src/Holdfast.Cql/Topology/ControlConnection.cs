@@ -33,14 +33,16 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
 {
     private static readonly TimeSpan s_stagger = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_readingMax = TimeSpan.FromSeconds(5);
+
+    // A node that has answered is logging in. Another login would only load the cluster.
+    private static readonly TimeSpan s_staggerAfterAnswer = TimeSpan.FromSeconds(3);
 
     // Several events come at once. One read of the topology is enough.
     private static readonly TimeSpan s_settle = TimeSpan.FromMilliseconds(500);
 
     private const int AttemptsMax = 3;
 
-    private readonly List<(CqlConnection Connection, TimeSpan Until)> _attempts = [];
+    private readonly List<CqlConnection> _attempts = [];
     private readonly Queue<IPEndPoint> _candidates = new();
     private readonly CqlClusterOptions _options = connections.Cluster;
     private ProtocolVersion _version = connections.Cluster.NewestVersion;
@@ -65,14 +67,7 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
             return;
         }
 
-        foreach ((CqlConnection attempt, TimeSpan until) in _attempts)
-        {
-            if (core.Now >= until)
-            {
-                attempt.Close($"not ready within {_options.ReadyWithin.TotalSeconds:0.#} s");
-            }
-        }
-
+        _attempts.ForEach(attempt => attempt.Handshake.CheckTimeout(core.Now));
         if (_connection is not { } connection)
         {
             TryNext();
@@ -82,7 +77,7 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
         connection.CheckHeartbeat();
         if (_reading && core.Now >= _readingUntil)
         {
-            connection.Close($"the node did not return the topology within {s_readingMax.TotalSeconds:0} s");
+            connection.Close($"the node did not return the topology within {_options.SetupStepMax.TotalSeconds:0} s");
         }
         else if (!_reading && core.Now >= _nextReading)
         {
@@ -100,7 +95,7 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
     {
         _closed = true;
         _connection?.Close("the client is closing");
-        foreach ((CqlConnection attempt, _) in _attempts)
+        foreach (CqlConnection attempt in _attempts)
         {
             attempt.Close("the client is closing");
         }
@@ -108,7 +103,7 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
 
     void IConnectionOwner.Ready(CqlConnection connection)
     {
-        _attempts.RemoveAll(attempt => attempt.Connection == connection);
+        _attempts.Remove(connection);
         if (_connection is not null)
         {
             connection.Close("another control connection was faster");
@@ -116,7 +111,7 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
         }
 
         _connection = connection;
-        foreach ((CqlConnection attempt, _) in _attempts)
+        foreach (CqlConnection attempt in _attempts)
         {
             attempt.Close("another control connection was faster");
         }
@@ -137,7 +132,7 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
 
     void IConnectionOwner.Closed(CqlConnection connection, string reason)
     {
-        _attempts.RemoveAll(attempt => attempt.Connection == connection);
+        _attempts.Remove(connection);
         if (_connection == connection)
         {
             _connection = null;
@@ -151,7 +146,7 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
             return;
         }
 
-        if (connection is { VersionRefused: true, Version: ProtocolVersion.V5 })
+        if (connection is { Handshake.VersionRefused: true, Version: ProtocolVersion.V5 })
         {
             _version = ProtocolVersion.V4;
             Connect(connection.Purpose.EndPoint);
@@ -167,7 +162,7 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
 
     private void TryNext()
     {
-        if (core.Now < _nextAttempt || _attempts.Count >= AttemptsMax)
+        if (core.Now < _nextAttempt || _attempts.Count >= AttemptsMax || _attempts.Exists(IsLoggingIn))
         {
             return;
         }
@@ -202,17 +197,19 @@ internal sealed class ControlConnection(ClusterLock core, ConnectionOptions conn
         }
     }
 
+    private bool IsLoggingIn(CqlConnection attempt) => attempt.Handshake.IsAnswered && core.Now - attempt.LastHeard < s_staggerAfterAnswer;
+
     private void Connect(IPEndPoint endPoint)
     {
         CqlConnection connection = new(core, connections, new ConnectionPurpose(endPoint, _version, IsControl: true), this);
-        _attempts.Add((connection, core.Now + _options.ReadyWithin));
+        _attempts.Add(connection);
         connection.Open(transport);
     }
 
     private void Read(CqlConnection connection)
     {
         _reading = true;
-        _readingUntil = core.Now + s_readingMax;
+        _readingUntil = core.Now + _options.SetupStepMax;
         _nextReading = core.Now + ReadingInterval;
         TopologyReader.Begin(connection, _options.Keyspace, _options.Port, (view, reason) =>
         {

@@ -16,7 +16,14 @@ internal static class Schema
     public static void Create(SimulatedLab lab)
     {
         CqlCluster cluster = new(
-            new CqlClusterOptions { ContactPoints = [lab.Cluster.Nodes[0].Address.ToString()], Keyspace = "sessions", CompleteInline = true },
+            new CqlClusterOptions
+            {
+                ContactPoints = [lab.Cluster.Nodes[0].Address.ToString()],
+                Keyspace = "sessions",
+                Username = "lab",
+                Password = "lab",
+                CompleteInline = true,
+            },
             [],
             lab.Time,
             NullLoggerFactory.Instance,
