@@ -92,7 +92,8 @@ public sealed class BoundsTests
     {
         HostInfo host = new(HealthScene.Host(address), new IPEndPoint(IPAddress.Parse($"10.0.0.{address}"), 9042), "eqiad", "a", [address], "4.1");
         CoordinatorPool table = new(_core, s_options, new NoTransport(), new Random(1), null!);
-        return new Coordinator(host, table, Cql.Protocol.ProtocolVersion.V4, TimeSpan.FromSeconds(2));
+        return new Coordinator(
+            host, table, Cql.Protocol.ProtocolVersion.V4, s_options.Cluster with { Deadline = TimeSpan.FromSeconds(2) });
     }
 
     private sealed class Owner : IConnectionOwner
