@@ -17,4 +17,9 @@ public sealed record CqlTlsOptions
 
     /// <summary>The name in the certificates of all hosts; null when each certificate has the host's address.</summary>
     public string? ServerName { get; init; }
+
+    /// <summary>Reads the files as a cluster does at its start, and connects to nothing.</summary>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">A file has the wrong content.</exception>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    public void CheckFiles() => _ = new TlsClient(this);
 }

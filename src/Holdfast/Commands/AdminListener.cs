@@ -79,7 +79,7 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
     /// <summary>Finds the server of a configuration. If there is none, prints the reason and returns null and the exit code.</summary>
     private static (AdminListener? Listener, int ExitCode) Find(Terminal terminal, string? file, bool changes)
     {
-        if (ConfigCommand.Load(terminal, file) is not { Options: var options })
+        if (ConfigCommand.Load(terminal, file, needsSecrets: false) is not { Options: var options })
         {
             return (null, ExitCode.BadConfiguration);
         }

@@ -43,7 +43,7 @@ internal static class BackupCommands
 
     private static async Task<int> RestoreAsync(Terminal terminal, string directory, string? file, CancellationToken cancellation)
     {
-        if (ConfigCommand.Load(terminal, file) is not { Options.Storage: var storage })
+        if (ConfigCommand.Load(terminal, file, needsSecrets: false) is not { Options.Storage: var storage })
         {
             return ExitCode.BadConfiguration;
         }

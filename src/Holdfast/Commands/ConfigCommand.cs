@@ -1,8 +1,7 @@
 using System.CommandLine;
-using System.Security.Cryptography;
-using System.Text;
 using Holdfast.Access;
 using Holdfast.Configuration;
+using Holdfast.Hosting;
 using Spectre.Console;
 
 namespace Holdfast.Commands;
@@ -24,46 +23,67 @@ internal static class ConfigCommand
     };
 
     /// <summary>Loads the configuration and writes its warnings and errors to standard error. Returns null if there are errors.</summary>
+    /// <param name="needsSecrets">False for a command that also works outside the systemd unit, where its credentials are
+    /// missing.</param>
     public static LoadedConfiguration? Load(
-        Terminal terminal, string? file, IReadOnlyList<(string Option, string Path, string Text)>? arguments = null)
+        Terminal terminal, string? file, IReadOnlyList<(string Option, string Path, string Text)>? arguments = null,
+        bool needsSecrets = true)
     {
-        var configuration = ConfigurationLoader.Load(file, arguments);
+        var configuration = ConfigurationLoader.Load(file, arguments, needsSecrets);
         var isValid = configuration.Errors.Count == 0;
-        foreach (var line in isValid ? configuration.Warnings.Select(warning => $"warning: {warning}") : configuration.Errors)
-        {
-            terminal.Error.WriteLine(line, Style.Plain);
-        }
-
+        Print(terminal, isValid ? configuration.Warnings.Select(warning => $"warning: {warning}") : configuration.Errors);
         return isValid ? configuration : null;
     }
 
     /// <summary>As <see cref="Load"/>, and also checks the access file.</summary>
     public static LoadedConfiguration? LoadToServe(
-        Terminal terminal, string? file, IReadOnlyList<(string Option, string Path, string Text)>? arguments = null)
+        Terminal terminal, string? file, IReadOnlyList<(string Option, string Path, string Text)>? arguments = null) =>
+        Load(terminal, file, arguments) is { } configuration && CheckAccessFile(terminal, configuration) ? configuration : null;
+
+    private static bool CheckAccessFile(Terminal terminal, LoadedConfiguration configuration)
     {
-        var configuration = Load(terminal, file, arguments);
-        if (configuration?.Options.AccessFile is { } path && AccessControl.Read(path, out var errors) is null)
+        if (configuration.Options.AccessFile is not { } path || configuration.OutOfReach.Contains("access.file"))
         {
-            errors.ToList().ForEach(error => terminal.Error.WriteLine(error, Style.Plain));
-            return null;
+            return true;
         }
 
-        return configuration;
+        var list = AccessFile.Read(path, out var errors);
+        Print(terminal, list?.Warnings.Select(warning => $"warning: {path}:{warning.Line}: {warning.Message}") ?? errors);
+        return list is not null;
+    }
+
+    private static void Print(Terminal terminal, IEnumerable<string> messages)
+    {
+        foreach (var message in messages)
+        {
+            terminal.Error.WriteLine(message, Style.Plain);
+        }
     }
 
     private static Command Check(Terminal terminal)
     {
-        Command check = new("check", "Lists all errors in the settings and in the access file.");
+        Command check = new("check", "Lists all errors in the settings and in the files that they name.");
         var readFile = AddFile(check);
         check.SetAction(parsed =>
         {
             var path = readFile(parsed);
-            if (LoadToServe(terminal, path) is null)
+            if (Load(terminal, path, needsSecrets: false) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;
             }
 
-            terminal.Output.MarkupLineInterpolated($"{path ?? "built-in"}: [green]ok[/]");
+            Print(terminal, configuration.OutOfReach.Order(StringComparer.Ordinal).Select(setting =>
+                $"not checked: {configuration.SourceOf(setting).Place}: {setting}: "
+                    + "a credential of systemd is available only inside the unit"));
+            var errors = StartFiles.Check(configuration).ToList();
+            Print(terminal, errors);
+            if (!CheckAccessFile(terminal, configuration) || errors.Count > 0)
+            {
+                return ExitCode.BadConfiguration;
+            }
+
+            var exception = configuration.OutOfReach.Count == 0 ? "" : ", apart from what was not checked";
+            terminal.Output.MarkupLineInterpolated($"{path ?? "built-in"}: [green]ok[/]{exception}");
             return ExitCode.Success;
         });
         return check;
@@ -75,7 +95,7 @@ internal static class ConfigCommand
         var readFile = AddFile(show);
         show.SetAction(parsed =>
         {
-            if (Load(terminal, readFile(parsed)) is not { } configuration)
+            if (Load(terminal, readFile(parsed), needsSecrets: false) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;
             }
@@ -98,50 +118,5 @@ internal static class ConfigCommand
         command.Add(file);
         command.Add(option);
         return parsed => parsed.GetValue(file) ?? parsed.GetValue(option);
-    }
-}
-
-/// <summary><c>holdfast token</c>: prints a new token, and its line for the access file.</summary>
-internal static class TokenCommand
-{
-    private const int TokenBytes = 32;
-
-    public static Command Create(Terminal terminal)
-    {
-        Argument<string> name = new("NAME") { Description = "The name of the caller, such as the application's." };
-        Option<string> rights = new("--rights") { Description = "read, write and delete, with commas between.", HelpName = "RIGHTS", Required = true };
-        Option<string[]> prefixes = new("--prefix")
-        {
-            Description = "The start of the keys that the caller may use; all keys without it. Can be given several times.",
-            HelpName = "PREFIX",
-        };
-        prefixes.Validators.Add(result =>
-        {
-            if (result.Tokens.Any(prefix => prefix.Value.Contains(',', StringComparison.Ordinal)))
-            {
-                result.AddError("a prefix cannot contain a comma; give --prefix once for each prefix");
-            }
-        });
-        Command command = new("token", "Prints a new token for a client, and its line for access.file.") { name, rights, prefixes };
-        command.SetAction(parsed =>
-        {
-            // The start of the token lets scanners find it in source code.
-            var token = $"holdfast_{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(TokenBytes))}";
-            var line = AccessList.Format(
-                parsed.GetRequiredValue(name), Encoding.ASCII.GetBytes(token), parsed.GetRequiredValue(rights), parsed.GetValue(prefixes) ?? []);
-            List<(int Line, string Message)> errors = [];
-            AccessList.Parse([line], errors);
-            if (errors.Count > 0)
-            {
-                return terminal.Fail(string.Join("; ", errors.Select(error => error.Message)), ExitCode.Failure);
-            }
-
-            terminal.Error.WriteLine("The token for the client. It is stored nowhere, so copy it now:", Style.Plain);
-            terminal.Output.WriteLine(token, Style.Plain);
-            terminal.Error.WriteLine("The line for access.file:", Style.Plain);
-            terminal.Output.WriteLine(line, Style.Plain);
-            return ExitCode.Success;
-        });
-        return command;
     }
 }

@@ -22,7 +22,8 @@ internal static class ServeCommand
             (new("--port", "-p") { Description = "The port for sessions; 0 takes any free port.", HelpName = "PORT" }, "listen_port"),
             (new("--listen", "-l") { Description = "The address for sessions; 0.0.0.0 for all addresses.", HelpName = "ADDRESS" }, "listen_address"),
             (new("--data", "-d") { Description = "The folder for the embedded store.", HelpName = "FOLDER" }, "storage.embedded.path"),
-            (new("--redis", "-r") { Description = "Serves Redis clients on this port, too.", HelpName = "PORT" }, "redis.listen_port"),
+            (new("--redis", "-r") { Description = "Serves Redis clients on this port, too.", HelpName = "[ADDRESS:]PORT" },
+                "redis.listen_port"),
         ];
         Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C).") { file };
         foreach (var (option, _) in settings)
@@ -34,9 +35,23 @@ internal static class ServeCommand
         {
             (string, string, string)[] arguments =
                 [.. settings.Where(one => parsed.GetValue(one.Option) is not null).Select(one => (one.Option.Name, one.Path, parsed.GetValue(one.Option)!))];
-            return RunAsync(terminal, parsed.GetValue(file), arguments, cancellation);
+            return RunAsync(terminal, parsed.GetValue(file), [.. arguments.SelectMany(SplitAddress)], cancellation);
         });
         return serve;
+    }
+
+    /// <summary><c>--redis ADDRESS:PORT</c> gives two settings.</summary>
+    internal static (string Option, string Path, string Text)[] SplitAddress((string Option, string Path, string Text) argument)
+    {
+        var (option, path, text) = argument;
+        var colon = text.LastIndexOf(':');
+
+        // Without brackets, the end of an IPv6 address could be taken for the port.
+        var hasAddress = path == "redis.listen_port" && colon > 0
+            && (text[colon - 1] == ']' || text.IndexOf(':', StringComparison.Ordinal) == colon);
+        return hasAddress
+            ? [(option, "redis.listen_address", text[..colon].Trim('[', ']')), (option, path, text[(colon + 1)..])]
+            : [argument];
     }
 
     private static async Task<int> RunAsync(

@@ -16,11 +16,14 @@ internal sealed record SettingSource(string Place, int Line, bool IsExplicit)
 /// <summary>The result of loading a configuration. The options are valid if there are no errors.</summary>
 /// <param name="Options">The values in force.</param>
 /// <param name="Errors">Every error as <c>FILE:LINE: key: message</c>, in the file's order. No message contains a secret.</param>
-/// <param name="Warnings">Settings that were removed and have no effect.</param>
+/// <param name="Warnings">Settings that have no effect, or another one than their writer may expect.</param>
 /// <param name="Sources">By path, for all settings that do not have their plain default.</param>
 internal sealed record LoadedConfiguration(
     HoldfastOptions Options, IReadOnlyList<string> Errors, IReadOnlyList<string> Warnings, IReadOnlyDictionary<string, SettingSource> Sources)
 {
+    /// <summary>The settings whose files are credentials of systemd that this process cannot see.</summary>
+    public IReadOnlySet<string> OutOfReach { get; init; } = new HashSet<string>();
+
     public SettingSource SourceOf(string path) => Sources.GetValueOrDefault(path, SettingSource.Default);
 
     /// <summary>Returns YAML that can be loaded again. Each line has a comment with the value's source.</summary>
@@ -44,7 +47,7 @@ internal sealed record LoadedConfiguration(
 }
 
 /// <summary>Fills the options from a YAML file and the environment. It continues after an error, so that a user sees all errors at once.</summary>
-internal sealed class ConfigurationLoader(string file)
+internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<string, string> environment, bool needsSecrets)
 {
     private const string NoEffect = "has no effect any more";
     private const string QuickstartResource = "Holdfast.Configuration.quickstart.yaml";
@@ -57,16 +60,22 @@ internal sealed class ConfigurationLoader(string file)
     private readonly List<string> _warnings = [];
     private readonly Dictionary<string, SettingSource> _sources = new(StringComparer.Ordinal);
     private readonly HashSet<string> _invalid = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _outOfReach = new(StringComparer.Ordinal);
+    private readonly List<WrittenSetting> _written = [];
 
     /// <summary>Loads a file, or the built-in configuration if there is none, with this process's environment.</summary>
     /// <param name="arguments">Settings from the command line, which have priority: the name of the option, the setting's path and the text.</param>
-    public static LoadedConfiguration Load(string? path, IReadOnlyList<(string Option, string Path, string Text)>? arguments = null)
+    /// <param name="needsSecrets">False if a secret may be in a credential of systemd that this process cannot see.</param>
+    public static LoadedConfiguration Load(
+        string? path, IReadOnlyList<(string Option, string Path, string Text)>? arguments = null, bool needsSecrets = true)
     {
         var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
         return path is null
-            ? Load("built-in", () => typeof(ConfigurationLoader).Assembly.GetManifestResourceStream(QuickstartResource)!, environment, arguments)
-            : Load(SettingFormat.Abbreviate(path), () => File.OpenRead(path), environment, arguments);
+            ? Load("built-in", OpenBuiltIn, environment, arguments, needsSecrets)
+            : Load(SettingFormat.Abbreviate(path), () => File.OpenRead(path), environment, arguments, needsSecrets);
+
+        static Stream OpenBuiltIn() => typeof(ConfigurationLoader).Assembly.GetManifestResourceStream(QuickstartResource)!;
     }
 
     /// <param name="file">The name in messages.</param>
@@ -75,11 +84,12 @@ internal sealed class ConfigurationLoader(string file)
         string file,
         Func<Stream> open,
         IReadOnlyDictionary<string, string> environment,
-        IReadOnlyList<(string Option, string Path, string Text)>? arguments = null)
+        IReadOnlyList<(string Option, string Path, string Text)>? arguments = null,
+        bool needsSecrets = true)
     {
-        ConfigurationLoader loader = new(file);
+        ConfigurationLoader loader = new(file, environment, needsSecrets);
         loader.ApplyFile(open);
-        loader.ApplyVariables(environment);
+        loader.ApplyVariables();
         foreach (var (option, setting, text) in arguments ?? [])
         {
             SettingSource source = new(option, int.MaxValue, IsExplicit: true);
@@ -89,7 +99,11 @@ internal sealed class ConfigurationLoader(string file)
         ConfigurationRules.ApplyDefaults(loader._options, loader._sources);
         loader.CheckRules();
         var errors = loader._errors.OrderBy(error => error.Line).Take(MaxErrors).Select(error => error.Text);
-        return new LoadedConfiguration(loader._options, [.. errors], loader._warnings, loader._sources);
+        var warnings = ConfigurationWarnings.Find(loader._options, loader._written).Concat(loader._warnings).Take(MaxErrors);
+        return new LoadedConfiguration(loader._options, [.. errors], [.. warnings], loader._sources)
+        {
+            OutOfReach = loader._outOfReach,
+        };
     }
 
     private void ApplyFile(Func<Stream> open)
@@ -123,6 +137,7 @@ internal sealed class ConfigurationLoader(string file)
         SettingSource source = new($"{file}:{entry.Line}", entry.Line, IsExplicit: true);
         if (Settings.Sections.Contains(entry.Path))
         {
+            _written.Add(new WrittenSetting(entry, source));
             if (entry.Path == "cassandra")
             {
                 _options.Cassandra ??= new CassandraOptions(); // also without any key
@@ -144,14 +159,35 @@ internal sealed class ConfigurationLoader(string file)
 
         if (!Settings.ByPath.TryGetValue(entry.Path, out var setting))
         {
-            AddError(source, SettingFormat.Abbreviate(entry.Path), $"there is no such setting{SettingSuggestions.Find(entry.Path, setting => setting.Path)}");
+            ReportUnknown(entry, source);
             return false;
         }
 
-        return entry.IsEmpty || TryApply(setting, entry, source);
+        return TryApply(setting, entry, source);
     }
 
-    private void ApplyVariables(IReadOnlyDictionary<string, string> environment)
+    /// <summary>A key that only holds anchors is allowed. Without <c>x-</c>, it may also be a misspelt setting.</summary>
+    private void ReportUnknown(SettingEntry entry, SettingSource source)
+    {
+        if (entry.Path.StartsWith("x-", StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        var (key, suggestion) =
+            (SettingFormat.Abbreviate(entry.Path), SettingSuggestions.Find(entry.Path, setting => setting.Path));
+        if (entry.IsAliased)
+        {
+            _warnings.Add($"{source.Place}: {key}: is no setting, so only its anchor is used: "
+                + $"put such values below a top-level key that starts with 'x-'{suggestion}");
+        }
+        else
+        {
+            AddError(source, key, $"there is no such setting{suggestion}");
+        }
+    }
+
+    private void ApplyVariables()
     {
         foreach (var (name, text) in environment.OrderBy(variable => variable.Key, StringComparer.Ordinal))
         {
@@ -179,8 +215,14 @@ internal sealed class ConfigurationLoader(string file)
 
     private bool TryApply(Setting setting, SettingEntry entry, SettingSource source)
     {
+        _written.Add(new WrittenSetting(entry, source));
+        if (entry.IsEmpty)
+        {
+            return true;
+        }
+
         _sources[setting.Path] = source;
-        if (setting.Apply(entry, _options) is not { } problem)
+        if (Apply(setting, entry, source) is not { } problem)
         {
             return true;
         }
@@ -190,10 +232,59 @@ internal sealed class ConfigurationLoader(string file)
         return false;
     }
 
+    /// <summary>Returns null, or an error message.</summary>
+    private string? Apply(Setting setting, SettingEntry entry, SettingSource source)
+    {
+        // A file of variables that was saved on Windows leaves a carriage return at the end of each value.
+        var text = entry.Kind == EntryKind.Variable ? entry.Text.TrimEnd('\r') : entry.Text;
+        if (!setting.IsPath)
+        {
+            return setting.Apply(entry with { Text = text }, _options);
+        }
+
+        var home = environment.GetValueOrDefault("HOME") ?? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+        var (path, warning) = WrittenPath.Resolve(entry.Text, text, home, Path.Exists);
+        if (path is null)
+        {
+            return "this user has no home folder for '~': give the full path";
+        }
+
+        if (warning is not null)
+        {
+            _warnings.Add($"{source.Place}: {setting.Path}: {warning}");
+        }
+
+        _outOfReach.Remove(setting.Path);
+        if (!needsSecrets && SystemdCredentials.IsOutOfReach(path, environment))
+        {
+            _outOfReach.Add(setting.Path);
+        }
+
+        var problem = setting.Apply(entry with { Text = path }, _options);
+        var hasSecret = problem is null && path.Length > 0 && !_outOfReach.Contains(setting.Path);
+        return hasSecret && setting.Secret is { } secret ? ReadSecret(secret, entry, path) : problem;
+    }
+
+    private string? ReadSecret(Setting secret, SettingEntry entry, string path)
+    {
+        try
+        {
+            return secret.Apply(
+                entry with { Kind = EntryKind.Quoted, Text = File.ReadAllText(path).TrimEnd('\r', '\n') }, _options);
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return $"the file cannot be read: {unreadable.Message}";
+        }
+    }
+
     private void CheckRules()
     {
+        var unread = _outOfReach.Select(path => Settings.ByPath[path].Secret?.Path).OfType<string>().ToList();
+        var broken = ConfigurationRules.Check(_options, unread);
+
         // A setting that could not be read has its default, so a rule about it would only confuse.
-        foreach (var (paths, message) in ConfigurationRules.Check(_options).Where(error => !error.Paths.Any(_invalid.Contains)))
+        foreach (var (paths, message) in broken.Where(error => !error.Paths.Any(_invalid.Contains)))
         {
             var path = paths.FirstOrDefault(path => _sources.TryGetValue(path, out var source) && source.IsExplicit) ?? paths[0];
             AddError(_sources.GetValueOrDefault(path, SettingSource.Default), path, message);
@@ -208,34 +299,5 @@ internal sealed class ConfigurationLoader(string file)
         {
             _errors.Add((line, text));
         }
-    }
-}
-
-/// <summary>Guesses which setting was meant by a misspelt key or environment variable.</summary>
-internal static class SettingSuggestions
-{
-    /// <summary>The end of an error message, with the closest name; empty if none is close.</summary>
-    public static string Find(string name, Func<Setting, string> nameOf)
-    {
-        var letters = LettersOf(name);
-        var (wrong, closest) = Settings.All.Select(setting => (CountWrong(letters, LettersOf(nameOf(setting))), nameOf(setting))).MinBy(one => one.Item1);
-        return wrong <= letters.Length / 5 ? $"; did you mean '{closest}'?" : "";
-    }
-
-    /// <summary>
-    /// Whether a variable is a setting or a misspelt one: it has a double underscore, or only underscores are missing. Without this check
-    /// an operator would set a limit that does not apply.
-    /// </summary>
-    public static bool IsMeantAsSetting(string name) => name.StartsWith("HOLDFAST_", StringComparison.OrdinalIgnoreCase)
-        && (name.Contains("__", StringComparison.Ordinal) || Settings.All.Any(setting => LettersOf(setting.Variable) == LettersOf(name)));
-
-    private static string LettersOf(string name) => string.Concat(name.Where(char.IsLetter)).ToUpperInvariant();
-
-    /// <summary>The letters of a name between the start and the end that it has in common with a candidate.</summary>
-    private static int CountWrong(string name, string candidate)
-    {
-        var start = name.AsSpan().CommonPrefixLength(candidate);
-        var end = Enumerable.Range(1, Math.Min(name.Length, candidate.Length) - start).TakeWhile(at => name[^at] == candidate[^at]).Count();
-        return name.Length - start - end;
     }
 }

@@ -31,7 +31,8 @@ internal static class ConfigurationRules
     }
 
     /// <summary>Returns an error for each broken rule, with the settings of that rule. The loader reports it at the first one that was set.</summary>
-    public static IEnumerable<(string[] Paths, string Message)> Check(HoldfastOptions options)
+    /// <param name="unread">The secrets that are set, but whose files were not read.</param>
+    public static IEnumerable<(string[] Paths, string Message)> Check(HoldfastOptions options, IReadOnlyList<string> unread)
     {
         (string One, string Needed)[] needs =
         [
@@ -79,7 +80,7 @@ internal static class ConfigurationRules
             yield return ([path], "once a second at most: give 1s or more, or 0s for never");
         }
 
-        bool IsSet(string path) => Settings.ByPath[path].Show(options) is not null;
+        bool IsSet(string path) => Settings.ByPath[path].Show(options) is not null || unread.Contains(path);
     }
 
     private static bool IsLonger(SessionTtl one, SessionTtl other) => !other.IsNever && (one.IsNever || one.Seconds > other.Seconds);

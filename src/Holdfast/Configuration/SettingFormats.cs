@@ -15,7 +15,13 @@ internal delegate string? ReadEntry<T>(SettingEntry entry, out T? value);
 /// <param name="Description">The valid values: the type and its range.</param>
 /// <param name="Read">From a file's entry or a variable.</param>
 /// <param name="Format">To YAML; null when the value means 'not set'.</param>
-internal sealed record SettingFormat<T>(string Description, ReadEntry<T> Read, Func<T, string?> Format);
+internal sealed record SettingFormat<T>(string Description, ReadEntry<T> Read, Func<T, string?> Format)
+{
+    /// <summary>Whether the value names a file or a folder. See <see cref="WrittenPath"/>.</summary>
+    public bool IsPath { get; private init; }
+
+    public SettingFormat<T> AsPath() => this with { IsPath = true };
+}
 
 internal static class SettingFormat
 {
@@ -26,21 +32,25 @@ internal static class SettingFormat
 
     private static readonly (string Suffix, long Factor)[] s_timeUnits = [("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
 
-    public static SettingFormat<int> Integer(int minimum, int maximum) =>
-        Number($"a whole number from {minimum} to {maximum}", minimum, maximum, number => (int)number, value => value);
+    public static SettingFormat<int> Integer(int minimum, int maximum) => Number(
+        $"a whole number from {minimum} to {maximum}",
+        minimum, maximum, Amounts.ParseWhole, number => (int)number, value => value);
 
-    public static SettingFormat<int?> OptionalInteger(int minimum, int maximum) =>
-        Number<int?>($"a whole number from {minimum} to {maximum}", minimum, maximum, number => (int)number, value => value);
+    public static SettingFormat<int?> OptionalInteger(int minimum, int maximum) => Number<int?>(
+        $"a whole number from {minimum} to {maximum}",
+        minimum, maximum, Amounts.ParseWhole, number => (int)number, value => value);
 
-    /// <summary>Kask's format for keys that end in <c>_ms</c>.</summary>
+    /// <summary>For Kask's keys that end in <c>_ms</c>. A number without a unit is in milliseconds.</summary>
     public static SettingFormat<TimeSpan> Milliseconds(int minimum, int maximum) => Number(
-        $"milliseconds, a whole number from {minimum} to {maximum}",
-        minimum, maximum, number => TimeSpan.FromMilliseconds(number), value => (long)value.TotalMilliseconds);
+        $"milliseconds from {minimum} to {maximum}, or a time such as 5s",
+        minimum, maximum, text => ParseTimeIn(1, text), number => TimeSpan.FromMilliseconds(number),
+        value => (long)value.TotalMilliseconds, Amounts.ExplainTime);
 
-    /// <summary>Kask's format for times to live.</summary>
+    /// <summary>For times to live. A number without a unit is in seconds, as in Kask.</summary>
     public static SettingFormat<SessionTtl> Seconds(string meaningOfZero) => Number(
-        $"seconds, a whole number from 0 ({meaningOfZero}) to {SessionTtl.MaxSeconds}",
-        0, SessionTtl.MaxSeconds, number => new SessionTtl((int)number), value => value.Seconds);
+        $"whole seconds from 0 ({meaningOfZero}) to {SessionTtl.MaxSeconds}, or a time such as 30d",
+        0, SessionTtl.MaxSeconds, text => ParseTimeIn(1_000, text), number => new SessionTtl((int)number),
+        value => value.Seconds, Amounts.ExplainTime);
 
     public static SettingFormat<double> Ratio() => Scalar<double>(
         "a number from 0 to 1, such as 0.01",
@@ -49,8 +59,9 @@ internal static class SettingFormat
 
     public static SettingFormat<long> Bytes(long minimum, long maximum) => Scalar<long>(
         $"bytes from {WithUnit(minimum, s_byteUnits, "0")} to {WithUnit(maximum, s_byteUnits, "0")}, such as 1048576 or 256MiB",
-        (text, out value) => TryParseAmount(text, s_byteUnits, minimum, maximum, out value),
-        value => WithUnit(value, s_byteUnits, "0"));
+        (text, out value) => IsWithin(Amounts.ParseBytes(text), minimum, maximum, out value),
+        value => WithUnit(value, s_byteUnits, "0"),
+        explain: Amounts.ExplainBytes);
 
     public static SettingFormat<TimeSpan> Duration(TimeSpan minimum, TimeSpan maximum)
     {
@@ -58,48 +69,51 @@ internal static class SettingFormat
         return Scalar<TimeSpan>(
             $"a time with its unit from {format(minimum)} to {format(maximum)}, such as 100ms, 5s or 1m",
             (text, out value) => TryParseDuration(text, minimum, maximum, out value),
-            format);
+            format,
+            explain: text => Amounts.ParseWhole(text) > 0 ? "the unit is missing" : Amounts.ExplainTime(text));
     }
 
     public static bool TryParseDuration(string text, TimeSpan minimum, TimeSpan maximum, out TimeSpan value)
     {
-        var isRead = TryParseAmount(text, s_timeUnits, (long)minimum.TotalMilliseconds, (long)maximum.TotalMilliseconds, out var milliseconds);
+        var isRead = IsWithin(
+            Amounts.ParseMilliseconds(text), (long)minimum.TotalMilliseconds, (long)maximum.TotalMilliseconds,
+            out var milliseconds);
         value = TimeSpan.FromMilliseconds(milliseconds);
         return isRead;
     }
 
     public static SettingFormat<bool> Boolean() => Scalar<bool>(
-        "true or false (on or off)",
-        (text, out value) => (value = text is "true" or "on") || text is "false" or "off",
+        "true or false (yes or no, on or off)",
+        (text, out value) => (value = text.ToLowerInvariant() is "true" or "yes" or "on" or "1")
+            || text.ToLowerInvariant() is "false" or "no" or "off" or "0",
         value => value ? "true" : "false");
 
-    /// <summary>One of a few words, in any case.</summary>
+    /// <summary>One of a few words, in any case. A later word for the same value is an alias, which no message lists.</summary>
     public static SettingFormat<T> OneOf<T>(params (string Word, T Value)[] words)
         where T : struct, Enum => Scalar<T>(
-            $"one of {string.Join(", ", words.Select(word => word.Word))}",
+            $"one of {string.Join(", ", words.DistinctBy(word => word.Value).Select(word => word.Word))}",
             (text, out value) =>
             {
                 var index = Array.FindIndex(words, word => word.Word.Equals(text, StringComparison.OrdinalIgnoreCase));
                 value = index < 0 ? default : words[index].Value;
                 return index >= 0;
             },
-            value => words.Where(word => word.Value.Equals(value)).Select(word => word.Word).FirstOrDefault(value.ToString()),
-            isText: true);
+            value => words.Where(word => word.Value.Equals(value)).Select(word => word.Word).FirstOrDefault(value.ToString()));
 
     public static SettingFormat<string> Text(string description, Func<string, bool> isValid) =>
-        Scalar<string>(description, (text, out value) => isValid(value = text), Quote, isText: true, isPrivate: true);
+        Scalar<string>(description, (text, out value) => isValid(value = text), Quote, isPrivate: true);
 
     /// <summary>Text that may be missing. Empty text means the same, as in Kask.</summary>
     public static SettingFormat<string?> OptionalText(string description, Func<string, bool>? isValid = null) => Scalar<string?>(
         description,
         (text, out value) => (value = text.Length == 0 ? null : text) is null || isValid is null || isValid(text),
         value => value is null ? null : Quote(value),
-        isText: true,
         isPrivate: true);
 
     /// <summary>Text that may be missing, but not empty. An unset variable in a template must not turn a protection off.</summary>
     public static SettingFormat<string?> NonEmptyText(string description) => Scalar<string?>(
-        description, (text, out value) => (value = text).Length > 0, value => value is null ? null : Quote(value), isText: true, isPrivate: true);
+        description, (text, out value) => (value = text).Length > 0, value => value is null ? null : Quote(value),
+        isPrivate: true);
 
     /// <summary>An address without credentials: they belong into a header.</summary>
     public static SettingFormat<Uri?> HttpUri() => Scalar<Uri?>(
@@ -107,16 +121,17 @@ internal static class SettingFormat
         (text, out value) => (Uri.TryCreate(text, UriKind.Absolute, out value) && value.Scheme is "http" or "https" && value.Host.Length > 0
             && !text.AsSpan().ContainsAny("?# @")) || text.Length == 0,
         value => value is null ? null : Quote(value.OriginalString),
-        isText: true,
         isPrivate: true);
 
-    /// <summary>A YAML list, or an environment variable with commas.</summary>
+    /// <summary>A YAML list, or text with commas.</summary>
     public static SettingFormat<IReadOnlyList<string>> List(string description, Func<string, bool> isValid) => new(
         description,
         (entry, out value) =>
         {
-            value = entry.Kind == EntryKind.Variable ? entry.Text.Split(',', StringSplitOptions.TrimEntries) : entry.Items;
-            return value is null ? ", written as a YAML list"
+            value = entry.Kind is EntryKind.List or EntryKind.Section
+                ? entry.Items
+                : entry.Text.Split(',', StringSplitOptions.TrimEntries);
+            return value is null ? ", written as a YAML list or with commas between"
                 : value.FirstOrDefault(item => !isValid(item)) is { } invalid ? $", found '{Abbreviate(invalid)}'"
                 : value.Count == 0 ? ", found none"
                 : null;
@@ -133,10 +148,11 @@ internal static class SettingFormat
     /// <param name="description">The valid values.</param>
     /// <param name="tryParse">From text.</param>
     /// <param name="format">To YAML.</param>
-    /// <param name="isText">Whether a file may have the value in quotes.</param>
     /// <param name="isPrivate">Whether the value may be a secret, which no message repeats.</param>
+    /// <param name="explain">Why a refused text has two meanings; null if it has not.</param>
     private static SettingFormat<T> Scalar<T>(
-        string description, TryParse<T> tryParse, Func<T, string?> format, bool isText = false, bool isPrivate = false) => new(
+        string description, TryParse<T> tryParse, Func<T, string?> format, bool isPrivate = false,
+        Func<string, string?>? explain = null) => new(
         description,
         (entry, out value) =>
         {
@@ -145,53 +161,44 @@ internal static class SettingFormat
             {
                 EntryKind.List => ", found a list",
                 EntryKind.Section => ", found a section of keys",
-                EntryKind.Quoted when !isText => ", found text in quotes: remove the quotes",
                 _ when tryParse(entry.Text, out value) => null,
-                _ => isPrivate ? "" : $", found '{Abbreviate(entry.Text)}'",
+                _ when isPrivate => "",
+                _ when explain?.Invoke(entry.Text) is { } cause => $", found '{Abbreviate(entry.Text)}': {cause}",
+                _ => $", found '{Abbreviate(entry.Text)}'",
             };
         },
         format);
 
-    private static SettingFormat<T> Number<T>(string description, long minimum, long maximum, Func<long, T> create, Func<T, long?> read) => Scalar<T>(
+    private static SettingFormat<T> Number<T>(
+        string description, long minimum, long maximum, Func<string, long?> parse, Func<long, T> create, Func<T, long?> read,
+        Func<string, string?>? explain = null) => Scalar<T>(
         description,
         (text, out value) =>
         {
-            var isRead = TryParseDigits(text, out var number) && number >= minimum && number <= maximum;
+            var isRead = IsWithin(parse(text), minimum, maximum, out var number);
             value = isRead ? create(number) : default;
             return isRead;
         },
-        value => read(value)?.ToString(CultureInfo.InvariantCulture));
+        value => read(value)?.ToString(CultureInfo.InvariantCulture),
+        explain: explain ?? Amounts.ExplainNumber);
 
-    private static bool TryParseAmount(string text, (string Suffix, long Factor)[] units, long minimum, long maximum, out long value)
+    private static bool IsWithin(long? amount, long minimum, long maximum, out long value)
     {
-        foreach (var (suffix, factor) in units)
-        {
-            if (text.EndsWith(suffix, StringComparison.Ordinal) && TryParseDigits(text[..^suffix.Length].TrimEnd(' '), out var amount))
-            {
-                value = amount <= maximum / factor ? amount * factor : -1;
-                return value >= minimum;
-            }
-        }
-
-        value = 0;
-        return false;
+        var isWithin = amount >= minimum && amount <= maximum;
+        value = isWithin ? amount.GetValueOrDefault() : 0;
+        return isWithin;
     }
+
+    /// <summary>A time is never rounded: half a second would become 0, which means 'never expires'.</summary>
+    private static long? ParseTimeIn(long unitMilliseconds, string text) =>
+        Amounts.ParseMilliseconds(text) is { } time && time % unitMilliseconds == 0
+            ? time / unitMilliseconds
+            : Amounts.ParseWhole(text);
 
     private static string WithUnit(long value, (string Suffix, long Factor)[] units, string zero)
     {
         var (suffix, factor) = units.First(unit => value % unit.Factor == 0);
         return value == 0 ? zero : $"{value / factor}{suffix}";
-    }
-
-    /// <summary>
-    /// Accepts only numbers that have the same value in all YAML readers. For example, 010 can be eight or ten. <c>1_000</c> is 1000, as in
-    /// YAML 1.1.
-    /// </summary>
-    private static bool TryParseDigits(string text, out long value)
-    {
-        value = 0;
-        return text.Length > 0 && char.IsAsciiDigit(text[0]) && char.IsAsciiDigit(text[^1]) && (text[0] != '0' || text.Length == 1)
-            && long.TryParse(text.Replace("_", "", StringComparison.Ordinal), NumberStyles.None, CultureInfo.InvariantCulture, out value);
     }
 
     /// <summary>Adds quotes where YAML would not read the text back as the same text.</summary>

@@ -20,6 +20,12 @@ internal sealed record Setting(
 
     public bool IsKaskKey { get; init; }
 
+    /// <summary>Whether the value names a file or a folder.</summary>
+    public bool IsPath { get; init; }
+
+    /// <summary>The setting whose value is in the file that this one names.</summary>
+    public Setting? Secret { get; init; }
+
     public string Key => Path[(Path.LastIndexOf('.') + 1)..];
 
     /// <summary>The environment variable that overrides the file: <c>HOLDFAST__LIMITS__MAX_TTL</c>.</summary>
@@ -70,21 +76,22 @@ internal static class Settings
         Create("default_ttl", Seconds("never expires"), o => ref o.Service.DefaultTtl,
             "The life of a session whose request has no `Holdfast-TTL`."),
         Create("log_level", OneOf(("debug", LogLevel.Debug), ("info", LogLevel.Information), ("warning", LogLevel.Warning),
-                ("error", LogLevel.Error), ("fatal", LogLevel.Critical)), o => ref o.Service.LogLevel,
+                ("error", LogLevel.Error), ("fatal", LogLevel.Critical), ("information", LogLevel.Information),
+                ("warn", LogLevel.Warning), ("critical", LogLevel.Critical)), o => ref o.Service.LogLevel,
             "The lowest level of the log lines that are written."),
         Create("openapi_spec", OptionalText("a file's path"), o => ref o.Service.OpenApiSpec,
             "Ignored. It is allowed so that Kask's files work."),
-        Create("tls.cert", OptionalText("a PEM file's path"), o => ref o.Service.TlsCertificatePath,
+        Create("tls.cert", OptionalText("a PEM file's path").AsPath(), o => ref o.Service.TlsCertificatePath,
             "The server's certificate chain; with `tls.key`, sessions are served over HTTPS."),
-        Create("tls.key", OptionalText("a PEM file's path"), o => ref o.Service.TlsKeyPath,
+        Create("tls.key", OptionalText("a PEM file's path").AsPath(), o => ref o.Service.TlsKeyPath,
             "The certificate's private key."),
     ];
 
     private static IEnumerable<Setting> Access() =>
     [
-        Create("tls.client_ca", NonEmptyText("a PEM file's path"), o => ref o.Service.TlsClientCaPath,
+        Create("tls.client_ca", NonEmptyText("a PEM file's path").AsPath(), o => ref o.Service.TlsClientCaPath,
             "The authority of client certificates. If it is set, sessions need one, over HTTP and Redis. Health checks do not."),
-        Create("access.file", NonEmptyText("a file's path"), o => ref o.AccessFile,
+        Create("access.file", NonEmptyText("a file's path").AsPath(), o => ref o.AccessFile,
             "The [callers](security.md#callers) that may use sessions, with their rights. Without it, every client may."),
     ];
 
@@ -92,7 +99,7 @@ internal static class Settings
     [
         Create("storage.engine", OneOf(("embedded", StorageEngine.Embedded), ("cassandra", StorageEngine.Cassandra)), o => ref o.Storage.Engine,
             "Where sessions are kept. When it is not set: `cassandra` if the file has a section `cassandra`, else `embedded`."),
-        Create("storage.embedded.path", Text("a folder's path", text => text.Length > 0),
+        Create("storage.embedded.path", Text("a folder's path", text => text.Length > 0).AsPath(),
             o => o.Storage.Embedded.Path, (o, v) => o.Storage.Embedded.Path = v,
             "The folder that holds the data, created when absent. A relative path starts at the working directory."),
         Create("storage.embedded.durability", OneOf(("sync", Durability.Sync), ("relaxed", Durability.Relaxed)),
@@ -147,7 +154,9 @@ internal static class Settings
             "The address for health, metrics and status. Requests to it change nothing."),
         Create("admin.listen_port", Integer(0, 65_535), o => ref o.Admin.ListenPort,
             "The port of `admin.listen_address`; 0 takes any free one. If another program uses 8089, the server logs a warning and starts without this port."),
-        Create("admin.socket", OptionalText("a path of at most 100 bytes", text => Encoding.UTF8.GetByteCount(text) <= 100), o => ref o.Admin.Socket,
+        Create("admin.socket",
+            OptionalText("a path of at most 100 bytes", text => Encoding.UTF8.GetByteCount(text) <= 100).AsPath(),
+            o => ref o.Admin.Socket,
             "The Unix socket for commands that change something. Only root and the user of the server can open it. When it is not set: `/run/holdfast/PORT.sock` or `~/.local/share/holdfast/PORT.sock`, with the number of `listen_port`."),
         Create("redis.listen_port", OptionalInteger(0, 65_535), o => ref o.Redis.ListenPort,
             "The port for [Redis clients](redis.md); 0 takes any free one. Without it, Redis clients are not served."),
@@ -176,9 +185,12 @@ internal static class Settings
         Create("cassandra.connect_timeout_ms", Milliseconds(1, 3_600_000), c => ref c.ConnectTimeout, "How long connecting may take."),
         Create("cassandra.authentication.username", OptionalText("a name"), c => ref c.Username, "The user to log in as; together with the password."),
         Create("cassandra.authentication.password", OptionalText("a password"), c => ref c.Password, "The user's password.") with { IsSecret = true },
-        Create("cassandra.tls.ca", OptionalText("a PEM file's path"), c => ref c.TlsCaPath, "The authority that signed the cluster's certificates."),
-        Create("cassandra.tls.cert", OptionalText("a PEM file's path"), c => ref c.TlsCertificatePath, "The client's certificate; together with its key."),
-        Create("cassandra.tls.key", OptionalText("a PEM file's path"), c => ref c.TlsKeyPath, "The client's private key."),
+        Create("cassandra.tls.ca", OptionalText("a PEM file's path").AsPath(), c => ref c.TlsCaPath,
+            "The authority that signed the cluster's certificates."),
+        Create("cassandra.tls.cert", OptionalText("a PEM file's path").AsPath(), c => ref c.TlsCertificatePath,
+            "The client's certificate; together with its key."),
+        Create("cassandra.tls.key", OptionalText("a PEM file's path").AsPath(), c => ref c.TlsKeyPath,
+            "The client's private key."),
     ];
 
     private static IEnumerable<Setting> Cassandra() =>
@@ -207,21 +219,10 @@ internal static class Settings
         if (setting.IsSecret)
         {
             var path = $"{setting.Path}_file";
-            var file = Create(path, OptionalText("a file's path"), o => o.SecretFiles.GetValueOrDefault(path), (o, v) => o.SecretFiles[path] = v,
+            var file = Create(path, OptionalText("a file's path").AsPath(),
+                o => o.SecretFiles.GetValueOrDefault(path), (o, v) => o.SecretFiles[path] = v,
                 $"A file with the value of `{setting.Key}`, such as a [credential of systemd](deploy.md#passwords).");
-            yield return file with { Apply = (entry, options) => file.Apply(entry, options) ?? (entry.Text.Length == 0 ? null : ReadSecret(setting, entry, options)) };
-        }
-    }
-
-    private static string? ReadSecret(Setting setting, SettingEntry file, HoldfastOptions options)
-    {
-        try
-        {
-            return setting.Apply(file with { Kind = EntryKind.Quoted, Text = File.ReadAllText(file.Text).TrimEnd('\r', '\n') }, options);
-        }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
-        {
-            return $"the file cannot be read: {unreadable.Message}";
+            yield return file with { Secret = setting };
         }
     }
 
@@ -240,7 +241,8 @@ internal static class Settings
             set(options, value!);
             return null;
         },
-        options => format.Format(get(options)));
+        options => format.Format(get(options)))
+        { IsPath = format.IsPath };
 
     private static Setting Create<T>(string path, SettingFormat<T> format, Option<HoldfastOptions, T> option, string summary) =>
         Create(path, format, options => option(options), (options, value) => option(options) = value, summary);

@@ -1,4 +1,3 @@
-using System.Text;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
@@ -6,7 +5,7 @@ namespace Holdfast.Configuration;
 
 internal enum EntryKind
 {
-    /// <summary>Text without quotes: only this can be a number or a truth value.</summary>
+    /// <summary>Text without quotes.</summary>
     Plain,
     Quoted,
     List,
@@ -24,11 +23,14 @@ internal sealed record SettingEntry(string Path, int Line, EntryKind Kind, strin
 {
     /// <summary>The key has no value.</summary>
     public bool IsEmpty => Kind == EntryKind.Plain && Text is "" or "~" or "null" or "Null" or "NULL";
+
+    /// <summary>Whether the value has an anchor that an alias uses.</summary>
+    public bool IsAliased { get; init; }
 }
 
 /// <summary>
-/// Turns a YAML file into a flat list of settings. Reads the parser's events, so that every error has its line. Limits the depth, and
-/// refuses features that a hostile file could use: anchors, aliases, merge keys and tags.
+/// Turns a YAML file into a flat list of settings. Reads the parser's events, so that every error has its line. Limits the depth
+/// and the expansion of aliases, and refuses tags.
 /// </summary>
 internal sealed class YamlSettingsFile(string text, Action<int, string> report)
 {
@@ -37,38 +39,32 @@ internal sealed class YamlSettingsFile(string text, Action<int, string> report)
     /// <summary>The deepest setting is in the third section.</summary>
     private const int MaxDepth = 8;
 
-    private static readonly UTF8Encoding s_strictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    /// <summary>How many values all aliases together may stand for.</summary>
+    private const int MaxAliasedValues = 10_000;
 
-    private readonly Parser _parser = new(new StringReader(text));
+    private readonly Parser _parser = new(new YamlScanner(text));
+    private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
+    private int _aliasedValues;
 
     /// <summary>Returns the file's entries in their order, each section before its keys. Reports each error with its line.</summary>
-    public static IReadOnlyList<SettingEntry> Read(Stream stream, Action<int, string> report)
-    {
-        var buffer = new byte[MaxBytes + 1];
-        var length = stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
-        return Decode(buffer.AsSpan(0, length), report) is { } text ? new YamlSettingsFile(text, report).ReadDocument() : [];
-    }
+    public static IReadOnlyList<SettingEntry> Read(Stream stream, Action<int, string> report) =>
+        ReadText(stream, report) is { } text ? new YamlSettingsFile(text, report).ReadDocument() : [];
 
-    private static string? Decode(ReadOnlySpan<byte> bytes, Action<int, string> report)
+    private static string? ReadText(Stream stream, Action<int, string> report)
     {
-        if (bytes.Length > MaxBytes)
+        if (TextFile.Read(stream, MaxBytes) is not { } file)
         {
             report(1, $"the file is larger than {MaxBytes / 1024} KiB: this cannot be a configuration");
             return null;
         }
 
-        bytes = bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
-        string text;
-        try
+        if (!file.IsValid)
         {
-            text = s_strictUtf8.GetString(bytes);
-        }
-        catch (DecoderFallbackException invalid)
-        {
-            report(1 + bytes[..Math.Clamp(invalid.Index, 0, bytes.Length)].Count((byte)'\n'), "not valid UTF-8: save the file as UTF-8");
+            report(file.LastLine, file.Problem);
             return null;
         }
 
+        var text = file.Text;
         var control = Array.FindIndex(text.ToCharArray(), letter => letter is (< ' ' and not ('\t' or '\n' or '\r')) or '\x7f');
         if (control >= 0)
         {
@@ -100,7 +96,9 @@ internal sealed class YamlSettingsFile(string text, Action<int, string> report)
 
                 hasDocument = true;
                 var first = Next();
-                if (ReadValue(first, "", LineOf(first), 0, entries) is { Kind: not EntryKind.Section, IsEmpty: false })
+                var root = ReadValue(first, 0);
+                entries.AddRange(root.Flatten());
+                if (root.ToEntry("", 1) is { Kind: not EntryKind.Section, IsEmpty: false })
                 {
                     report(LineOf(first), "expected settings as 'key: value'");
                 }
@@ -126,72 +124,124 @@ internal sealed class YamlSettingsFile(string text, Action<int, string> report)
         return [];
     }
 
-    /// <summary>Returns the value as an entry. The keys of a section are added to <paramref name="keys"/>.</summary>
-    private SettingEntry ReadValue(ParsingEvent current, string path, int line, int depth, List<SettingEntry> keys)
+    private YamlValue ReadValue(ParsingEvent current, int depth)
+    {
+        CheckDepth(current, depth);
+        if (current is AnchorAlias alias)
+        {
+            return ReadAlias(alias, depth);
+        }
+
+        if (current is NodeEvent { Tag.IsEmpty: false })
+        {
+            report(LineOf(current), "tags ('!type') are not supported: every setting has its type already");
+        }
+
+        var value = current switch
+        {
+            Scalar scalar => new YamlValue(scalar.Style is ScalarStyle.Plain ? EntryKind.Plain : EntryKind.Quoted, scalar.Value),
+            MappingStart => ReadSection(depth),
+            SequenceStart => ReadList(depth),
+            _ => throw new SyntaxErrorException(current.Start, current.End, "a value is missing"),
+        };
+
+        // An anchor is known only after its value, so no value can contain itself.
+        if (current is NodeEvent { Anchor: { IsEmpty: false } anchor })
+        {
+            _anchors[anchor] = value;
+        }
+
+        return value;
+    }
+
+    private YamlValue ReadAlias(AnchorAlias alias, int depth)
+    {
+        if (!_anchors.TryGetValue(alias.Value, out var value))
+        {
+            report(LineOf(alias),
+                "this alias ('*name') has no anchor ('&name') before it: add one, or put text that starts with '*' in quotes");
+            return new YamlValue(EntryKind.Plain);
+        }
+
+        foreach (var (_, level) in value.Expand())
+        {
+            CheckDepth(alias, depth + level);
+            if (++_aliasedValues > MaxAliasedValues)
+            {
+                throw new MaximumRecursionLevelReachedException(
+                    alias.Start, alias.End,
+                    $"the aliases stand for more than {MaxAliasedValues} values: this cannot be a configuration");
+            }
+        }
+
+        value.IsAliased = true;
+        return value;
+    }
+
+    private YamlValue ReadList(int depth)
+    {
+        YamlValue list = new(EntryKind.List);
+        for (var item = Next(); item is not SequenceEnd; item = Next())
+        {
+            list.Items.Add(ReadValue(item, depth + 1));
+        }
+
+        return list;
+    }
+
+    private YamlValue ReadSection(int depth)
+    {
+        YamlValue section = new(EntryKind.Section);
+        Dictionary<string, int> lines = new(StringComparer.Ordinal);
+        List<YamlValue.Key> merged = [];
+        for (var current = Next(); current is not MappingEnd; current = Next())
+        {
+            var (key, line) = (ReadValue(current, depth + 1), LineOf(current));
+            var name = SettingFormat.Abbreviate(key.Text); // no setting's name is longer
+            var value = ReadValue(Next(), depth + 1);
+            if (key.Kind is not (EntryKind.Plain or EntryKind.Quoted))
+            {
+                report(line, "a key must be a plain word");
+            }
+            else if (name.Contains(YamlSyntaxError.NoBreakSpace, StringComparison.Ordinal))
+            {
+                report(line, YamlSyntaxError.HasNoBreakSpace);
+            }
+            else if (!lines.TryAdd(name, line))
+            {
+                report(line, $"'{name}' is given twice in one section, first on line {lines[name]}: keep one of them");
+            }
+            else if (name == "<<" && key.Kind == EntryKind.Plain)
+            {
+                merged.AddRange(KeysToMerge(value, line));
+            }
+            else
+            {
+                section.Keys.Add(new YamlValue.Key(name, line, value));
+            }
+        }
+
+        // The section's own keys have priority, and then those of the first section that is merged.
+        section.Keys.InsertRange(0, merged.Where(key => lines.TryAdd(key.Name, key.Line)));
+        return section;
+    }
+
+    private IEnumerable<YamlValue.Key> KeysToMerge(YamlValue value, int line)
+    {
+        var sections = value.Kind == EntryKind.List ? value.Items : [value];
+        if (sections.Any(section => section.Kind != EntryKind.Section))
+        {
+            report(line, "a merge key ('<<') needs a section of keys, or a list of such sections");
+        }
+
+        return sections.SelectMany(section => section.Keys);
+    }
+
+    private static void CheckDepth(ParsingEvent current, int depth)
     {
         if (depth > MaxDepth)
         {
             throw new MaximumRecursionLevelReachedException(current.Start, current.End, $"nested deeper than {MaxDepth} levels: no setting is there");
-        }
-
-        var refused = current switch
-        {
-            AnchorAlias => "aliases ('*name') are not supported: write the value out",
-            NodeEvent { Anchor.IsEmpty: false } => "anchors ('&name') are not supported: write the value where it is needed",
-            NodeEvent { Tag.IsEmpty: false } => "tags ('!type') are not supported: every setting has its type already",
-            _ => null,
-        };
-        if (refused is not null)
-        {
-            report(LineOf(current), refused);
-        }
-
-        switch (current)
-        {
-            case Scalar scalar:
-                return new SettingEntry(path, line, scalar.Style is ScalarStyle.Plain ? EntryKind.Plain : EntryKind.Quoted, scalar.Value);
-            case MappingStart:
-                ReadSection(path, depth, keys);
-                return new SettingEntry(path, line, EntryKind.Section);
-            case SequenceStart:
-                List<SettingEntry> items = [];
-                for (var item = Next(); item is not SequenceEnd; item = Next())
-                {
-                    items.Add(ReadValue(item, "", LineOf(item), depth + 1, []));
-                }
-
-                var isText = items.All(item => item is { Kind: EntryKind.Plain or EntryKind.Quoted, IsEmpty: false });
-                return new SettingEntry(path, line, EntryKind.List, Items: isText ? [.. items.Select(item => item.Text)] : null);
-            default:
-                return new SettingEntry(path, line, EntryKind.Plain); // an alias, which has been reported
-        }
-    }
-
-    private void ReadSection(string path, int depth, List<SettingEntry> keys)
-    {
-        Dictionary<string, int> lines = new(StringComparer.Ordinal);
-        for (var current = Next(); current is not MappingEnd; current = Next())
-        {
-            var key = ReadValue(current, "", LineOf(current), depth + 1, []);
-            var name = SettingFormat.Abbreviate(key.Text); // no setting's name is longer
-            List<SettingEntry> inner = [];
-            var value = ReadValue(Next(), path.Length == 0 ? name : $"{path}.{name}", key.Line, depth + 1, inner);
-            if (key.Kind is not (EntryKind.Plain or EntryKind.Quoted))
-            {
-                report(key.Line, "a key must be a plain word");
-            }
-            else if (name == "<<")
-            {
-                report(key.Line, "merge keys ('<<') are not supported: write the settings out");
-            }
-            else if (!lines.TryAdd(key.Text, key.Line))
-            {
-                report(key.Line, $"'{name}' is given twice in one section, first on line {lines[key.Text]}: keep one of them");
-            }
-            else
-            {
-                keys.AddRange([value, .. inner]);
-            }
         }
     }
 
@@ -200,21 +250,9 @@ internal sealed class YamlSettingsFile(string text, Action<int, string> report)
 
     private static int LineOf(ParsingEvent current) => (int)Math.Max(1, current.Start.Line);
 
-    /// <summary>
-    /// The parser returns the start of the value and the position of the failure. The error is at the second position, unless that is the
-    /// end of the file.
-    /// </summary>
     private void ReportMalformed(int started, int failed, string message)
     {
-        var lines = text.TrimEnd().Split('\n');
-        var tab = Array.FindIndex(lines, Math.Clamp(started - 1, 0, lines.Length - 1), line => line.AsSpan(0, line.Length - line.TrimStart().Length).Contains('\t'));
-        if (tab >= 0 && tab <= failed)
-        {
-            report(tab + 1, "a tab indents this line: YAML allows only spaces there");
-            return;
-        }
-
-        var line = failed >= 1 && failed <= lines.Length ? failed : Math.Clamp(started, 1, lines.Length);
-        report(line, $"not valid YAML: {SettingFormat.Abbreviate(message)}");
+        var error = YamlSyntaxError.Explain(text, started, failed, message);
+        report(error.Line, error.Message);
     }
 }

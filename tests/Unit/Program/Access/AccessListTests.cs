@@ -103,7 +103,7 @@ public sealed class AccessListTests
             folder.Write("many", string.Concat(Enumerable.Repeat("x\n", 1_000_000))), folder.Write("long", new string('x', 3_000_000)),
             folder.Write("large", new string('\n', 5_000_000)), folder.Write("nul", "a\0 b\0 c\0 d\0"), folder.Combine("random"), folder.Combine("absent"), folder.Path, "/dev/zero"])
         {
-            Assert.Null(AccessControl.Read(path, out var errors));
+            Assert.Null(AccessFile.Read(path, out var errors));
             Assert.InRange(errors.Count, 1, 110);
             Assert.All(errors, error => Assert.InRange(error.Length, path.Length, path.Length + 300));
         }
@@ -115,6 +115,6 @@ public sealed class AccessListTests
         string path = folder.Combine("access");
         File.WriteAllText(path, AccessList.Format("wiki", "one"u8, "read", []) + "\r\n", Encoding.UTF8);
 
-        Assert.NotNull(AccessControl.Read(path, out _)?.Find(AccessList.CredentialOf("one"u8)));
+        Assert.NotNull(AccessFile.Read(path, out _)?.Find(AccessList.CredentialOf("one"u8)));
     }
 }

@@ -24,7 +24,31 @@ public sealed class TokenCommandTests : IDisposable
         Assert.NotEqual(lines[0], other.Output.Split('\n')[0]);
     }
 
+    [Fact]
+    public async Task With_a_file_it_adds_the_hash_and_prints_only_the_token()
+    {
+        var (exitCode, output, _) =
+            await HoldfastProcess.RunAsync(_folder.Path, ["token", "wiki", "--rights", "read", "--add-to", "access"]);
+
+        Assert.Equal(0, exitCode);
+        Assert.Equal(
+            AccessList.Format("wiki", Encoding.ASCII.GetBytes(output.TrimEnd()), "read", []) + "\n",
+                File.ReadAllText(_folder.Combine("access")));
+        Assert.True(File.GetUnixFileMode(_folder.Combine("access")).HasFlag(UnixFileMode.OtherRead));
+    }
+
+    [Fact]
+    public async Task The_error_for_its_redirected_output_says_what_happened()
+    {
+        var (_, output, _) = await HoldfastProcess.RunAsync(_folder.Path, ["token", "wiki", "--rights", "read"]);
+
+        Assert.Null(AccessFile.Read(_folder.Write("access", output), out var errors));
+        Assert.Matches(":1: this is a secret token.*--add-to", Assert.Single(errors));
+        Assert.DoesNotContain(output.Split('\n')[0], errors[0], StringComparison.Ordinal);
+    }
+
     [Theory]
+    [InlineData("wiki", "read * #", "a space")]
     [InlineData("wiki", "all", "the rights")]
     [InlineData("wi:ki", "read", "the name")]
     public async Task It_prints_no_line_that_the_server_refuses(string name, string rights, string expected)

@@ -10,29 +10,32 @@ public sealed class ConfigurationLoaderTests
     {
         var problems = Reading.Problems("""
             service_nam: x
-            listen_port: "8080"
+            listen_port: "08080"
             storage:
               embedded:
-                min_free_bytes: 256MB
+                min_free_bytes: 256M
                 durabilty: sync
             limits: 7
             max_key_bytes: 3
             shutdown:
               drain: 5
             log_level: loud
-            """, ("HOLDFAST__ADMIN__ONLY", "yes"), ("HOLDFAST__LIMITS__MAX_VALUE", "3"));
+            """, ("HOLDFAST__ADMIN__ONLY", "maybe"), ("HOLDFAST__LIMITS__MAX_VALUE", "3"));
 
         Assert.Equal(
             [
                 "f.yaml:1: service_nam: there is no such setting; did you mean 'service_name'?",
-                "f.yaml:2: listen_port: expected a whole number from 0 to 65535, found text in quotes: remove the quotes",
-                "f.yaml:5: storage.embedded.min_free_bytes: expected bytes from 0 to 1024TiB, such as 1048576 or 256MiB, found '256MB'",
+                "f.yaml:2: listen_port: expected a whole number from 0 to 65535, found '08080': "
+                    + "a leading zero can mean an octal number, so remove it",
+                "f.yaml:5: storage.embedded.min_free_bytes: expected bytes from 0 to 1024TiB, such as 1048576 or 256MiB, "
+                    + "found '256M': the unit can count in 1000 or in 1024, so write MB or MiB",
                 "f.yaml:6: storage.embedded.durabilty: there is no such setting; did you mean 'storage.embedded.durability'?",
                 "f.yaml:7: limits: expected a section of keys, indented below",
                 "f.yaml:8: max_key_bytes: there is no such setting; did you mean 'limits.max_key_bytes'?",
-                "f.yaml:10: shutdown.drain: expected a time with its unit from 0s to 1h, such as 100ms, 5s or 1m, found '5'",
+                "f.yaml:10: shutdown.drain: expected a time with its unit from 0s to 1h, such as 100ms, 5s or 1m, found '5': "
+                    + "the unit is missing",
                 "f.yaml:11: log_level: expected one of debug, info, warning, error, fatal, found 'loud'",
-                "HOLDFAST__ADMIN__ONLY: admin.only: expected true or false (on or off), found 'yes'",
+                "HOLDFAST__ADMIN__ONLY: admin.only: expected true or false (yes or no, on or off), found 'maybe'",
                 "HOLDFAST__LIMITS__MAX_VALUE: there is no setting of this name; did you mean 'HOLDFAST__LIMITS__MAX_VALUE_BYTES'?",
             ],
             problems);

@@ -7,13 +7,19 @@ namespace Holdfast.Tests.Configuration;
 public sealed class HostileDocumentTests
 {
     [Theory]
-    [InlineData("a: &x 1\n", "f.yaml:1: anchors")]
-    [InlineData("service_name: x\ntls: &t {cert: a, key: b}\nadmin: *t\n", "f.yaml:3: aliases")]
-    [InlineData("\n<<: {listen_port: 1}\n", "f.yaml:2: merge keys")]
+    [InlineData("a: &x 1\n", "f.yaml:1: a: there is no such setting")]
+    [InlineData("service_name: x\nadmin: *t\n", "f.yaml:2: this alias ('*name') has no anchor")]
+    [InlineData("tls: &t {cert: *t}\n", "f.yaml:1: this alias ('*name') has no anchor")]
+    [InlineData("x-a: &a [[[[[x]]]]]\nx-b: [[[[[*a]]]]]\n", "f.yaml:2: nested deeper")]
+    [InlineData("\n<<: 1\n", "f.yaml:2: a merge key ('<<') needs a section")]
     [InlineData("service_name: !!str x\n", "f.yaml:1: tags")]
     [InlineData("listen_port: 1\n\nlisten_port: 2\n", "f.yaml:3: 'listen_port' is given twice in one section, first on line 1")]
     [InlineData("listen_port: 1\n---\nlisten_port: 2\n", "f.yaml:2: a second document")]
     [InlineData("tls:\n\tcert: x\n", "f.yaml:2: a tab indents this line")]
+    [InlineData("\n\nstorage:\n  embedded:\n\tpath: x\n", "f.yaml:5: a tab indents this line")]
+    [InlineData("service_name:\u00A0x\nlisten_port: 1\n", "f.yaml:1: this line has a no-break space")]
+    [InlineData("admin:\n\u00A0\u00A0only: true\n", "f.yaml:2: this line has a no-break space")]
+    [InlineData("```yaml\nlisten_port: 1\n```\n", "f.yaml:1: this is a code fence")]
     [InlineData("- a\n- b\n", "f.yaml:1: expected settings as 'key: value'")]
     [InlineData("just words\n", "f.yaml:1: expected settings")]
     [InlineData("? [a, b]\n: c\n", "f.yaml:1: a key must be a plain word")]
@@ -30,7 +36,10 @@ public sealed class HostileDocumentTests
     public void Bytes_that_are_not_UTF8_are_refused_with_their_line()
     {
         Assert.Equal("f.yaml:2: not valid UTF-8: save the file as UTF-8", Assert.Single(Reading.Problems([.. "a: b\nc: "u8, 0xC3, 0x28])));
-        Assert.Contains("not valid UTF-8", Assert.Single(Reading.Problems([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("a: b")])), StringComparison.Ordinal);
+        Assert.Equal(
+            "f.yaml:2: not valid UTF-16: save the file as UTF-8",
+            Assert.Single(
+                Reading.Problems([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("a: b\nc: "), 0x00, 0xDC])));
     }
 
     [Fact]
@@ -50,7 +59,8 @@ public sealed class HostileDocumentTests
         var allocated = GC.GetAllocatedBytesForCurrentThread();
         var problems = Reading.Problems(bomb.ToString());
 
-        Assert.Contains(problems, problem => problem.StartsWith("f.yaml:1: anchors", StringComparison.Ordinal));
+        Assert.Contains(problems, problem =>
+            problem.StartsWith("f.yaml:5: the aliases stand for more than 10000 values", StringComparison.Ordinal));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, 32L << 20);
     }
 

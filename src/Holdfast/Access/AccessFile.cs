@@ -1,0 +1,82 @@
+using Holdfast.Configuration;
+
+namespace Holdfast.Access;
+
+/// <summary>Reads and extends the file of <c>access.file</c>. Each error has the form <c>FILE:LINE: message</c>.</summary>
+internal static class AccessFile
+{
+    private const int MaxBytes = 4 * 1024 * 1024;
+
+    /// <summary>The file has no secret, and the service reads it as a user of its own.</summary>
+    private const UnixFileMode ReadableByAll =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    /// <summary>Returns null if the file has errors.</summary>
+    public static AccessList? Read(string path, out IReadOnlyList<string> errors)
+    {
+        try
+        {
+            using var stream = File.OpenRead(path);
+            return Parse(path, ReadText(stream), out errors);
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            errors = [$"{path}: {unreadable.Message}"];
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Appends a line in the file's own encoding, or creates the file. Returns the errors, if the server would refuse the result.
+    /// </summary>
+    public static IReadOnlyList<string> Add(string path, string line)
+    {
+        try
+        {
+            var isNew = !File.Exists(path);
+            using FileStream stream = new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            var file = ReadText(stream);
+            var lineEnd = file.Text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : LineEndOf(file.Text).ToString();
+            var isLineOpen = file.Text.Length > 0 && file.Text[^1] != lineEnd[^1];
+            var added = (isLineOpen ? lineEnd : "") + line + lineEnd;
+            if (Parse(path, file.IsValid ? file with { Text = file.Text + added } : file, out var errors) is null)
+            {
+                return errors;
+            }
+
+            if (isNew)
+            {
+                File.SetUnixFileMode(stream.SafeFileHandle, ReadableByAll);
+            }
+
+            stream.Write(file.Encoding.GetBytes(added));
+            stream.Flush(flushToDisk: true);
+            return [];
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return [$"{path}: {failure.Message}"];
+        }
+    }
+
+    private static TextFile ReadText(Stream stream) =>
+        TextFile.Read(stream, MaxBytes) ?? throw new IOException($"the file is larger than {MaxBytes / 1024 / 1024} MiB");
+
+    /// <summary>A carriage return alone ends a line only in a file that has no line feed.</summary>
+    private static char LineEndOf(string text) =>
+        text.Contains('\r', StringComparison.Ordinal) && !text.Contains('\n', StringComparison.Ordinal) ? '\r' : '\n';
+
+    private static AccessList? Parse(string path, TextFile file, out IReadOnlyList<string> errors)
+    {
+        if (!file.IsValid)
+        {
+            errors = [$"{path}:{file.LastLine}: {file.Problem}"];
+            return null;
+        }
+
+        List<(int Line, string Message)> found = [];
+        var list = AccessList.Parse(file.Text.Split(LineEndOf(file.Text)).Select(line => line.TrimEnd('\r')), found);
+        errors = [.. found.Select(error => $"{path}:{error.Line}: {error.Message}")];
+        return found.Count == 0 ? list : null;
+    }
+}

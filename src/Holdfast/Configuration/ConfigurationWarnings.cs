@@ -1,0 +1,81 @@
+namespace Holdfast.Configuration;
+
+/// <summary>Finds valid settings that do not do what their writer expects.</summary>
+internal static class ConfigurationWarnings
+{
+    /// <param name="written">The keys and sections of the file, then the variables and the options of the command.</param>
+    public static IEnumerable<string> Find(HoldfastOptions options, IReadOnlyList<WrittenSetting> written) =>
+        [.. FindUnused(options, written), .. FindEmpty(options, written), .. FindRepeated(written)];
+
+    private static IEnumerable<string> FindUnused(HoldfastOptions options, IReadOnlyList<WrittenSetting> written)
+    {
+        List<(string Path, string Reason)> unused = [];
+        if (options.Storage.Engine == StorageEngine.Embedded)
+        {
+            unused.Add(("cassandra",
+                "storage.engine is embedded, so sessions stay on this machine: remove storage.engine to use the cluster"));
+            unused.Add(("health", "sessions are not in Cassandra: remove it"));
+        }
+        else
+        {
+            unused.Add(("storage.embedded", "sessions are in Cassandra: remove it"));
+        }
+
+        if (options.Redis.ListenPort is null)
+        {
+            unused.Add(("redis", "redis.listen_port is not set: set it to serve Redis clients"));
+        }
+
+        if (options.Telemetry.OtlpEndpoint is null)
+        {
+            unused.Add(("telemetry", "telemetry.otlp_endpoint is not set: set it to send metrics and traces"));
+        }
+
+        foreach (var (path, reason) in unused)
+        {
+            if (written.FirstOrDefault(one => one.IsWithin(path)) is { } first)
+            {
+                yield return $"{first.Source.Place}: {path}: has no effect, because {reason}";
+            }
+        }
+    }
+
+    /// <summary>
+    /// A template with an unset variable leaves a key without a value. That must not turn a protection off unnoticed.
+    /// </summary>
+    private static IEnumerable<string> FindEmpty(HoldfastOptions options, IReadOnlyList<WrittenSetting> written)
+    {
+        if (options.AccessFile is null && written.LastOrDefault(one => one.IsWithin("access")) is { } access)
+        {
+            yield return $"{access.Source.Place}: access.file: has no value, so no client needs a token: name the file, "
+                + "or remove the section";
+        }
+
+        if (options.Service.TlsClientCaPath is null && Find("tls.client_ca") is { } authority)
+        {
+            yield return $"{authority.Source.Place}: tls.client_ca: has no value, so no client needs a certificate: "
+                + "name the file, or remove the key";
+        }
+
+        if (options.Service.TlsCertificatePath is null && Find("tls") is { } tls
+            && !written.Any(one => one.IsWithin("tls") && !one.IsBlank))
+        {
+            yield return $"{tls.Source.Place}: tls: has no effect, because tls.cert and tls.key are not set: "
+                + "set them to serve HTTPS";
+        }
+
+        WrittenSetting? Find(string path) => written.FirstOrDefault(one => one.Entry.Path == path);
+    }
+
+    /// <summary>
+    /// YAML sees two different keys in <c>a.b</c> and in <c>b</c> below <c>a</c>. A secret and its file are one setting too.
+    /// </summary>
+    private static IEnumerable<string> FindRepeated(IReadOnlyList<WrittenSetting> written) =>
+        from one in written
+        where one.Entry.Kind != EntryKind.Variable && !one.IsBlank && Settings.ByPath.ContainsKey(one.Entry.Path)
+        group one by Settings.ByPath[one.Entry.Path].Secret?.Path ?? one.Entry.Path into same
+        where same.Count() > 1
+        let last = same.Last()
+        select $"{last.Source.Place}: {last.Entry.Path}: replaces {same.First().Entry.Path} of line {same.First().Entry.Line}, "
+            + "so the setting is given twice: keep one of them";
+}
