@@ -16,7 +16,8 @@ namespace Holdfast.Commands;
 internal static class SchemaCommand
 {
     private const int FactorMax = 100;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_reachMin = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_applyMax = TimeSpan.FromMinutes(2);
 
     public static Command Create(Terminal terminal)
     {
@@ -65,7 +66,11 @@ internal static class SchemaCommand
         await using CqlCluster cluster = new(StoreFactory.Cluster(options, cassandra), [], TimeProvider.System, NullLoggerFactory.Instance, null);
         cluster.Start();
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        either.CancelAfter(s_patience);
+
+        // Connecting, the login and reading the topology may each take the time to connect.
+        var patience = cassandra.ConnectTimeout * 3 > s_reachMin ? cassandra.ConnectTimeout * 3 : s_reachMin;
+        either.CancelAfter(patience);
+        SchemaResult result;
         try
         {
             // A data centre that the cluster does not have would get a keyspace that stores nothing there: said before anything is created.
@@ -77,17 +82,24 @@ internal static class SchemaCommand
                     ExitCode.Failure);
             }
 
-            if (await SchemaInstaller.ApplyAsync(cluster, Statements(cassandra, dataCenters), TimeProvider.System, either.Token) is { } problem)
-            {
-                return terminal.Fail($"the cluster refused: {problem}", ExitCode.Failure);
-            }
+            patience += s_applyMax;
+            either.CancelAfter(patience);
+            result = await SchemaInstaller.InstallAsync(cluster, Statements(cassandra, dataCenters), TimeProvider.System, either.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return terminal.Fail($"not done within {s_patience.TotalSeconds:0} s: {cluster.DescribeUnreachable()}", ExitCode.Failure);
+            return terminal.Fail($"not done within {patience.TotalSeconds:0} s: {cluster.DescribeUnreachable()}", ExitCode.Failure);
         }
 
-        terminal.Output.MarkupLineInterpolated($"[green]ready[/] {cassandra.Keyspace}.{cassandra.Table} is there, and every node agrees on the schema");
+        if (result.Problem is { } problem)
+        {
+            return terminal.Fail(problem, ExitCode.Failure);
+        }
+
+        var agreement = result.HostsBehind.Count == 0
+            ? "and every node agrees on the schema"
+            : $"but not yet on {string.Join(", ", result.HostsBehind)}. A host that is down gets the schema when it starts";
+        terminal.Output.MarkupLineInterpolated($"[green]ready[/] {cassandra.Keyspace}.{cassandra.Table} is there, {agreement}");
         return ExitCode.Success;
     }
 
