@@ -87,7 +87,11 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
     /// <summary>Null until it is known.</summary>
     public ClusterTopology? Topology => _hosts.Hosts.Count == 0 ? null : new(
         [.. _hosts.Hosts.Select(host => host.DataCenter).Distinct().Order(StringComparer.Ordinal)],
-        _hosts.Replication);
+        _hosts.Replication)
+    {
+        UnknownPartitioner = _hosts.UnknownPartitioner,
+        UnknownStrategy = _hosts.UnknownStrategy,
+    };
 
     public string? LocalDataCenter { get; private set; }
 
@@ -128,7 +132,7 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
                 _measureAt = now + s_measureEvery;
                 _clocks.Tick(Pool.All);
                 Telemetry.Latency.FlushLater();
-                if (_hosts.Replication is null && Pool.All.Any(coordinator => coordinator.HasRoom))
+                if (!_hosts.HasKeyspace && Pool.All.Any(coordinator => coordinator.HasRoom))
                 {
                     // Statements could be prepared: the keyspace is there now.
                     Control.ReadSoon();
@@ -211,7 +215,8 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
         string address = ClientMetrics.Name(coordinator);
         string expected = coordinator.Id.ToString();
         string found = connection.Host.ToString();
-        Telemetry.Log(() => _logger.Displaced(address, expected, found));
+        bool hasMoved = _hosts.Hosts.Any(host => host.Id == connection.Host && !host.EndPoint.Equals(coordinator.Host.EndPoint));
+        Telemetry.Log(hasMoved ? () => _logger.AddressTaken(address, expected, found) : () => _logger.Displaced(address, expected, found));
         TopologyReader.Begin(connection, _options.Keyspace, _options.Port, (view, _) =>
         {
             connection.Close("another host answers at this address");
@@ -248,6 +253,11 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
             Rebuild(first);
         }
 
+        if (view.Detour is { } detour)
+        {
+            DataCenters.Find(view.Self.Id)?.Connector.OfferDetour(detour);
+        }
+
         return isTrusted;
     }
 
@@ -267,13 +277,17 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
         }
 
         _outOfService.HostsFound();
-        TokenMap ring = LocalRing.Of(members, local, _hosts.Replication);
+        TokenMap ring = LocalRing.Of(members, local, _hosts.ReplicationIn(local));
         Pool.Apply(local, members, ring, _version, first);
         DataCenters.ApplyRemote(local, _hosts, _version, first);
         Telemetry.Keep(DataCenters.All.SelectMany(pool => pool.All));
         int hosts = _hosts.Hosts.Count;
         int coordinators = Pool.All.Length;
         Telemetry.Log(() => _logger.Topology(hosts, coordinators, local, ring.ReplicaSets));
+        if (first && _hosts.UnknownPartitioner is { } partitioner)
+        {
+            Telemetry.Log(() => _logger.PartitionerUnknown(partitioner));
+        }
     }
 
     private void MaintainDataCenters()

@@ -44,7 +44,14 @@ public sealed record CoordinatorStatus(
 /// <summary>The topology of the cluster.</summary>
 /// <param name="DataCenters">Every data centre's name.</param>
 /// <param name="Replication">The keyspace's; null when it does not exist, or is replicated in a way that is not known here.</param>
-public sealed record ClusterTopology(IReadOnlyList<string> DataCenters, Replication? Replication);
+public sealed record ClusterTopology(IReadOnlyList<string> DataCenters, Replication? Replication)
+{
+    /// <summary>The name of the partitioner, unless it is Murmur3Partitioner. Then the client does not know the replicas of a key.</summary>
+    public string? UnknownPartitioner { get; init; }
+
+    /// <summary>The name of the keyspace's replication strategy, if the keyspace exists and <see cref="Replication"/> cannot describe it.</summary>
+    public string? UnknownStrategy { get; init; }
+}
 
 /// <summary>Whether the peers of a host keep their quorum without this host.</summary>
 /// <param name="Dependent">The address of a peer that reaches fewer replicas than the host; null if there is none.</param>

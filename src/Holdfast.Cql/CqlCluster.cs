@@ -68,6 +68,9 @@ public sealed class CqlCluster : IAsyncDisposable
     /// <summary>True once some coordinator has proved that it reaches a quorum.</summary>
     public bool CanServe => Read(core => core.CanServe);
 
+    /// <summary>The keyspace of the statements.</summary>
+    public string Keyspace => _options.Keyspace;
+
     /// <summary>The local data centre; null until it is known.</summary>
     public string? LocalDataCenter => Read(core => core.LocalDataCenter);
 
@@ -226,10 +229,21 @@ public sealed class CqlCluster : IAsyncDisposable
 
     /// <summary>Tests whether the hosts that share keys with a host reach each other. Takes up to <see cref="CqlClusterOptions.Deadline"/>.</summary>
     /// <param name="address">The <see cref="CoordinatorStatus.Address"/> of a local host that is about to stop.</param>
-    public Task<PeerCheckResult> CheckPeersAsync(string address) => Read(core =>
-        _options.Probe is { } probe && Array.Find(core.Pool.All, one => one.Host.EndPoint.ToString() == address) is { } host
-            ? new PeerCheck(core.Lock, core.Direct, _options, (probe, NumberOf(probe))).RunAsync(host)
-            : Task.FromResult(new PeerCheckResult(null, IsProven: false)));
+    public Task<PeerCheckResult> CheckPeersAsync(string address) => CheckPeersAsync(address, trustsTokenMap: true);
+
+    /// <summary>Tests whether the hosts that share keys with a host reach each other.</summary>
+    /// <param name="address">The <see cref="CoordinatorStatus.Address"/> of a local host that is about to stop.</param>
+    /// <param name="trustsTokenMap">False if the cluster places keys in another way. Then all hosts are tested, and nothing is proven.</param>
+    public Task<PeerCheckResult> CheckPeersAsync(string address, bool trustsTokenMap) => Read(core =>
+    {
+        if (_options.Probe is not { } probe || Array.Find(core.Pool.All, one => one.Host.EndPoint.ToString() == address) is not { } host)
+        {
+            return Task.FromResult(new PeerCheckResult(null, IsProven: false));
+        }
+
+        PeerCheck check = new(core.Lock, core.Direct, _options, (probe, NumberOf(probe)));
+        return trustsTokenMap ? check.RunAsync(host) : check.RunWithoutTokenMapAsync(host);
+    });
 
     /// <summary>Sends a coordinator no more requests until <see cref="Undrain"/>. The caller checks that the others can serve.</summary>
     /// <param name="address">Its IP address, with or without its port.</param>

@@ -1,4 +1,6 @@
+using System.Net;
 using Holdfast.Cql.Connections;
+using Holdfast.Cql.Topology;
 
 namespace Holdfast.Cql.Coordinators;
 
@@ -23,6 +25,9 @@ internal sealed class Connector(CqlClusterOptions options)
     private TimeSpan _spareAt;
     private TimeSpan _connectInNeedAt;
     private int _silentAttempts;
+    private IPEndPoint? _detour;
+    private bool _takesDetour;
+    private bool _needsNoDetour;
 
     /// <summary>The connection, while there is one or one is being made.</summary>
     public CqlConnection? Connection { get; private set; }
@@ -41,6 +46,15 @@ internal sealed class Connector(CqlClusterOptions options)
 
     /// <summary>True if there is no connection, and the next attempt is due.</summary>
     public bool IsDue(bool need, TimeSpan now) => Connection is null && (now >= ConnectAt || (need && now >= _connectInNeedAt));
+
+    /// <summary>The address for the next attempt: that of the host, or in turn with it the detour.</summary>
+    public IPEndPoint AddressOf(HostInfo host) => (_takesDetour ? _detour : null) ?? host.EndPoint;
+
+    /// <summary>A contact point has led to this host. It is used if the host's own address never answers, as behind a forwarded port.</summary>
+    public void OfferDetour(IPEndPoint contactPoint) => _detour = _needsNoDetour ? null : contactPoint;
+
+    /// <summary>The host's own address answers, or the contact point also leads to other hosts.</summary>
+    public void DropDetour() => (_detour, _needsNoDetour) = (null, true);
 
     public void Begin(CqlConnection attempt) => Connection = attempt;
 
@@ -99,6 +113,7 @@ internal sealed class Connector(CqlClusterOptions options)
         Connection = null;
         CloseSpare();
         ConnectionHandshake handshake = connection.Handshake;
+        _takesDetour ^= !handshake.IsAnswered;
         _silentAttempts = connection.IsOpen ? _silentAttempts : 0;
         IsStarting &= handshake.VersionRefused || handshake is { IsAnswered: true, IsTimedOut: true };
         _connectInNeedAt = now + (handshake is { HasSentPassword: true, IsDone: false } ? s_afterLoginInNeed : options.Health.ReconnectInNeed);

@@ -265,11 +265,24 @@ internal sealed class CoordinatorPool(
 
     public void Connected(Coordinator coordinator, CqlConnection connection)
     {
+        bool isDetour = !connection.Purpose.EndPoint.Equals(coordinator.Host.EndPoint);
+        if (isDetour && connection.Host != coordinator.Id)
+        {
+            coordinator.Connector.DropDetour();
+            connection.Close($"its address does not answer, and {connection.Purpose.EndPoint} leads to another host");
+            return;
+        }
+
         if (connection.Host != coordinator.Id)
         {
             // A reimaged machine at the same address is a new host and inherits nothing.
             listener.Displaced(coordinator, connection);
             return;
+        }
+
+        if (!isDetour)
+        {
+            coordinator.Connector.DropDetour();
         }
 
         coordinator.LastTrouble = null;
@@ -348,8 +361,8 @@ internal sealed class CoordinatorPool(
 
     private CqlConnection Open(Coordinator coordinator)
     {
-        CqlConnection connection = new(
-            core, connections, new ConnectionPurpose(coordinator.Host.EndPoint, coordinator.Version, IsControl: false), coordinator);
+        ConnectionPurpose purpose = new(coordinator.Connector.AddressOf(coordinator.Host), coordinator.Version, IsControl: false);
+        CqlConnection connection = new(core, connections, purpose, coordinator);
         connection.Open(transport);
         return connection;
     }

@@ -19,23 +19,36 @@ internal sealed class PeerCheck(ClusterLock core, DirectRequests direct, CqlClus
     private const int NoResponse = 0;
     private const int AllReplicas = int.MaxValue;
 
-    /// <summary>Call this under the lock.</summary>
-    public async Task<PeerCheckResult> RunAsync(Coordinator host)
+    /// <summary>Tests the hosts that share keys with this host. Call this under the lock.</summary>
+    public Task<PeerCheckResult> RunAsync(Coordinator host)
     {
         CoordinatorPool pool = host.Pool;
         List<ReplicaSetId> sets =
             [.. Enumerable.Range(0, pool.Ring.ReplicaSets).Select(number => new ReplicaSetId(number)).Where(set => pool.Replicas(set).Contains(host))];
-        List<ReplicaSetId> tested = [.. sets.Where(set => pool.ProbeKeys.Of(set) is not null).Take(SetsMax)];
+        List<Sample> samples =
+        [
+            .. sets.Where(set => pool.ProbeKeys.Of(set) is not null).Take(SetsMax)
+                .Select(set => new Sample(pool.ProbeKeys.Of(set)!, pool.Replicas(set).ToArray())),
+        ];
+        return CompareAsync(host, samples, isProven: samples.Count == sets.Count);
+    }
+
+    /// <summary>
+    /// Without a token map, every host reads the same keys. That can find a missing link, but proves nothing. Call this under the lock.
+    /// </summary>
+    public Task<PeerCheckResult> RunWithoutTokenMapAsync(Coordinator host) => CompareAsync(
+        host, Enumerable.Range(0, SetsMax).Select(number => new Sample(ProbeKeys.Draw(options.Instance, number), host.Pool.All)), isProven: false);
+
+    private async Task<PeerCheckResult> CompareAsync(Coordinator host, IEnumerable<Sample> samples, bool isProven)
+    {
         List<(string Peer, Task<int> OfPeer, Task<int> OfHost)> counts = [];
-        foreach (ReplicaSetId set in tested)
+        foreach ((byte[] key, Coordinator[] readers) in samples)
         {
-            byte[] key = pool.ProbeKeys.Of(set)!;
             Task<int> ofHost = CountReplicasAsync(host, key);
             counts.AddRange(
-                pool.Replicas(set).ToArray().Where(peer => peer != host).Select(peer => (peer.Host.EndPoint.ToString(), CountReplicasAsync(peer, key), ofHost)));
+                readers.Where(peer => peer != host).Select(peer => (peer.Host.EndPoint.ToString(), CountReplicasAsync(peer, key), ofHost)));
         }
 
-        bool isProven = tested.Count == sets.Count;
         foreach ((string peer, Task<int> ofPeer, Task<int> ofHost) in counts)
         {
             int reached = await ofPeer.ConfigureAwait(false);
@@ -59,4 +72,7 @@ internal sealed class PeerCheck(ClusterLock core, DirectRequests direct, CqlClus
         });
         return done.Task;
     }
+
+    /// <summary>A key, and the hosts that read it.</summary>
+    private sealed record Sample(byte[] Key, Coordinator[] Readers);
 }

@@ -20,7 +20,7 @@ internal sealed class ProbeKeys
         int missing = keys.Length;
         for (int draw = 0; missing > 0 && draw < DrawsMax; draw++)
         {
-            byte[] key = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\0holdfast-probe/{instance}/{draw}"));
+            byte[] key = Draw(instance, draw);
             int set = ring.SetOf(Murmur3Partitioner.Of(key)).Value;
             if (keys[set] is null)
             {
@@ -31,6 +31,9 @@ internal sealed class ProbeKeys
 
         return new ProbeKeys(keys);
     }
+
+    public static byte[] Draw(string instance, int number) =>
+        Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\0holdfast-probe/{instance}/{number}"));
 
     public byte[]? Of(ReplicaSetId set) => set.Value < _keys.Length ? _keys[set.Value] : null;
 }

@@ -42,6 +42,12 @@ internal static partial class LogMessages
     [LoggerMessage(310, LogLevel.Warning, "{Address} has the host id {Found} instead of {Expected}: the host was replaced, and may have no data")]
     public static partial void Displaced(this ILogger logger, string address, string expected, string found);
 
+    [LoggerMessage(330, LogLevel.Information, "{Address} was the address of host {Expected}. Host {Found} has moved there")]
+    public static partial void AddressTaken(this ILogger logger, string address, string expected, string found);
+
+    [LoggerMessage(331, LogLevel.Warning, "The cluster uses {Partitioner}, and Holdfast can compute the replicas of a key only for Murmur3Partitioner. Sessions are served, but a request may take one more hop")]
+    public static partial void PartitionerUnknown(this ILogger logger, string partitioner);
+
     [LoggerMessage(311, LogLevel.Warning, "The contact point {Name} cannot be looked up: {Reason}")]
     public static partial void ContactPointUnknown(this ILogger logger, string name, string reason);
 

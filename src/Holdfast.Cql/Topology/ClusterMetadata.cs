@@ -21,6 +21,19 @@ internal sealed class ClusterMetadata
     /// <summary>The keyspace's replication; null while it is unknown.</summary>
     public Replication? Replication { get; private set; }
 
+    /// <inheritdoc cref="ClusterTopology.UnknownPartitioner"/>
+    public string? UnknownPartitioner { get; private set; }
+
+    /// <inheritdoc cref="ClusterTopology.UnknownStrategy"/>
+    public string? UnknownStrategy { get; private set; }
+
+    /// <summary>True once a node has described the keyspace.</summary>
+    public bool HasKeyspace => Replication is not null || UnknownStrategy is not null;
+
+    /// <summary>The replication for the ring of a data centre. An unknown strategy is taken to keep the usual three copies.</summary>
+    public Replication? ReplicationIn(string dataCenter) =>
+        UnknownStrategy is null ? Replication : new Replication(new Dictionary<string, int> { [dataCenter] = 3 }, 0);
+
     /// <summary>Applies the report of a node. Returns true if anything changed.</summary>
     /// <param name="view">The report.</param>
     /// <param name="corrects">False if the report may be old. Then it adds hosts and describes the node itself, and changes nothing else.</param>
@@ -60,9 +73,13 @@ internal sealed class ClusterMetadata
             }
         }
 
-        if (view.Replication is { } replication && (corrects || Replication is null) && !replication.SameAs(Replication))
+        UnknownPartitioner = view.UnknownPartitioner;
+        bool isOther = view.Replication is { } replication
+            ? !replication.SameAs(Replication)
+            : view.UnknownStrategy is { } strategy && strategy != UnknownStrategy;
+        if (isOther && (corrects || !HasKeyspace))
         {
-            Replication = replication;
+            (Replication, UnknownStrategy) = (view.Replication, view.UnknownStrategy);
             changed = true;
         }
 

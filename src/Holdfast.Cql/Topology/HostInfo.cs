@@ -26,6 +26,15 @@ internal sealed record HostInfo(
 internal sealed record TopologyView(HostInfo Self, IReadOnlyList<HostInfo> Peers, Replication? Replication)
 {
     public IEnumerable<HostInfo> Hosts => Peers.Prepend(Self);
+
+    /// <summary>The address through which the node was asked, if that is not its own.</summary>
+    public IPEndPoint? Detour { get; init; }
+
+    /// <inheritdoc cref="ClusterTopology.UnknownPartitioner"/>
+    public string? UnknownPartitioner { get; init; }
+
+    /// <inheritdoc cref="ClusterTopology.UnknownStrategy"/>
+    public string? UnknownStrategy { get; init; }
 }
 
 /// <summary>The ring of one data centre: only its replicas matter to a local quorum, and each data centre's are placed on their own.</summary>

@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Net;
+using System.Text;
 using Holdfast.Cql.Connections;
 using Holdfast.Cql.Protocol;
 using Holdfast.Cql.Routing;
@@ -9,20 +11,24 @@ namespace Holdfast.Cql.Topology;
 internal sealed class TopologyReader : PendingResponse
 {
     private const string Local =
-        "SELECT host_id, data_center, rack, tokens, release_version FROM system.local WHERE key = 'local'";
+        "SELECT host_id, data_center, rack, tokens, release_version, rpc_address, broadcast_address, partitioner "
+        + "FROM system.local WHERE key = 'local'";
 
     // Cassandra 4.0 and later; peers has no ports.
     private const string PeersV2 =
-        "SELECT host_id, data_center, rack, tokens, release_version, native_address, native_port FROM system.peers_v2";
+        "SELECT host_id, data_center, rack, tokens, release_version, native_address, peer, native_port FROM system.peers_v2";
 
     private const string Peers =
-        "SELECT host_id, data_center, rack, tokens, release_version, rpc_address FROM system.peers";
+        "SELECT host_id, data_center, rack, tokens, release_version, rpc_address, peer FROM system.peers";
 
     private readonly string _keyspace;
     private readonly int _port;
     private readonly Action<TopologyView?, string> _done;
     private HostInfo? _self;
+    private OwnAddress? _ownAddress;
+    private string? _unknownPartitioner;
     private List<HostInfo> _peers = [];
+    private bool _isOneNetwork = true;
     private Step _step;
 
     private TopologyReader(string keyspace, int port, Action<TopologyView?, string> done)
@@ -67,13 +73,12 @@ internal sealed class TopologyReader : PendingResponse
         switch (_step)
         {
             case Step.Local:
-                if (!rows.Read() || Host(rows, connection.Purpose.EndPoint) is not { } self)
+                if (!rows.Read() || !ReadSelf(rows, connection.Purpose.EndPoint))
                 {
                     _done(null, "the host does not describe itself");
                     return;
                 }
 
-                _self = self;
                 Ask(connection, Step.PeersV2, PeersV2);
                 break;
             case Step.PeersV2 or Step.Peers:
@@ -82,10 +87,7 @@ internal sealed class TopologyReader : PendingResponse
                 Ask(connection, Step.Keyspace, $"SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = '{name}'");
                 break;
             default:
-                Replication? replication = rows.Read() && !rows.IsNull(0)
-                    ? Replication.Parse(CqlTypes.ReadTextMap(rows.Column(0)))
-                    : null;
-                _done(new TopologyView(_self!, _peers, replication), string.Empty);
+                _done(View(rows.Read() ? CqlTypes.ReadTextMap(rows.Column(0)) : []), string.Empty);
                 break;
         }
     }
@@ -105,24 +107,52 @@ internal sealed class TopologyReader : PendingResponse
         connection.Flush();
     }
 
+    private bool ReadSelf(CqlRows rows, IPEndPoint dialled)
+    {
+        string? partitioner = rows.IsNull(7) ? null : ClassName(BodyReader.Text(rows.Column(7)));
+        _unknownPartitioner = partitioner == nameof(Murmur3Partitioner) ? null : partitioner;
+        _ownAddress = new OwnAddress(Address(rows, 5), Address(rows, 6));
+        _self = Host(rows, dialled);
+        return _self is not null;
+    }
+
     private void ReadPeers(CqlRows rows)
     {
         _peers = new List<HostInfo>(rows.Count);
         while (rows.Read())
         {
-            IPAddress? address = rows.IsNull(5) ? null : CqlTypes.ReadInet(rows.Column(5));
-            int port = _step == Step.PeersV2 && !rows.IsNull(6) ? CqlTypes.ReadInt(rows.Column(6)) : _port;
+            IPAddress? address = Address(rows, 5);
+            int port = _step == Step.PeersV2 && !rows.IsNull(7) ? CqlTypes.ReadInt(rows.Column(7)) : _port;
 
-            // A peer without an address or an identity is joining, or a remnant: not to be used yet.
-            if (address is not null && !address.Equals(IPAddress.Any) && port is > 0 and <= 65535
-                && Host(rows, new IPEndPoint(address, port)) is { } peer)
+            // A row without an address, an identity or tokens is a host that is joining, or a remnant. So is a former address of this node.
+            if (address is not null && OwnAddress.IsSpecific(address) && port is > 0 and <= 65535
+                && Host(rows, new IPEndPoint(address, port)) is { Tokens.Count: > 0 } peer && peer.Id != _self!.Id)
             {
                 _peers.Add(peer);
+                _isOneNetwork &= address.Equals(Address(rows, 6));
             }
         }
     }
 
-    private static HostInfo? Host(CqlRows rows, IPEndPoint endPoint)
+    /// <summary>The result, given the replication of the keyspace. That is empty if the keyspace does not exist.</summary>
+    private TopologyView View(Dictionary<string, string> keyspace)
+    {
+        IPEndPoint dialled = _self!.EndPoint;
+        IPEndPoint own = _ownAddress!.Choose(dialled, _peers, _isOneNetwork);
+        Replication? replication = Replication.Parse(keyspace);
+        return new TopologyView(_self with { EndPoint = own }, _peers, replication)
+        {
+            Detour = own.Equals(dialled) ? null : dialled,
+            UnknownPartitioner = _unknownPartitioner,
+            UnknownStrategy = replication is null && keyspace.TryGetValue("class", out string? strategy) ? ClassName(strategy) : null,
+        };
+    }
+
+    private static string ClassName(string qualified) => qualified[(qualified.LastIndexOf('.') + 1)..];
+
+    private static IPAddress? Address(CqlRows rows, int column) => rows.IsNull(column) ? null : CqlTypes.ReadInet(rows.Column(column));
+
+    private HostInfo? Host(CqlRows rows, IPEndPoint endPoint)
     {
         if (rows.IsNull(0) || rows.IsNull(1) || rows.IsNull(2))
         {
@@ -134,7 +164,12 @@ internal sealed class TopologyReader : PendingResponse
         {
             foreach (string text in CqlTypes.ReadTextSet(rows.Column(3)))
             {
-                if (long.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out long token))
+                if (_unknownPartitioner is not null)
+                {
+                    // Any host can coordinate any key. These tokens make a ring that spreads the keys, though not to their replicas.
+                    tokens.Add(Murmur3Partitioner.Of(Encoding.UTF8.GetBytes(text)));
+                }
+                else if (long.TryParse(text, CultureInfo.InvariantCulture, out long token))
                 {
                     tokens.Add(token);
                 }

@@ -32,7 +32,8 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
         }
 
         // This test can take seconds. This step comes first, to keep the time between reading and writing the clearance short.
-        var peers = asked is null ? null : await _cluster.CheckPeersAsync(asked.Address);
+        var doubt = asked is null ? null : await FindDoubtAsync(cancellationToken);
+        var peers = asked is null ? null : await _cluster.CheckPeersAsync(asked.Address, trustsTokenMap: doubt is null);
         var read = await store.GetAtQuorumAsync(Key, cancellationToken);
         using var value = read.Value;
         if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
@@ -41,10 +42,13 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
         }
 
         // The state of the hosts is read last. A host that is up then has proved itself since its last start.
-        var open = Parse(value);
+        var open = Follow(Parse(value));
         var generation = open is null ? null : await ReadGenerationAsync(open.Host, cancellationToken);
-        ClusterSnapshot snapshot = new(_cluster.LocalDataCenter, Hosts(), Replicas(_cluster.Topology), open, generation, time.GetUtcNow());
-        var answer = StopCheck.Check(snapshot, asked?.Address, peers?.Dependent) with { Warnings = [.. Warnings(peers)] };
+        ClusterSnapshot snapshot = new(_cluster.LocalDataCenter, Hosts(), Replicas(_cluster.Topology), open, generation, time.GetUtcNow())
+        {
+            UnknownStrategy = _cluster.Topology?.UnknownStrategy,
+        };
+        var answer = StopCheck.Check(snapshot, asked?.Address, peers?.Dependent) with { Warnings = [.. Warnings(peers, doubt)] };
         return answer.Verdict == StopVerdict.Yes && claim && asked is not null && await ClaimAsync(asked, cancellationToken) is { } problem
             ? new(StopVerdict.NotNow, problem)
             : answer;
@@ -55,7 +59,9 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
     {
         var read = await store.GetAtQuorumAsync(Key, cancellationToken);
         using var value = read.Value;
-        if (Parse(value) is { } open && !await IsNamedAsync(open.Host, host, cancellationToken))
+        var stored = Parse(value);
+        if (Follow(stored) is { } open
+            && !await IsNamedAsync(open.Host, host, cancellationToken) && !await IsNamedAsync(stored!.Host, host, cancellationToken))
         {
             return new(StopVerdict.No, $"the cleared host is {StopCheck.Name(open.Host)}.");
         }
@@ -76,6 +82,18 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
 
     private SessionKey Key => InternalKeys.HostStop(_cluster.LocalDataCenter ?? "");
 
+    /// <summary>The clearance with the present address of its host. In Kubernetes, a host returns with a new one.</summary>
+    private StopClaim? Follow(StopClaim? claim) =>
+        claim is not null && _cluster.Coordinators().FirstOrDefault(host => host.Host.Value == claim.HostId) is { } found
+            ? claim with { Host = found.Address }
+            : claim;
+
+    /// <summary>Why the replicas of a key are not known; null if they are. With no more hosts than copies, every host has every key.</summary>
+    private async Task<string?> FindDoubtAsync(CancellationToken cancellationToken) =>
+        _cluster.Topology is { Replication.SimpleFactor: 0 } topology && Hosts().Count <= Replicas(topology)
+            ? null
+            : await ReplicaPlacement.FindDoubtAsync(_cluster, time, s_answerMax, cancellationToken);
+
     private async Task<string?> ClaimAsync(HostSnapshot host, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
@@ -85,7 +103,8 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
             return $"{StopCheck.Name(host.Address)} does not return the time of its last start.";
         }
 
-        var value = JsonSerializer.SerializeToUtf8Bytes(new StopClaim(host.Address, generation, now), StopClaimJson.Default.StopClaim);
+        var id = _cluster.Coordinators().FirstOrDefault(known => known.Address == host.Address)?.Host.Value;
+        var value = JsonSerializer.SerializeToUtf8Bytes(new StopClaim(host.Address, generation, now, id), StopClaimJson.Default.StopClaim);
         var written = await store.SetAtQuorumAsync(Key, value, s_claimLife, cancellationToken);
         return written.Status == StoreStatus.Ok ? null : $"the clearance cannot be stored ({written.Reason}).";
     }
@@ -113,9 +132,13 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time)
         }
     }
 
-    private IEnumerable<string> Warnings(PeerCheckResult? peers)
+    private IEnumerable<string> Warnings(PeerCheckResult? peers, string? doubt)
     {
-        if (peers is { Dependent: null, IsProven: false })
+        if (doubt is not null)
+        {
+            yield return $"the links between the other hosts could not be verified for all keys: {doubt}. Check 'nodetool status' on each host.";
+        }
+        else if (peers is { Dependent: null, IsProven: false })
         {
             yield return "the links between the other hosts could not be verified. Is a host down, here or in another data centre?";
         }
@@ -188,7 +211,11 @@ internal sealed partial class StopClaimJson : JsonSerializerContext;
 /// <param name="Claim">The host that was cleared to stop last; null if there is none.</param>
 /// <param name="ClaimedGeneration">The present <c>gossip_generation</c> of that host; null if it does not answer.</param>
 internal sealed record ClusterSnapshot(
-    string? DataCenter, IReadOnlyList<HostSnapshot> Hosts, int Replicas, StopClaim? Claim, long? ClaimedGeneration, DateTimeOffset Now);
+    string? DataCenter, IReadOnlyList<HostSnapshot> Hosts, int Replicas, StopClaim? Claim, long? ClaimedGeneration, DateTimeOffset Now)
+{
+    /// <summary>The replication strategy of the keyspace, if Holdfast cannot read the number of copies from it.</summary>
+    public string? UnknownStrategy { get; init; }
+}
 
 /// <param name="Address">The address with its port.</param>
 /// <param name="State">A host that is <see cref="CoordinatorState.Up"/> has reached a quorum since its last restart.</param>
@@ -199,7 +226,8 @@ internal sealed record HostSnapshot(string Address, CoordinatorState State, Date
 /// <summary>A host was cleared to stop. No other host is cleared until this one has started again and reaches a quorum.</summary>
 /// <param name="Host">Its address with its port. A reinstalled host keeps it.</param>
 /// <param name="Generation">Its <c>gossip_generation</c> at that time: the time of its last start, in seconds since 1970.</param>
-internal sealed record StopClaim(string Host, long Generation, DateTimeOffset At);
+/// <param name="HostId">A host that returns with a new address keeps it. Null in a clearance of an older Holdfast.</param>
+internal sealed record StopClaim(string Host, long Generation, DateTimeOffset At, Guid? HostId = null);
 
 [JsonConverter(typeof(JsonStringEnumConverter<StopVerdict>))]
 internal enum StopVerdict
@@ -237,6 +265,11 @@ internal static class StopCheck
         if (cluster.Hosts.Count == 0)
         {
             return new(StopVerdict.NotNow, "this instance has not reached the cluster yet.");
+        }
+
+        if (cluster.UnknownStrategy is { } strategy)
+        {
+            return new(StopVerdict.No, $"Holdfast cannot tell how many copies each session has with the keyspace's {strategy}.");
         }
 
         if (Math.Min(cluster.Replicas, cluster.Hosts.Count) - 1 < (cluster.Replicas / 2) + 1)

@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Cql;
 using Holdfast.Health;
 using Holdfast.Maintenance;
@@ -138,6 +139,68 @@ public sealed class HostStopsTests : IDisposable
         _site.Run(TimeSpan.FromMinutes(5));
 
         Assert.Equal(["the clock of this instance differs from the hosts by more than 100 ms."], Ask(0, _hosts[0]).Warnings);
+    }
+
+    [Fact]
+    public void A_clearance_follows_its_host_to_a_new_address()
+    {
+        Assert.Equal(StopVerdict.Yes, Ask(0, _hosts[0]).Verdict);
+        ChangeClearance(json => json.Replace(_hosts[0], "10.9.9.9", StringComparison.Ordinal)); // as if it had been cleared there
+
+        Assert.Matches($"^{_hosts[0]} was cleared at .* and has not restarted yet", Ask(1, _hosts[1]).Reason);
+        _site.Lab.Fault("reboot", "eqiad-1");
+        _site.Run(TimeSpan.FromMinutes(5));
+        Assert.Equal(StopVerdict.Yes, Ask(1, _hosts[1]).Verdict);
+    }
+
+    [Fact]
+    public void A_clearance_without_a_host_id_still_holds()
+    {
+        Assert.Equal(StopVerdict.Yes, Ask(0, _hosts[0]).Verdict);
+        ChangeClearance(json => json[..json.IndexOf(",\"HostId\"", StringComparison.Ordinal)] + "}");
+
+        Assert.Contains("has not restarted yet", Ask(1, _hosts[1]).Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(3, true, false)] // every host has every key
+    [InlineData(5, false, false)]
+    [InlineData(5, true, true)]
+    public void With_tablets_a_yes_says_that_the_links_are_not_verified(int nodes, bool hasTablets, bool warns)
+    {
+        using RequestSite site = new(nodes, store: new());
+        site.Transport.Rewrite = hasTablets ? WithTablets : cql => cql;
+
+        StopAnswer answer = site.Await(new HostStops(site.Store!, site.Lab.Time).AskAsync(_hosts[0], claim: true, CancellationToken.None)).Result;
+
+        Assert.Equal(StopVerdict.Yes, answer.Verdict);
+        Assert.Equal(warns ? 1 : 0, answer.Warnings.Count);
+        Assert.All(answer.Warnings, warning => Assert.Contains("the keyspace uses tablets", warning, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void With_tablets_a_missing_link_is_still_found()
+    {
+        using RequestSite site = new(nodes: 5, store: new());
+        site.Transport.Rewrite = WithTablets;
+        site.Lab.Fault("cut", "eqiad-1", "peers=eqiad-2");
+        site.Run(1);
+
+        StopAnswer answer = site.Await(new HostStops(site.Store!, site.Lab.Time).AskAsync(_hosts[2], claim: true, CancellationToken.None)).Result;
+
+        Assert.Contains("could not read from all replicas", answer.Reason, StringComparison.Ordinal);
+    }
+
+    /// <summary>The lab has no table of ScyllaDB, so another one gives the row.</summary>
+    private static string WithTablets(string cql) => cql.Replace(
+        "initial_tablets FROM system_schema.scylla_keyspaces", "durable_writes FROM system_schema.keyspaces", StringComparison.Ordinal);
+
+    private void ChangeClearance(Func<string, string> change)
+    {
+        SessionKey key = InternalKeys.HostStop("eqiad");
+        using SessionValue stored = _site.Await(_site.Stores[0].GetAsync(key, CancellationToken.None)).Value!;
+        byte[] changed = Encoding.UTF8.GetBytes(change(Encoding.UTF8.GetString(stored.Copy())));
+        Assert.Equal(StoreStatus.Ok, _site.Await(_site.Stores[0].SetAtQuorumAsync(key, changed, new SessionTtl(86_400), CancellationToken.None)).Status);
     }
 
     private StopAnswer Ask(int instance, string host) =>

@@ -21,6 +21,9 @@ internal sealed class ScriptedTransport(ITransport honest, Scheduler scheduler) 
     /// <summary>Null passes the request on.</summary>
     public Func<Asked, Reply?> Script { get; set; } = _ => null;
 
+    /// <summary>Changes the text of a QUERY before the node gets it.</summary>
+    public Func<string, string> Rewrite { get; set; } = cql => cql;
+
     /// <summary>What was executed and prepared, in order.</summary>
     public List<Asked> All { get; } = [];
 
@@ -87,7 +90,11 @@ internal sealed class ScriptedTransport(ITransport honest, Scheduler scheduler) 
             while (!left.IsEmpty)
             {
                 int length = HeaderLength + BinaryPrimitives.ReadInt32BigEndian(left[5..]);
-                if (!Takes(left[..length]))
+                if ((Opcode)left[4] == Opcode.Query)
+                {
+                    output.Bytes(Rewritten(left[..length]));
+                }
+                else if (!Takes(left[..length]))
                 {
                     output.Bytes(left[..length]);
                 }
@@ -96,6 +103,17 @@ internal sealed class ScriptedTransport(ITransport honest, Scheduler scheduler) 
             }
 
             return output.Length > 0;
+        }
+
+        private byte[] Rewritten(ReadOnlySpan<byte> query)
+        {
+            const int textAt = HeaderLength + 4;
+            int length = BinaryPrimitives.ReadInt32BigEndian(query[HeaderLength..]);
+            byte[] text = Encoding.UTF8.GetBytes(transport.Rewrite(Encoding.UTF8.GetString(query.Slice(textAt, length))));
+            byte[] envelope = [.. query[..textAt], .. text, .. query[(textAt + length)..]];
+            BinaryPrimitives.WriteInt32BigEndian(envelope.AsSpan(5), envelope.Length - HeaderLength);
+            BinaryPrimitives.WriteInt32BigEndian(envelope.AsSpan(HeaderLength), text.Length);
+            return envelope;
         }
 
         private bool Takes(ReadOnlySpan<byte> envelope)

@@ -14,13 +14,18 @@ internal sealed class ScriptedCluster : IAsyncDisposable
     private readonly FakeTimeProvider _time = new();
 
     public ScriptedCluster(params string[] addresses)
+        : this(At(addresses[0]), addresses)
+    {
+    }
+
+    public ScriptedCluster(IPEndPoint contactPoint, params string[] addresses)
     {
         Hosts = [.. addresses.Select((address, i) => new Host(new Guid(i + 1, 0, 0, new byte[8]), At(address)))];
         Servers = new ScriptedServers(Answer);
         Client = new CqlCluster(
             new CqlClusterOptions
             {
-                ContactPoints = [addresses[0]],
+                ContactPoints = [contactPoint.ToString()],
                 LocalDataCenter = "here",
                 Keyspace = "ks",
                 CompleteInline = true,
@@ -42,6 +47,16 @@ internal sealed class ScriptedCluster : IAsyncDisposable
 
     /// <summary>The keyspace's replication factor.</summary>
     public string Replicas { get; init; } = "2";
+
+    /// <summary>Who answers at an address; without it, the host that has this address.</summary>
+    public Func<ScriptedRequest, Host?>? Route { get; set; }
+
+    /// <summary>The rpc_address in system.local; without it, the address of the host.</summary>
+    public string? ListensOn { get; init; }
+
+    public string Partitioner { get; init; } = "org.apache.cassandra.dht.Murmur3Partitioner";
+
+    public string Strategy { get; init; } = "NetworkTopologyStrategy";
 
     /// <summary>The answer to a question for peers_v2; null has the table.</summary>
     public byte[]? PeersV2Refusal { get; set; }
@@ -86,7 +101,7 @@ internal sealed class ScriptedCluster : IAsyncDisposable
 
     private (Opcode Opcode, byte[] Body)? Answer(ScriptedRequest request)
     {
-        if (Hosts.Find(host => host.EndPoint.Equals(request.At)) is not { } self)
+        if ((Route is null ? Hosts.Find(host => host.EndPoint.Equals(request.At)) : Route(request)) is not { } self)
         {
             return null;
         }
@@ -107,24 +122,27 @@ internal sealed class ScriptedCluster : IAsyncDisposable
         return cql switch
         {
             _ when cql.Contains("SELECT host_id FROM system.local", StringComparison.Ordinal) => (Opcode.Result, BodyBytes.Rows(1, [BodyBytes.Uuid(self.Id)])),
-            _ when cql.Contains("tokens, release_version FROM system.local", StringComparison.Ordinal) => (Opcode.Result, BodyBytes.Rows(5, Describe(self))),
+            _ when cql.Contains("partitioner FROM system.local", StringComparison.Ordinal) => (Opcode.Result, BodyBytes.Rows(8, Local(self))),
             _ when cql.Contains("system.peers_v2", StringComparison.Ordinal) => PeersV2Refusal is { } refusal
                 ? (Opcode.Error, refusal)
-                : (Opcode.Result, BodyBytes.Rows(7, [.. others.Select(host => (byte[][])[.. Describe(host), Address(host), BodyBytes.Number(host.EndPoint.Port)])])),
+                : (Opcode.Result, BodyBytes.Rows(8, [.. others.Select(host => (byte[][])[.. Describe(host), Address(host), Address(host), BodyBytes.Number(host.EndPoint.Port)])])),
             _ when cql.Contains("system.peers", StringComparison.Ordinal) =>
-                (Opcode.Result, BodyBytes.Rows(6, [.. others.Select(host => (byte[][])[.. Describe(host), Address(host)])])),
+                (Opcode.Result, BodyBytes.Rows(7, [.. others.Select(host => (byte[][])[.. Describe(host), Address(host), Address(host)])])),
             _ when cql.Contains("system_schema.keyspaces", StringComparison.Ordinal) => (Opcode.Result, BodyBytes.Rows(1, [Replication()])),
             _ => (Opcode.Error, BodyBytes.Of(0x2200).Text("not in this script").ToArray()),
         };
     }
 
     private static byte[][] Describe(Host host) =>
-        [BodyBytes.Uuid(host.Id), Utf8("here"), Utf8("rack"), BodyBytes.Set(host.Token), Utf8("4.0.0")];
+        [BodyBytes.Uuid(host.Id), Utf8("here"), Utf8("rack"), BodyBytes.Set(host.Tokens ?? [host.Token]), Utf8("4.0.0")];
+
+    private byte[][] Local(Host host) =>
+        [.. Describe(host), ListensOn is null ? Address(host) : IPAddress.Parse(ListensOn).GetAddressBytes(), Address(host), Utf8(Partitioner)];
 
     private static byte[] Address(Host host) => host.EndPoint.Address.GetAddressBytes();
 
     private byte[] Replication() =>
-        BodyBytes.Of(2).Value(Utf8("class")).Value(Utf8("NetworkTopologyStrategy")).Value(Utf8("here")).Value(Utf8(Replicas)).ToArray();
+        BodyBytes.Of(2).Value(Utf8("class")).Value(Utf8(Strategy)).Value(Utf8("here")).Value(Utf8(Replicas)).ToArray();
 
     /// <summary>One marker, key text; one column, value blob. In v5 the result's metadata is called E1.</summary>
     private static byte[] Prepared(byte version)
@@ -144,6 +162,9 @@ internal sealed class ScriptedCluster : IAsyncDisposable
     /// <summary>A host, in a data centre of the name here.</summary>
     internal sealed record Host(Guid Id, IPEndPoint EndPoint)
     {
+        /// <summary>Null for <see cref="Token"/> alone.</summary>
+        public string[]? Tokens { get; init; }
+
         public string Token => EndPoint.Address.GetAddressBytes()[^1].ToString(System.Globalization.CultureInfo.InvariantCulture);
     }
 

@@ -128,7 +128,7 @@ internal sealed class ScriptedServers(Func<ScriptedRequest, (Opcode Opcode, byte
                 {
                     servers.Requests.Add(request);
                     _version = request.Version;
-                    Answer(request);
+                    Answer(request with { Connection = servers._wires.IndexOf(this) });
                 }
             }
         }

@@ -43,6 +43,51 @@ public sealed class PeersTests
         Assert.Equal(["10.0.0.1:9042", "10.0.0.2:9042"], Addresses(cluster));
     }
 
+    [Fact]
+    public async Task A_row_without_tokens_is_no_host()
+    {
+        await using ScriptedCluster cluster = new("10.0.0.1", "10.0.0.2");
+        cluster.Remnants.Add(new(new Guid(9, 0, 0, new byte[8]), ScriptedCluster.At("10.0.0.9")) { Tokens = [] });
+        cluster.Start();
+
+        Assert.Equal(["10.0.0.1:9042", "10.0.0.2:9042"], Addresses(cluster));
+    }
+
+    [Fact]
+    public async Task A_row_with_a_former_address_of_the_node_itself_is_no_host()
+    {
+        await using ScriptedCluster cluster = new("10.0.0.1", "10.0.0.2");
+        cluster.Remnants.Add(cluster.Hosts[0] with { EndPoint = ScriptedCluster.At("10.0.0.9") });
+        cluster.Start();
+
+        Assert.Equal(["10.0.0.1:9042", "10.0.0.2:9042"], Addresses(cluster));
+    }
+
+    [Fact]
+    public async Task With_another_partitioner_requests_are_served()
+    {
+        await using ScriptedCluster cluster = new("10.0.0.1", "10.0.0.2") { Partitioner = "org.apache.cassandra.dht.RandomPartitioner" };
+        cluster.Hosts[0] = cluster.Hosts[0] with { Tokens = ["56713727820156410577229101238628035242"] };
+        cluster.Hosts[1] = cluster.Hosts[1] with { Tokens = ["113427455640312821154458202477256070484"] };
+        cluster.Start();
+
+        Assert.True(cluster.Client.CanServe);
+        Assert.Equal(["10.0.0.1:9042", "10.0.0.2:9042"], Addresses(cluster));
+        Assert.Equal(CqlOutcome.Success, (await cluster.ReadAsync()).Outcome);
+        Assert.Equal("RandomPartitioner", cluster.Client.Topology!.UnknownPartitioner);
+    }
+
+    [Fact]
+    public async Task With_another_strategy_requests_are_served_and_the_keyspace_is_not_looked_for_again()
+    {
+        await using ScriptedCluster cluster = new("10.0.0.1", "10.0.0.2", "10.0.0.3") { Strategy = "org.example.EverywhereStrategy" };
+        cluster.Start(seconds: 10);
+
+        Assert.Single(cluster.Servers.Requests, request => Asks(request, "system.peers_v2"));
+        Assert.Equal(CqlOutcome.Success, (await cluster.ReadAsync()).Outcome);
+        Assert.Equal("EverywhereStrategy", cluster.Client.Topology!.UnknownStrategy);
+    }
+
     private static bool Asks(ScriptedRequest request, string table) =>
         request.Opcode == Cql.Protocol.Opcode.Query && request.Cql.EndsWith(table, StringComparison.Ordinal);
 

@@ -101,6 +101,14 @@ public sealed class StopCheckTests
         Assert.Equal(StopVerdict.NotNow, Ask(A).Verdict);
     }
 
+    [Fact]
+    public void An_unknown_replication_strategy_is_named_as_the_cause()
+    {
+        _cluster = _cluster with { Replicas = 0, UnknownStrategy = "EverywhereStrategy" };
+
+        Assert.Equal((StopVerdict.No, "Holdfast cannot tell how many copies each session has with the keyspace's EverywhereStrategy."), Ask(A));
+    }
+
     private static HostSnapshot Up(string address) => new(address, CoordinatorState.Up, null, null);
 
     private (StopVerdict Verdict, string Reason) Ask(string? host)
