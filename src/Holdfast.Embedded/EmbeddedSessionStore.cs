@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Holdfast.Embedded.Backup;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Embedded.Expiry;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Commit;
 using Holdfast.Sessions;
@@ -34,6 +35,7 @@ public sealed class EmbeddedSessionStore : ISessionStore
     private readonly DiskSpaceMonitor _space;
     private readonly CommitThread _commitThread;
     private readonly WalSyncer? _syncer;
+    private readonly ExpiryThread _expiry;
     private readonly StoreMetrics _metrics;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -53,7 +55,7 @@ public sealed class EmbeddedSessionStore : ISessionStore
         _minFreeBytes = options.MinFreeBytes;
         _metrics = new StoreMetrics(meters, () => FreeBytes, () => SizeBytes, Property);
         DatabaseRecovery recovery = new(
-            () => folder.Reopen(time), () => RocksDatabase.OpenReadOnly(folder.Database, time), new LogCopies(folder.Database), _metrics, () => FreeBytes,
+            folder.Reopen, () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics, () => FreeBytes,
             _cache.Clear, logger);
         if (folder.OutOfSpace is { } error)
         {
@@ -68,6 +70,9 @@ public sealed class EmbeddedSessionStore : ISessionStore
             _syncer.Start();
         }
 
+        SpaceReclaimer reclaimer = new(_current, recovery, _space, folder.Reserve, folder.Clock, () => FreeBytes, time, logger);
+        _expiry = new ExpiryThread(folder.Clock, reclaimer, logger);
+        _expiry.Start();
         _commitThread.Start();
     }
 
@@ -203,6 +208,8 @@ public sealed class EmbeddedSessionStore : ISessionStore
         }
 
         _disposed = true;
+        await _expiry.StopAsync();
+        _expiry.Dispose();
         await _commitThread.StopAsync();
         _syncer?.Dispose();
         _commitThread.Dispose();

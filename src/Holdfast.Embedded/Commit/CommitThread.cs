@@ -71,6 +71,7 @@ internal sealed class CommitThread(
 
             bool isTaken = queue.TryTake(out WriteRequest? request, recovery.Fault is null ? IdleWait : recovery.TimeUntilRetry(Now));
             recovery.HandleSyncFailure(Now); // after the wait, because no write may follow a failed sync
+            recovery.HandleCompactionFailure(Now);
             if (isTaken)
             {
                 Take(request!);

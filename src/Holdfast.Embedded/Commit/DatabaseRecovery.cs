@@ -7,7 +7,7 @@ namespace Holdfast.Embedded.Commit;
 
 /// <summary>
 /// Reopens the database after its log has failed. RocksDB then refuses every write, even when the disk has space again, and its C API has
-/// no way to resume. Only the commit thread may use this class, except for <see cref="ReportSyncFailure"/> and <see cref="IsBroken"/>.
+/// no way to resume. Only the commit thread may use this class, except for the members that are marked as thread-safe.
 /// </summary>
 /// <remarks>
 /// The failed database serves reads until the next attempt to reopen it. If that attempt fails, the database is opened read-only. A damaged
@@ -23,10 +23,11 @@ internal sealed class DatabaseRecovery(
     public const long NeededBytes = 3 * 1024 * 1024;
 
     private readonly RetryBackoff _schedule = new();
-    private bool _outOfSpace;
+    private volatile bool _outOfSpace;
     private string _reason = "";
     private volatile bool _failing;
     private volatile RocksDbException? _syncFailure;
+    private volatile RocksDbException? _compactionFailure;
 
     /// <summary>The result for writes while the log cannot be written, or else null.</summary>
     public WriteResult? Fault => !_failing ? null
@@ -34,6 +35,24 @@ internal sealed class DatabaseRecovery(
 
     /// <summary>True from a failure of the log until it has been reopened. Thread-safe.</summary>
     public bool IsBroken => _failing || _syncFailure is not null;
+
+    /// <summary>True while the log cannot be written because the disk is full. Thread-safe.</summary>
+    public bool IsOutOfSpace => _failing && _outOfSpace;
+
+    /// <summary>
+    /// Reports that a compaction failed, so that the commit thread reopens the database. Otherwise only a write would show that RocksDB has
+    /// stopped its work. Thread-safe. Call this before the database is released.
+    /// </summary>
+    public void ReportCompactionFailure(RocksDbException error) => _compactionFailure = error;
+
+    /// <summary>Handles a reported failure of a compaction, if there is one.</summary>
+    public void HandleCompactionFailure(TimeSpan now)
+    {
+        if (!_failing && _compactionFailure is { } error)
+        {
+            Break(error, now);
+        }
+    }
 
     /// <summary>
     /// Reports that a sync of the log failed, so that the commit thread reopens the database. The kernel drops data that it failed to write, so
@@ -98,6 +117,7 @@ internal sealed class DatabaseRecovery(
         // are no readers, and no sync failure can be reported.
         forgetCached();
         _syncFailure = null;
+        _compactionFailure = null;
         try
         {
             copies.PutBack();

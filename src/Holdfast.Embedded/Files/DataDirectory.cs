@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Embedded.Expiry;
 using Holdfast.Embedded.RocksDb;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -10,12 +11,13 @@ namespace Holdfast.Embedded.Files;
 /// </summary>
 /// <remarks>
 /// Layout: <c>LOCK</c>, <c>FORMAT</c> (one line, written last when a store is created), <c>CREATING</c> (only during the creation),
-/// <c>RESERVE</c> (space for deletes on a full disk), <c>sessions/</c> (RocksDB). In format 1, the database is in <c>db/</c> and its keys and values are readable. A
+/// <c>RESERVE</c> (space for deletes on a full disk), <c>CLOCK</c> (the confirmed time), <c>sessions/</c> (RocksDB).
+/// In format 1, the database is in <c>db/</c> and its keys and values are readable. A
 /// store is never created in a folder with other files.
 /// </remarks>
 /// <param name="path">The absolute path.</param>
 /// <param name="held">The open file <c>LOCK</c>.</param>
-internal sealed class DataDirectory(string path, FileStream held, ILogger logger) : IDisposable
+internal sealed class DataDirectory(string path, FileStream held, TimeProvider time, ILogger logger) : IDisposable
 {
     /// <summary>The format that this version writes, and the newest it reads.</summary>
     public const int FormatVersion = 2;
@@ -36,6 +38,8 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
     /// <summary>Disk space that is kept for deletes.</summary>
     public DiskReserve Reserve { get; } = new(path, 4 * RocksDatabaseSettings.MemtableBytes(path)); // the log, a new log, and the same again
 
+    public ExpiryClock Clock { get; } = new(path, time);
+
     /// <summary>Set when the database was opened for reads alone, because the disk is full and the reserve is used up.</summary>
     public RocksDbException? OutOfSpace { get; private set; }
 
@@ -54,9 +58,9 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
         RocksDatabase? database = null;
         try
         {
-            folder = Lock(full, RefuseForeign, logger);
+            folder = Lock(full, RefuseForeign, time, logger);
             folder.Restrict();
-            database = IsThere(folder.Format) ? folder.OpenExisting(time) : folder.Create(time);
+            database = IsThere(folder.Format) ? folder.OpenExisting() : folder.Create();
             folder.Finish();
             return (folder, database);
         }
@@ -78,13 +82,14 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
     /// <summary>Creates and locks an absent or empty folder for a restore.</summary>
     /// <exception cref="StoreOpenException">Another process has locked the folder.</exception>
     /// <exception cref="IOException">The folder is not empty.</exception>
-    public static DataDirectory Claim(string path) => Lock(System.IO.Path.GetFullPath(path), RefuseFull, NullLogger.Instance);
+    public static DataDirectory Claim(string path) =>
+        Lock(System.IO.Path.GetFullPath(path), RefuseFull, TimeProvider.System, NullLogger.Instance);
 
     /// <summary>Opens the database again after its log has failed. Checks the logs as at a start.</summary>
     /// <exception cref="RocksDbException">It cannot be opened now.</exception>
     /// <exception cref="StoreOpenException">Something in it is damaged or missing; nothing was dropped.</exception>
     /// <exception cref="IOException">Its logs cannot be read.</exception>
-    public RocksDatabase Reopen(TimeProvider time)
+    public RocksDatabase Reopen()
     {
         CheckLogs(Database);
         while (true)
@@ -92,7 +97,7 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
             try
             {
                 // The space that the reserve gave back is for the log.
-                return RocksDatabase.Open(Database, time, create: false, compact: !Reserve.IsInUse);
+                return RocksDatabase.Open(Database, Clock.CertainMs, create: false, compact: !Reserve.IsInUse);
             }
             catch (RocksDbException error) when (error.IsNoSpace)
             {
@@ -115,17 +120,18 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
 
     public void Dispose() => held.Dispose();
 
-    private RocksDatabase OpenExisting(TimeProvider time)
+    private RocksDatabase OpenExisting()
     {
         string database = DatabaseOf(ReadFormat());
+        Clock.Load();
         try
         {
             if (database != Database)
             {
-                Convert(database, time);
+                Convert(database);
             }
 
-            return OpenOrReadOnly(time);
+            return OpenOrReadOnly();
         }
         catch (RocksDbException error)
         {
@@ -139,7 +145,7 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
     /// Makes the database of this format from the one of format 1. FORMAT is written when the new database is complete and on disk. After an
     /// interruption, the next start begins again.
     /// </summary>
-    private void Convert(string old, TimeProvider time)
+    private void Convert(string old)
     {
         CheckLogs(old);
         Remove(Database);
@@ -164,16 +170,16 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
         }
     }
 
-    private RocksDatabase OpenOrReadOnly(TimeProvider time)
+    private RocksDatabase OpenOrReadOnly()
     {
         try
         {
-            return Reopen(time);
+            return Reopen();
         }
         catch (RocksDbException error) when (error.IsNoSpace)
         {
             OutOfSpace = error;
-            return RocksDatabase.OpenReadOnly(Database, time);
+            return RocksDatabase.OpenReadOnly(Database);
         }
     }
 
@@ -217,13 +223,14 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
         $"{path}: the database is damaged or incomplete and was not opened: {damage}. "
         + "Nothing was dropped. Put back what is missing, or restore a backup into an empty folder.", cause);
 
-    private RocksDatabase Create(TimeProvider time)
+    private RocksDatabase Create()
     {
         Remove(Database); // CREATING stands beside it: nothing was ever acknowledged from it
         AtomicFile.Write(Creating, "a store is being made here\n"u8);
+        Clock.Trust();
         try
         {
-            return RocksDatabase.Open(Database, time, create: true);
+            return RocksDatabase.Open(Database, Clock.CertainMs, create: true);
         }
         catch (RocksDbException error)
         {
@@ -340,7 +347,7 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
 
     /// <summary>Creates and locks the folder.</summary>
     /// <param name="check">Throws if the folder cannot be used. Called again after the lock, because another process may have used the folder before.</param>
-    private static DataDirectory Lock(string path, Action<string> check, ILogger logger)
+    private static DataDirectory Lock(string path, Action<string> check, TimeProvider time, ILogger logger)
     {
         check(path);
         AtomicFile.MakePrivateFolder(path);
@@ -350,7 +357,7 @@ internal sealed class DataDirectory(string path, FileStream held, ILogger logger
         {
             held = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             check(path);
-            return new DataDirectory(path, held, logger);
+            return new DataDirectory(path, held, time, logger);
         }
         catch (IOException error) when (held is null && error.HResult == Held)
         {

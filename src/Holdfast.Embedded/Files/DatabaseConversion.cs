@@ -19,7 +19,7 @@ internal static class DatabaseConversion
     /// <exception cref="RocksDbException">The old database is damaged, or the new one cannot be written.</exception>
     public static void Run(string from, string to, TimeProvider time, ILogger logger)
     {
-        using RocksDatabase old = RocksDatabase.OpenReadOnly(from, time);
+        using RocksDatabase old = RocksDatabase.OpenReadOnly(from);
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         long total = 0;
         old.ReadAll((id, entry) => total += EntryHeader.Read(entry).IsExpired(nowMs) ? 0 : EntryKey.EntryBytes(entry.Length));
@@ -31,7 +31,7 @@ internal static class DatabaseConversion
         }
 
         AtomicFile.MakePrivateFolder(to);
-        using RocksDatabase database = RocksDatabase.Open(to, time, create: true);
+        using RocksDatabase database = RocksDatabase.Open(to, certainMs: () => 0, create: true);
         Copy(old, database, nowMs, total, logger);
         database.SyncLog();
     }

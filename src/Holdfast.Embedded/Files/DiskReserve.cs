@@ -5,7 +5,7 @@ namespace Holdfast.Embedded.Files;
 
 /// <summary>
 /// A file that reserves disk space for deletes. When RocksDB finds no space, the file shrinks. When there is enough space again, the file
-/// grows back. Until then, new values are refused. Not thread-safe.
+/// grows back. Until then, new values are refused. Thread-safe.
 /// </summary>
 internal sealed partial class DiskReserve(string folder, long bytes)
 {
@@ -14,6 +14,8 @@ internal sealed partial class DiskReserve(string folder, long bytes)
     private static readonly int[] Full = [28, 122]; // ENOSPC and EDQUOT of Linux
 
     private readonly string _path = Path.Combine(folder, FileName);
+    private readonly Lock _lock = new();
+    private bool _isLent;
     private long _size = bytes;
     private long _held = File.Exists(Path.Combine(folder, FileName)) ? new FileInfo(Path.Combine(folder, FileName)).Length : 0;
 
@@ -28,6 +30,49 @@ internal sealed partial class DiskReserve(string folder, long bytes)
     /// <summary>Releases half of the space, because another program may use the released space before RocksDB does.</summary>
     /// <returns>False if there was no space to release.</returns>
     public bool TryRelease()
+    {
+        lock (_lock)
+        {
+            _isLent = false; // deletes need the space now
+            return TryShrink();
+        }
+    }
+
+    /// <summary>Releases the first half of the space until <see cref="TakeBack"/>. The second half is always kept for deletes.</summary>
+    public void Lend()
+    {
+        lock (_lock)
+        {
+            if (_held > _size / 2)
+            {
+                _isLent = TryShrink();
+            }
+        }
+    }
+
+    /// <summary>Takes the space that was lent, before another program does.</summary>
+    public void TakeBack()
+    {
+        lock (_lock)
+        {
+            if (_isLent)
+            {
+                Take();
+            }
+        }
+    }
+
+    /// <summary>Restores the full size of the file, if there is room on the disk.</summary>
+    public void Take()
+    {
+        lock (_lock)
+        {
+            _isLent = false;
+            Grow();
+        }
+    }
+
+    private bool TryShrink()
     {
         if (!HoldsAny)
         {
@@ -48,8 +93,7 @@ internal sealed partial class DiskReserve(string folder, long bytes)
         }
     }
 
-    /// <summary>Restores the full size of the file, if there is room on the disk.</summary>
-    public void Take()
+    private void Grow()
     {
         if (MissingBytes == 0)
         {

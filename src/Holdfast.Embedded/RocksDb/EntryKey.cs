@@ -145,17 +145,13 @@ internal sealed unsafe class ExpiryCompactionFilter : IDisposable
     private static readonly byte[] Name = "holdfast.expiry\0"u8.ToArray();
     private static readonly GCHandle PinnedName = GCHandle.Alloc(Name, GCHandleType.Pinned);
 
-    /// <summary>After a boot, the clock can be hours ahead until NTP corrects it. Meanwhile no entry is dropped.</summary>
-    private static readonly TimeSpan ClockSettles = TimeSpan.FromMinutes(10);
-
-    private readonly TimeProvider _time;
-    private readonly long _opened;
+    private readonly Func<long> _certainMs;
     private readonly GCHandle _self;
 
-    public ExpiryCompactionFilter(TimeProvider time)
+    /// <param name="certainMs">Returns the time up to which expired entries may be dropped.</param>
+    public ExpiryCompactionFilter(Func<long> certainMs)
     {
-        _time = time;
-        _opened = time.GetTimestamp();
+        _certainMs = certainMs;
         _self = GCHandle.Alloc(this);
         Handle = rocksdb_compactionfilter_create(GCHandle.ToIntPtr(_self), &OnDestroy, &Filter, &GetName);
     }
@@ -184,8 +180,6 @@ internal sealed unsafe class ExpiryCompactionFilter : IDisposable
     {
         ExpiryCompactionFilter filter = (ExpiryCompactionFilter)GCHandle.FromIntPtr(state).Target!;
         ReadOnlySpan<byte> entry = new(value, (int)valueLength);
-        long now = filter._time.GetUtcNow().ToUnixTimeMilliseconds();
-        bool isExpired = EntryHeader.TryRead(entry, out EntryHeader header) && header.IsExpired(now);
-        return isExpired && filter._time.GetElapsedTime(filter._opened) >= ClockSettles ? (byte)1 : (byte)0;
+        return EntryHeader.TryRead(entry, out EntryHeader header) && header.IsExpired(filter._certainMs()) ? (byte)1 : (byte)0;
     }
 }

@@ -63,6 +63,15 @@ internal static unsafe partial class NativeMethods
     internal static partial void rocksdb_readoptions_destroy(nint options);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_readoptions_set_fill_cache(nint options, byte value);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_readoptions_set_iterate_lower_bound(nint options, byte* key, nuint keyLength);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_readoptions_set_iterate_upper_bound(nint options, byte* key, nuint keyLength);
+
+    [LibraryImport(Library)]
     internal static partial nint rocksdb_writeoptions_create();
 
     [LibraryImport(Library)]
@@ -127,6 +136,38 @@ internal static unsafe partial class NativeMethods
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_compact_range(nint database, byte* start, nuint startLength, byte* limit, nuint limitLength);
+
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_compaction_options_create();
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_compaction_options_destroy(nint options);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    internal static partial void rocksdb_compact_files(
+        nint database, nint options, string[] names, nuint count, int outputLevel, int outputPathId, nint outputNames, nint outputCount,
+        nint jobInfo, out nint error);
+
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_livefiles(nint database);
+
+    [LibraryImport(Library)]
+    internal static partial int rocksdb_livefiles_count(nint files);
+
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_livefiles_name(nint files, int index);
+
+    [LibraryImport(Library)]
+    internal static partial int rocksdb_livefiles_level(nint files, int index);
+
+    [LibraryImport(Library)]
+    internal static partial nuint rocksdb_livefiles_size(nint files, int index);
+
+    [LibraryImport(Library)]
+    internal static partial ulong rocksdb_livefiles_entries(nint files, int index);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_livefiles_destroy(nint files);
 
     [LibraryImport(Library)]
     internal static partial nint rocksdb_checkpoint_object_create(nint database, out nint error);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using static Holdfast.Embedded.RocksDb.NativeMethods;
 
 namespace Holdfast.Embedded.RocksDb;
@@ -18,12 +19,13 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     private volatile bool _hasUnsyncedWrites = true; // the log may have writes from before
 
     /// <summary>Opens or creates; throws <see cref="RocksDbException"/>.</summary>
-    public static RocksDatabase Open(string path, TimeProvider time, bool create, bool compact = true) =>
-        Open(path, time, create, compact, options => (rocksdb_open(options, path, out nint error), error));
+    /// <param name="certainMs">Returns the time up to which compaction may drop expired entries.</param>
+    public static RocksDatabase Open(string path, Func<long> certainMs, bool create, bool compact = true) =>
+        Open(path, certainMs, create, compact, options => (rocksdb_open(options, path, out nint error), error));
 
     /// <summary>Opens for reads alone: writes fail, nothing on disk changes.</summary>
-    public static RocksDatabase OpenReadOnly(string path, TimeProvider time) =>
-        Open(path, time, create: false, compact: false, options => (rocksdb_open_for_read_only(options, path, 0, out nint error), error));
+    public static RocksDatabase OpenReadOnly(string path) =>
+        Open(path, () => 0, create: false, compact: false, options => (rocksdb_open_for_read_only(options, path, 0, out nint error), error));
 
     /// <summary>Whether the log has writes that may not be on disk.</summary>
     public bool HasUnsyncedWrites => _hasUnsyncedWrites;
@@ -72,24 +74,58 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     }
 
     /// <summary>Calls <paramref name="read"/> with each key and its entry.</summary>
-    public void ReadAll(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> read)
+    public void ReadAll(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> read) => Read(_readOptions, read);
+
+    /// <summary>Like <see cref="ReadAll"/>, for the keys from <paramref name="from"/> to before <paramref name="to"/>.</summary>
+    public void ReadRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> read)
     {
-        nint iterator = rocksdb_create_iterator(database, _readOptions);
+        nint options = rocksdb_readoptions_create();
         try
         {
-            for (rocksdb_iter_seek_to_first(iterator); rocksdb_iter_valid(iterator) != 0; rocksdb_iter_next(iterator))
+            fixed (byte* lower = from, upper = to)
             {
-                byte* key = rocksdb_iter_key(iterator, out nuint keyLength);
-                byte* entry = rocksdb_iter_value(iterator, out nuint entryLength);
-                read(new ReadOnlySpan<byte>(key, (int)keyLength), new ReadOnlySpan<byte>(entry, (int)entryLength));
+                rocksdb_readoptions_set_fill_cache(options, 0);
+                rocksdb_readoptions_set_iterate_lower_bound(options, lower, (nuint)from.Length);
+                rocksdb_readoptions_set_iterate_upper_bound(options, upper, (nuint)to.Length);
+                Read(options, read);
             }
-
-            rocksdb_iter_get_error(iterator, out nint error);
-            ThrowOnError(error);
         }
         finally
         {
-            rocksdb_iter_destroy(iterator);
+            rocksdb_readoptions_destroy(options);
+        }
+    }
+
+    public List<TableFile> ListFiles()
+    {
+        nint list = rocksdb_livefiles(database);
+        List<TableFile> files = [];
+        for (int i = 0; i < rocksdb_livefiles_count(list); i++)
+        {
+            files.Add(new TableFile(
+                Marshal.PtrToStringUTF8(rocksdb_livefiles_name(list, i))!, rocksdb_livefiles_level(list, i),
+                (long)rocksdb_livefiles_size(list, i), (long)rocksdb_livefiles_entries(list, i)));
+        }
+
+        rocksdb_livefiles_destroy(list);
+        return files;
+    }
+
+    /// <summary>Replaces a file by one on the same level, without expired entries. Skips it if a compaction has taken it.</summary>
+    /// <exception cref="RocksDbException">It failed, and RocksDB may refuse writes until it is reopened.</exception>
+    public void Rewrite(TableFile file)
+    {
+        nint options = rocksdb_compaction_options_create();
+        rocksdb_compact_files(database, options, [file.Name], 1, file.Level, 0, 0, 0, 0, out nint error);
+        rocksdb_compaction_options_destroy(options);
+        try
+        {
+            ThrowOnError(error);
+        }
+        catch (RocksDbException taken) when (taken.Message.StartsWith("Operation aborted", StringComparison.Ordinal)
+            || taken.Message.StartsWith("Invalid argument", StringComparison.Ordinal))
+        {
+            // The file is being compacted, has moved to another level, or is gone.
         }
     }
 
@@ -142,9 +178,9 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         rocksdb_property_int(database, name, out ulong value) == 0 ? (long)value : 0;
 
     private static RocksDatabase Open(
-        string path, TimeProvider time, bool create, bool compact, Func<nint, (nint Database, nint Error)> open)
+        string path, Func<long> certainMs, bool create, bool compact, Func<nint, (nint Database, nint Error)> open)
     {
-        ExpiryCompactionFilter expiry = new(time);
+        ExpiryCompactionFilter expiry = new(certainMs);
         nint options = RocksDatabaseSettings.Create(path, expiry, create, compact);
         (nint database, nint error) = open(options);
         rocksdb_options_destroy(options);
@@ -162,6 +198,27 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         nint options = rocksdb_writeoptions_create();
         rocksdb_writeoptions_set_sync(options, 1);
         return options;
+    }
+
+    private void Read(nint options, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> read)
+    {
+        nint iterator = rocksdb_create_iterator(database, options);
+        try
+        {
+            for (rocksdb_iter_seek_to_first(iterator); rocksdb_iter_valid(iterator) != 0; rocksdb_iter_next(iterator))
+            {
+                byte* key = rocksdb_iter_key(iterator, out nuint keyLength);
+                byte* entry = rocksdb_iter_value(iterator, out nuint entryLength);
+                read(new ReadOnlySpan<byte>(key, (int)keyLength), new ReadOnlySpan<byte>(entry, (int)entryLength));
+            }
+
+            rocksdb_iter_get_error(iterator, out nint error);
+            ThrowOnError(error);
+        }
+        finally
+        {
+            rocksdb_iter_destroy(iterator);
+        }
     }
 
     private void Close()
@@ -216,71 +273,6 @@ internal sealed class RocksDbException(string message) : Exception(message)
             int end = Message.IndexOf(':', StringComparison.Ordinal);
             return mayNameKey && end > 0 ? Message[..end] : mayNameKey ? "RocksDB error" : Message;
         }
-    }
-}
-
-/// <summary>The options of RocksDB, with the reason for each choice.</summary>
-internal static class RocksDatabaseSettings
-{
-    // Small enough for a replay of the log within a second.
-    private const long MemtableMaxBytes = 32 * 1024 * 1024;
-    private const long MemtableMinBytes = 2 * 1024 * 1024;
-
-    /// <summary>Returns native options. Destroy them after the database is open.</summary>
-    /// <param name="compact">Whether RocksDB compacts files in the background, which needs extra disk space.</param>
-    public static nint Create(string path, ExpiryCompactionFilter expiry, bool create, bool compact)
-    {
-        string[] settings =
-        [
-            $"create_if_missing={(create ? 1 : 0)}",
-            $"error_if_exists={(create ? 1 : 0)}",
-            "paranoid_checks=1",
-            "wal_recovery_mode=kTolerateCorruptedTailRecords", // a torn last record was never acknowledged; other damage is refused
-            "track_and_verify_wals=1",
-            "track_and_verify_wals_in_manifest=1",
-            $"write_buffer_size={MemtableBytes(path)}",
-            "max_write_buffer_number=3",
-            "memtable_whole_key_filtering=1",
-            "memtable_prefix_bloom_size_ratio=0.05",
-            "manifest_preallocation_size=64K", // the default, 4 MiB, takes the last space of a full disk
-            $"disable_auto_compactions={(compact ? 0 : 1)}",
-            "compression=kNoCompression", // encrypted values cannot be compressed
-            "max_open_files=1024",
-            "max_background_jobs=2",
-            "bytes_per_sync=1M", // no burst of write-back in front of an fsync of the log
-            "keep_log_file_num=4",
-            "max_log_file_size=4M",
-            "info_log_level=WARN_LEVEL",
-            "stats_dump_period_sec=0",
-            "periodic_compaction_seconds=43200", // twice a day: otherwise expired entries would stay on disk while there are no writes
-
-            // A filter of 10 bits a key has 1 % false positives. 85 % of a production store's reads miss.
-            "block_based_table_factory={filter_policy=bloomfilter:10:false;block_cache=32M;block_size=4K}",
-        ];
-        nint options = rocksdb_options_create();
-        rocksdb_get_options_from_string(options, string.Join(';', settings), options, out nint error);
-        ThrowOnError(error);
-        rocksdb_options_set_compaction_filter(options, expiry.Handle);
-        DisableAutomaticResume(options, path);
-        return options;
-    }
-
-    /// <summary>
-    /// The size of the memtable. The log has at most three times this size, because RocksDB keeps up to three memtables. Opening the
-    /// database writes the log's entries to a file. On a small disk, the space of the reserve must be enough for this file.
-    /// </summary>
-    public static long MemtableBytes(string path) =>
-        Math.Clamp(DiskSpace.SizeBytes(DiskSpace.NearestExisting(path)) / 64, MemtableMinBytes, MemtableMaxBytes);
-
-    /// <summary>
-    /// By default, RocksDB resumes writes when a full disk has space again. It can then record a wrong size for the failed log, and the
-    /// database cannot be opened any more. RocksDB does not resume if a path is set, even the path of the database.
-    /// </summary>
-    private static void DisableAutomaticResume(nint options, string path)
-    {
-        nint same = rocksdb_dbpath_create(path, ulong.MaxValue);
-        rocksdb_options_set_cf_paths(options, [same], 1);
-        rocksdb_dbpath_destroy(same);
     }
 }
 

@@ -62,12 +62,13 @@ public sealed class ExpiryTests : IDisposable
             await store.Set("key", "value", ttlSeconds: 10_000);
         }
 
-        _time.AdjustTime(_time.GetUtcNow().AddDays(1));
-        await using EmbeddedSessionStore restarted = Open(cached: false);
+        WrongClock clock = new(_time) { Ahead = TimeSpan.FromDays(1) };
+        await using EmbeddedSessionStore restarted = _folder.Open(clock);
         Assert.Null(await restarted.Get("key"));
+        _time.Advance(TimeSpan.FromHours(1));
         restarted.CompactAll();
         restarted.CompactAll();
-        _time.AdjustTime(_time.GetUtcNow().AddDays(-1));
+        clock.Ahead = TimeSpan.Zero;
 
         Assert.Equal("value", await restarted.Get("key"));
     }

@@ -39,7 +39,7 @@ public sealed class ReopeningTests : IDisposable
         flipped[5] ^= 4; // the first record's length: RocksDB takes the rest for a torn end
         File.WriteAllBytes(log, flipped);
         DatabaseRecovery recovery = Failed(new(
-            () => folder.Reopen(TimeProvider.System), () => RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System), new LogCopies(folder.Database), _metrics,
+            folder.Reopen, () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics,
             () => long.MaxValue, () => { }, NullLogger.Instance));
         Dictionary<string, string> before = _folder.Snapshot();
 
@@ -70,7 +70,7 @@ public sealed class ReopeningTests : IDisposable
         Write(database, "key");
         CurrentDatabase current = new(database);
         DatabaseRecovery recovery = Failed(new(
-            () => folder.Reopen(TimeProvider.System), () => RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System),
+            folder.Reopen, () => RocksDatabase.OpenReadOnly(folder.Database),
             new LogCopies(folder.Database), _metrics, () => long.MaxValue, () => { }, NullLogger.Instance));
         string log = _folder.NewestLog();
         File.WriteAllBytes(log, new byte[new FileInfo(log).Length]);
@@ -99,8 +99,8 @@ public sealed class ReopeningTests : IDisposable
         CurrentDatabase current = new(database);
         bool mended = false;
         DatabaseRecovery recovery = Failed(new(
-            () => mended ? folder.Reopen(TimeProvider.System) : throw new RocksDbException("IO error: While appending to file: File too large"),
-            () => RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System), new LogCopies(folder.Database), _metrics, () => long.MaxValue,
+            () => mended ? folder.Reopen() : throw new RocksDbException("IO error: While appending to file: File too large"),
+            () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics, () => long.MaxValue,
             () => { }, NullLogger.Instance));
 
         recovery.TryReopen(current, Later);

@@ -32,7 +32,7 @@ public sealed class WalSyncerTests : IDisposable
         (DataDirectory folder, RocksDatabase made) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
         using DataDirectory held = folder;
         await made.ReleaseAndCloseAsync();
-        CurrentDatabase current = new(RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System));
+        CurrentDatabase current = new(RocksDatabase.OpenReadOnly(folder.Database));
         DatabaseRecovery recovery = DatabaseRecovery(folder);
         using WalSyncer syncer = new(current, recovery, TimeSpan.FromHours(1), _metrics, TimeProvider.System);
 
@@ -68,7 +68,7 @@ public sealed class WalSyncerTests : IDisposable
         (DataDirectory folder, RocksDatabase made) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
         using DataDirectory held = folder;
         await made.ReleaseAndCloseAsync();
-        CurrentDatabase current = new(RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System));
+        CurrentDatabase current = new(RocksDatabase.OpenReadOnly(folder.Database));
         DatabaseRecovery recovery = DatabaseRecovery(folder);
         using CommitThread writer = new(
             current, recovery, new ValueCache(0), _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
@@ -91,12 +91,12 @@ public sealed class WalSyncerTests : IDisposable
     {
         (DataDirectory folder, RocksDatabase made) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
         using DataDirectory held = folder;
-        RocksDatabase readOnly = RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System);
+        RocksDatabase readOnly = RocksDatabase.OpenReadOnly(folder.Database);
         RocksDbException failure = Assert.Throws<RocksDbException>(readOnly.SyncLog);
         await readOnly.ReleaseAndCloseAsync();
         CurrentDatabase current = new(made);
         DatabaseRecovery neverOpens = new(
-            () => throw failure, () => RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System), new LogCopies(folder.Database), _metrics,
+            () => throw failure, () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics,
             () => long.MaxValue, () => { }, NullLogger.Instance);
         using CommitThread writer = new(
             current, neverOpens, new ValueCache(0), _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
@@ -126,6 +126,6 @@ public sealed class WalSyncerTests : IDisposable
     }
 
     private DatabaseRecovery DatabaseRecovery(DataDirectory folder) => new(
-        () => folder.Reopen(TimeProvider.System), () => RocksDatabase.OpenReadOnly(folder.Database, TimeProvider.System), new LogCopies(folder.Database), _metrics,
+        folder.Reopen, () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics,
         () => long.MaxValue, () => { }, NullLogger.Instance);
 }

@@ -1,0 +1,73 @@
+namespace Holdfast.Embedded.Expiry;
+
+/// <summary>
+/// The clock for removing expired entries. Reads use the wall clock, because their mistakes end when the clock is corrected. A removal is
+/// final, so it uses <see cref="ConfirmedTime"/>. Only <see cref="CertainMs"/> is thread-safe.
+/// </summary>
+internal sealed class ExpiryClock(string folder, TimeProvider time)
+{
+    private readonly Guid _boot = ReadBootId();
+    private volatile ClockRecord _last = new(ConfirmedTime.Unknown(time.GetUtcNow()), Guid.Empty, time.GetTimestamp());
+
+    /// <summary>The file that carries the confirmed time over a restart.</summary>
+    public string Path { get; } = System.IO.Path.Combine(folder, "CLOCK");
+
+    /// <summary>Starts the clock of a new store.</summary>
+    public void Trust() => _last = new ClockRecord(ConfirmedTime.Trusting(time.GetUtcNow()), _boot, time.GetTimestamp());
+
+    /// <summary>Continues from the file. If it is missing or damaged, the time stays unknown.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public void Load()
+    {
+        if (!File.Exists(Path) || ClockRecord.Parse(File.ReadAllBytes(Path)) is not { } saved)
+        {
+            return;
+        }
+
+        // The steady clock also runs while Holdfast is stopped, but begins anew at each boot.
+        long now = time.GetTimestamp();
+        bool isSameBoot = _boot != Guid.Empty && saved.Boot == _boot && saved.Timestamp <= now;
+        _last = isSameBoot ? saved : saved with { Timestamp = now };
+        Advance();
+    }
+
+    /// <summary>Compares the wall clock with the steady clock.</summary>
+    public void Advance()
+    {
+        long now = time.GetTimestamp();
+        _last = new ClockRecord(_last.Time.Advance(time.GetElapsedTime(_last.Timestamp, now), time.GetUtcNow()), _boot, now);
+    }
+
+    /// <summary>Overwrites the file in place, which works on a full disk. There is no sync: an older record only delays removals.</summary>
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    public void Save()
+    {
+        using FileStream file = new(Path, new FileStreamOptions
+        {
+            Mode = FileMode.OpenOrCreate,
+            Access = FileAccess.Write,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        });
+        file.Write(_last.ToBytes());
+        file.SetLength(file.Position);
+    }
+
+    /// <inheritdoc cref="ConfirmedTime.CertainMs"/>
+    public long CertainMs()
+    {
+        ClockRecord last = _last;
+        return last.Time.CertainMs(time.GetElapsedTime(last.Timestamp), time.GetUtcNow());
+    }
+
+    private static Guid ReadBootId()
+    {
+        try
+        {
+            return Guid.TryParse(File.ReadAllText("/proc/sys/kernel/random/boot_id"), out Guid id) ? id : Guid.Empty;
+        }
+        catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
+        {
+            return Guid.Empty; // every start then counts as a boot
+        }
+    }
+}

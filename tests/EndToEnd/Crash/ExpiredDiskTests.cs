@@ -1,0 +1,131 @@
+using System.Buffers;
+using System.Net;
+using System.Text;
+using Holdfast.Embedded;
+using Holdfast.Sessions;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace Holdfast.Acceptance.Crash;
+
+/// <summary>A real disk that sessions have filled takes new ones soon after they have expired.</summary>
+public sealed class ExpiredDiskTests : IDisposable
+{
+    private const int Mebibyte = 1024 * 1024;
+    private const int LiveOneIn = 10;
+
+    private static readonly byte[] Value = new byte[8 * 1024];
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-expired-");
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData(16, false, false)]
+    [InlineData(16, true, false)]
+    [InlineData(16, true, true)]
+    [InlineData(0, false, false)]
+    [InlineData(0, true, true)]
+    public async Task Expired_sessions_free_their_space_and_live_ones_stay(int minFreeMebibytes, bool noFreeByte, bool restart)
+    {
+        LoopMount.SkipUnlessPossible();
+        using LoopMount disk = LoopMount.Make(_folder.FullName, mebibytes: 80);
+        EmbeddedStoreOptions options = new() { Path = Path.Combine(disk.Folder, "data"), MinFreeBytes = minFreeMebibytes * Mebibyte };
+        EmbeddedSessionStore store = EmbeddedSessionStore.Open(options, _time, NullLogger<EmbeddedSessionStore>.Instance);
+        try
+        {
+            List<string> live = await FillAsync(store);
+            if (restart)
+            {
+                await store.DisposeAsync();
+            }
+
+            if (noFreeByte)
+            {
+                disk.Fill();
+            }
+
+            _time.Advance(TimeSpan.FromSeconds(60));
+            if (restart)
+            {
+                store = EmbeddedSessionStore.Open(options, _time, NullLogger<EmbeddedSessionStore>.Instance);
+            }
+
+            int expired = live.Count * (LiveOneIn - 1);
+            int logins = 0;
+            await Eventually.TrueAsync(
+                async () =>
+                {
+                    _time.Advance(TimeSpan.FromSeconds(2));
+                    while (logins < expired / 3 && await SetAsync(store, $"login{logins}", ttlSeconds: 0))
+                    {
+                        logins++;
+                    }
+
+                    return logins == expired / 3;
+                },
+                "room for new sessions");
+            foreach (string key in live)
+            {
+                ReadResult read = await store.GetAsync(Key(key), CancellationToken.None);
+                read.Value?.Dispose();
+                Assert.Equal(StoreStatus.Ok, read.Status);
+            }
+        }
+        finally
+        {
+            await store.DisposeAsync();
+        }
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task The_program_takes_logins_again_after_a_restart_on_a_disk_without_a_free_byte()
+    {
+        LoopMount.SkipUnlessPossible();
+        using LoopMount disk = LoopMount.Make(_folder.FullName, mebibytes: 128);
+        string data = Path.Combine(disk.Folder, "data");
+        (string, string)[] settings = [("HOLDFAST__STORAGE__EMBEDDED__MIN_FREE_BYTES", "32MiB"), ("HOLDFAST__DEFAULT_TTL", "60")];
+        using HttpClient http = new();
+        await using (HoldfastProcess first = await HoldfastProcess.StartAsync(data, environment: settings))
+        {
+            int count = 0;
+            await Requests.UntilAsync(
+                async () => await http.PostAsync(first, $"key{count++}", new byte[Mebibyte / 2]) == HttpStatusCode.InsufficientStorage,
+                "a full disk");
+        }
+
+        disk.Fill();
+        await using HoldfastProcess server = await HoldfastProcess.StartAsync(data, environment: settings);
+
+        await server.UntilLoggedAsync("expired sessions were removed");
+        await Requests.UntilAsync(async () => await http.PostAsync(server, "login", Value) == HttpStatusCode.Created, "a 201");
+    }
+
+    /// <summary>Stores sessions of 60 s until one is refused. Returns the keys of the few that never expire.</summary>
+    private static async Task<List<string>> FillAsync(EmbeddedSessionStore store)
+    {
+        List<string> live = [];
+        for (int round = 0; ; round++)
+        {
+            bool[] stored = await Task.WhenAll(
+                Enumerable.Range(0, LiveOneIn).Select(i => SetAsync(store, $"{round}-{i}", ttlSeconds: i == 0 ? 0 : 60)));
+            if (stored.Contains(false))
+            {
+                return live;
+            }
+
+            live.Add($"{round}-0");
+        }
+    }
+
+    private static async Task<bool> SetAsync(EmbeddedSessionStore store, string key, int ttlSeconds)
+    {
+        ReadOnlySequence<byte> value = new(Value);
+        return (await store.SetAsync(Key(key), value, new SessionTtl(ttlSeconds), CancellationToken.None)).Status == StoreStatus.Ok;
+    }
+
+    private static SessionKey Key(string key) => new(Encoding.UTF8.GetBytes(key));
+}

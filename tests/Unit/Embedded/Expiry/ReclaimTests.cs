@@ -1,0 +1,99 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace Holdfast.Embedded.Tests.Expiry;
+
+/// <summary>A store that is short of space removes what has expired, and nothing else.</summary>
+public sealed class ReclaimTests : IDisposable
+{
+    private const int Count = 20;
+
+    private static readonly string Bulk = new('x', 50_000);
+
+    private readonly DataFolder _folder = new();
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
+    private readonly LoggedLines _lines = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Expired_entries_are_removed_right_after_a_restart_and_older_versions_stay_gone()
+    {
+        await using (EmbeddedSessionStore store = _folder.Open(_time))
+        {
+            await store.Set("bulk0", "older", ttlSeconds: 0);
+            await store.Set("logged out", "older", ttlSeconds: 0);
+            store.CompactAll();
+            await store.Delete("logged out");
+        }
+
+        await FillAsync(ttlSeconds: 60);
+        _time.Advance(TimeSpan.FromSeconds(61));
+
+        await using EmbeddedSessionStore full = OpenShortOfSpace(_time);
+        await UntilLoggedAsync(LogLevel.Information, "expired sessions were removed");
+
+        Assert.InRange(Directory.GetFiles(_folder.Database, "*.sst").Sum(file => new FileInfo(file).Length), 0, Bulk.Length);
+        Assert.Equal("kept", await full.Get("live"));
+        Assert.Null(await full.Get("bulk0"));
+        Assert.Null(await full.Get("logged out"));
+    }
+
+    [Fact]
+    public async Task A_clock_that_is_ahead_for_hours_removes_nothing_and_the_log_says_why()
+    {
+        await FillAsync(ttlSeconds: 86_400);
+        WrongClock clock = new(_time) { Ahead = TimeSpan.FromDays(30) };
+
+        await using EmbeddedSessionStore full = OpenShortOfSpace(clock);
+        _time.Advance(TimeSpan.FromHours(12));
+        await UntilLoggedAsync(LogLevel.Warning, "the clock may be ahead");
+        full.CompactAll();
+        full.CompactAll();
+        clock.Ahead = TimeSpan.Zero;
+
+        Assert.Equal(Bulk, await full.Get("bulk0"));
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("damaged")]
+    public async Task Without_a_record_of_the_time_entries_are_removed_after_ten_minutes(string? record)
+    {
+        await FillAsync(ttlSeconds: 60);
+        string file = Path.Combine(_folder.Data, "CLOCK");
+        File.Delete(file);
+        if (record is not null)
+        {
+            File.WriteAllText(file, record);
+        }
+
+        _time.Advance(TimeSpan.FromHours(1));
+        await using EmbeddedSessionStore full = OpenShortOfSpace(_time);
+        await UntilLoggedAsync(LogLevel.Warning, file);
+
+        await Eventually.TrueAsync(
+            () =>
+            {
+                _time.Advance(TimeSpan.FromMinutes(1));
+                return IsLogged(LogLevel.Information, "expired sessions were removed");
+            },
+            "the removal");
+        Assert.Equal("kept", await full.Get("live"));
+    }
+
+    private async Task FillAsync(int ttlSeconds)
+    {
+        await using EmbeddedSessionStore store = _folder.Open(_time);
+        await store.Set("live", "kept", ttlSeconds: 0);
+        await Task.WhenAll(Enumerable.Range(0, Count).Select(i => store.Set($"bulk{i}", Bulk, ttlSeconds)));
+    }
+
+    private EmbeddedSessionStore OpenShortOfSpace(TimeProvider time) =>
+        EmbeddedSessionStore.Open(new EmbeddedStoreOptions { Path = _folder.Data, MinFreeBytes = long.MaxValue / 2 }, time, _lines);
+
+    private bool IsLogged(LogLevel level, string part) => _lines.At(level).Any(line => line.Contains(part, StringComparison.Ordinal));
+
+    private Task UntilLoggedAsync(LogLevel level, string part) => Eventually.TrueAsync(() => IsLogged(level, part), $"a line with '{part}'");
+}
