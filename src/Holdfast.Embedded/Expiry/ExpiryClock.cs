@@ -16,10 +16,9 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     public void Trust() => _last = new ClockRecord(ConfirmedTime.Trusting(time.GetUtcNow()), _boot, time.GetTimestamp());
 
     /// <summary>Continues from the file. If it is missing or damaged, the time stays unknown.</summary>
-    /// <exception cref="IOException">The file cannot be read.</exception>
     public void Load()
     {
-        if (!File.Exists(Path) || ClockRecord.Parse(File.ReadAllBytes(Path)) is not { } saved)
+        if (Read() is not { } saved)
         {
             return;
         }
@@ -57,6 +56,18 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     {
         ClockRecord last = _last;
         return last.Time.CertainMs(time.GetElapsedTime(last.Timestamp), time.GetUtcNow());
+    }
+
+    private ClockRecord? Read()
+    {
+        try
+        {
+            return ClockRecord.Parse(File.ReadAllBytes(Path));
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return null; // sessions can be served without it
+        }
     }
 
     private static Guid ReadBootId()

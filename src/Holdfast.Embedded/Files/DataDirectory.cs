@@ -151,7 +151,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         Remove(Database);
         try
         {
-            DatabaseConversion.Run(old, Database, time, logger);
+            DatabaseConversion.Run(old, Database, logger);
         }
         catch
         {

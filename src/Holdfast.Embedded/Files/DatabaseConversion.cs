@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded.Files;
 
 /// <summary>Copies a database of format 1, whose keys and values are readable, to a new database that encrypts them.</summary>
+/// <remarks>Entries that look expired are copied too, because the clock may be ahead.</remarks>
 internal static class DatabaseConversion
 {
     private const int BatchBytes = 1024 * 1024;
@@ -14,15 +15,13 @@ internal static class DatabaseConversion
 
     /// <param name="from">The folder of the old database. It is not changed.</param>
     /// <param name="to">A new folder on the same disk.</param>
-    /// <param name="time">Expired entries are not copied.</param>
     /// <exception cref="StoreOpenException">The disk has too little space for both databases.</exception>
     /// <exception cref="RocksDbException">The old database is damaged, or the new one cannot be written.</exception>
-    public static void Run(string from, string to, TimeProvider time, ILogger logger)
+    public static void Run(string from, string to, ILogger logger)
     {
         using RocksDatabase old = RocksDatabase.OpenReadOnly(from);
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         long total = 0;
-        old.ReadAll((id, entry) => total += EntryHeader.Read(entry).IsExpired(nowMs) ? 0 : EntryKey.EntryBytes(entry.Length));
+        old.ReadAll((id, entry) => total += EntryKey.EntryBytes(entry.Length));
         if (DiskSpace.FindShortage(total + Math.Min(total, MergeBytes), DiskSpace.FreeBytes(from), 0) is { } shortage)
         {
             throw new StoreOpenException(
@@ -32,11 +31,11 @@ internal static class DatabaseConversion
 
         AtomicFile.MakePrivateFolder(to);
         using RocksDatabase database = RocksDatabase.Open(to, certainMs: () => 0, create: true);
-        Copy(old, database, nowMs, total, logger);
+        Copy(old, database, total, logger);
         database.SyncLog();
     }
 
-    private static void Copy(RocksDatabase old, RocksDatabase database, long nowMs, long total, ILogger logger)
+    private static void Copy(RocksDatabase old, RocksDatabase database, long total, ILogger logger)
     {
         using WriteBatch batch = new();
         long done = 0;
@@ -46,11 +45,6 @@ internal static class DatabaseConversion
         old.ReadAll((id, entry) =>
         {
             EntryHeader header = EntryHeader.Read(entry);
-            if (header.IsExpired(nowMs))
-            {
-                return;
-            }
-
             EntryKey key = new(id, stackalloc byte[EntryKey.DigestBytes]);
             batch.Put(key, header, new ReadOnlySequence<byte>(entry[EntryHeader.Length..].ToArray()));
             done += EntryKey.EntryBytes(entry.Length);

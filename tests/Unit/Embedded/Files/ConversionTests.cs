@@ -28,6 +28,15 @@ public sealed class ConversionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_clock_that_is_ahead_during_the_conversion_loses_nothing()
+    {
+        await RestoreAsync();
+        await _folder.Open(new WrongClock(_time) { Ahead = TimeSpan.FromDays(1) }).DisposeAsync();
+
+        await AssertConvertedAsync(_folder.Data);
+    }
+
+    [Fact]
     public async Task A_kill_at_any_step_loses_nothing()
     {
         await RestoreAsync();
