@@ -26,13 +26,14 @@ internal sealed record ExpirySample(long FileBytes, double LiveBytes, double Unc
     /// <summary>Also true if most entries are overwritten or deleted. The sample cannot see whether those have expired.</summary>
     public bool IsWorthRewriting => HasExpired || LiveBytes + UnconfirmedBytes < FileBytes / 2;
 
-    /// <summary>Reads a random range of keys. Keys are hashes, so each range is a fair sample.</summary>
+    /// <summary>Reads a range of keys. Keys are hashes, so each range is a fair sample.</summary>
+    /// <param name="position">Chooses the range: from 0 to 1.</param>
     /// <exception cref="RocksDbException">The database cannot be read.</exception>
-    public static ExpirySample Take(RocksDatabase database, IReadOnlyList<TableFile> files, long wallMs, long certainMs)
+    public static ExpirySample Take(RocksDatabase database, IReadOnlyList<TableFile> files, double position, long wallMs, long certainMs)
     {
         long fileBytes = files.Sum(file => file.Bytes);
         double share = Math.Min(1, Math.Min(EntriesMax / files.Sum(file => file.Entries), BytesMax / fileBytes));
-        double from = Random.Shared.NextDouble() * (1 - share);
+        double from = position * (1 - share);
         double live = 0;
         double unconfirmed = 0;
         double expired = 0;

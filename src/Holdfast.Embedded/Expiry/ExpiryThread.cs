@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded.Expiry;
 
-/// <summary>Keeps the <see cref="ExpiryClock"/> and runs the <see cref="SpaceReclaimer"/>. Not a thread of the pool, because both block.</summary>
+/// <summary>
+/// Keeps the <see cref="ExpiryClock"/> and runs the <see cref="SpaceReclaimer"/>. Not a thread of the pool, because both block.
+/// </summary>
 internal sealed class ExpiryThread(ExpiryClock clock, SpaceReclaimer reclaimer, ILogger logger) : IDisposable
 {
     private const int RoundsPerSave = 40;

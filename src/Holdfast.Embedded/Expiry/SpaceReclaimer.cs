@@ -15,12 +15,14 @@ internal sealed class SpaceReclaimer(
 {
     private const long SpareBytes = 256 * 1024; // for the manifest, and for the index of the new file
     private const int PauseFactor = 4; // passes take at most a fifth of the time
+    private const double SampleStep = 0.618034; // the golden ratio spreads the samples evenly over the keys
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PauseAfterNoGain = TimeSpan.FromMinutes(2);
 
     private readonly long _started = time.GetTimestamp();
     private TimeSpan _due;
+    private double _position;
     private bool _warnedOfClock;
     private bool _warnedOfRoom;
 
@@ -163,6 +165,8 @@ internal sealed class SpaceReclaimer(
     private ExpirySample? Sample(List<TableFile> files)
     {
         using RocksDatabase? database = current.TryAcquire();
-        return database is null ? null : ExpirySample.Take(database, files, time.GetUtcNow().ToUnixTimeMilliseconds(), clock.CertainMs());
+        _position = (_position + SampleStep) % 1;
+        long wallMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        return database is null ? null : ExpirySample.Take(database, files, _position, wallMs, clock.CertainMs());
     }
 }
