@@ -102,19 +102,22 @@ internal static partial class Log
     [LoggerMessage(214, LogLevel.Information, "Space is short: {Bytes} bytes of expired sessions were removed")]
     public static partial void Reclaimed(ILogger logger, long bytes);
 
-    [LoggerMessage(215, LogLevel.Warning, "Expired sessions could not be removed ({Reason}): trying again. Check the disk and its free space")]
+    [LoggerMessage(215, LogLevel.Warning,
+        "Expired sessions could not be removed ({Reason}): trying again. Check the disk and its free space")]
     public static partial void ReclaimFailed(ILogger logger, string reason);
 
-    [LoggerMessage(216, LogLevel.Warning, "There is no room to remove expired sessions. Free {Bytes} bytes on the data's filesystem")]
+    [LoggerMessage(216, LogLevel.Warning,
+        "There is no room to remove expired sessions. Free {Bytes} bytes on the data's filesystem")]
     public static partial void NoRoomToReclaim(ILogger logger, long bytes);
 
     [LoggerMessage(217, LogLevel.Warning,
-        "Space is short, but expired sessions are kept for now: the clock may be ahead, because it has jumped, the machine was off, or the "
-        + "store has no record of the time yet. Check the clock. If it is right and the disk is still full in ten minutes, stop Holdfast, "
-        + "delete {Path}, and start it: they are removed ten minutes later")]
+        "Space is short, but expired sessions are kept for now: the clock may be ahead, because it has jumped, the machine was "
+        + "off, or the store has no record of the time yet. Check the clock. If it is right and the disk is still full in ten "
+        + "minutes, stop Holdfast, delete {Path}, and start it: they are removed ten minutes later")]
     public static partial void ExpiryUnconfirmed(ILogger logger, string path);
 
     [LoggerMessage(218, LogLevel.Warning,
-        "{Path} cannot be written ({Reason}): after a restart, expired sessions may be removed later. Check the disk and its free space")]
+        "{Path} cannot be written ({Reason}): after a restart, expired sessions may be removed later. "
+        + "Check the disk and its free space")]
     public static partial void ClockNotSaved(ILogger logger, string path, string reason);
 }

@@ -13,7 +13,8 @@ internal sealed record ClockRecord(ConfirmedTime Time, Guid Boot, long Timestamp
     /// <summary>Returns null if the bytes are damaged.</summary>
     public static ClockRecord? Parse(byte[] bytes)
     {
-        if (bytes.Length < ContentBytes || !bytes.AsSpan(ContentBytes).SequenceEqual(SHA256.HashData(bytes.AsSpan(0, ContentBytes))))
+        if (bytes.Length < ContentBytes
+            || !bytes.AsSpan(ContentBytes).SequenceEqual(SHA256.HashData(bytes.AsSpan(0, ContentBytes))))
         {
             return null;
         }

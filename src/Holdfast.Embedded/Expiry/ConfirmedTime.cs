@@ -1,8 +1,8 @@
 namespace Holdfast.Embedded.Expiry;
 
 /// <summary>
-/// The time that has certainly come, even if the wall clock is ahead. It advances with the steady clock. A step of the wall clock counts
-/// only after it has held for <see cref="Hold"/> (docs/internals/decisions/rocksdb.md).
+/// The time that has certainly come, even if the wall clock is ahead. It advances with the steady clock. A step of the wall clock
+/// counts only after it has held for <see cref="Hold"/> (docs/internals/decisions/rocksdb.md).
 /// </summary>
 /// <param name="Confirmed">Null if nothing is known about the store's past.</param>
 /// <param name="Candidate">An earlier reading of the wall clock, plus the steady time since then.</param>

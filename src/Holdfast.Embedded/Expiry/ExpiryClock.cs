@@ -1,8 +1,8 @@
 namespace Holdfast.Embedded.Expiry;
 
 /// <summary>
-/// The clock for removing expired entries. Reads use the wall clock, because their mistakes end when the clock is corrected. A removal is
-/// final, so it uses <see cref="ConfirmedTime"/>. Only <see cref="CertainMs"/> is thread-safe.
+/// The clock for removing expired entries. Reads use the wall clock, because their mistakes end when the clock is corrected. A
+/// removal is final, so it uses <see cref="ConfirmedTime"/>. Only <see cref="CertainMs"/> is thread-safe.
 /// </summary>
 internal sealed class ExpiryClock(string folder, TimeProvider time)
 {
@@ -37,7 +37,9 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
         _last = new ClockRecord(_last.Time.Advance(time.GetElapsedTime(_last.Timestamp, now), time.GetUtcNow()), _boot, now);
     }
 
-    /// <summary>Overwrites the file in place, which works on a full disk. There is no sync: an older record only delays removals.</summary>
+    /// <summary>
+    /// Overwrites the file in place, which works on a full disk. There is no sync: an older record only delays removals.
+    /// </summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void Save()
     {

@@ -24,7 +24,8 @@ internal sealed class ExpiryThread(ExpiryClock clock, SpaceReclaimer reclaimer, 
     public async Task StopAsync()
     {
         await _stop.CancelAsync();
-        await Task.Factory.StartNew(_thread!.Join, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await Task.Factory.StartNew(
+            _thread!.Join, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     public void Dispose() => _stop.Dispose();

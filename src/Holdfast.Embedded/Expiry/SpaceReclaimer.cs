@@ -6,8 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded.Expiry;
 
 /// <summary>
-/// Frees the space of expired entries while the disk is short of it. RocksDB compacts after writes, and a full disk takes none. Each table
-/// file is rewritten alone, which needs room only for its live entries (docs/internals/decisions/disk-failures.md). Not thread-safe.
+/// Frees the space of expired entries while the disk is short of it. RocksDB compacts after writes, and a full disk takes none.
+/// Each table file is rewritten alone, which needs room only for its live entries (docs/internals/decisions/disk-failures.md).
+/// Not thread-safe.
 /// </summary>
 internal sealed class SpaceReclaimer(
     CurrentDatabase current, DatabaseRecovery recovery, DiskSpaceMonitor space, DiskReserve reserve, ExpiryClock clock,
@@ -113,13 +114,20 @@ internal sealed class SpaceReclaimer(
         return skipped == files.Count ? Pause : PauseAfterNoGain;
     }
 
-    /// <summary>Begins with small files, because they make room for the large ones. Returns how many files found no room.</summary>
+    /// <summary>
+    /// Begins with small files, because they make room for the large ones. Returns how many files found no room.
+    /// </summary>
     private int RewriteAll(List<TableFile> files, ExpirySample sample, CancellationToken stop)
     {
         int skipped = 0;
         int lowest = files.Max(file => file.Level);
-        foreach (TableFile file in files.OrderBy(file => file.Bytes).TakeWhile(_ => !stop.IsCancellationRequested && !recovery.IsBroken))
+        foreach (TableFile file in files.OrderBy(file => file.Bytes))
         {
+            if (stop.IsCancellationRequested || recovery.IsBroken)
+            {
+                break;
+            }
+
             if (!Fits(file.Bytes) && sample.HasExpired && IsShort)
             {
                 reserve.Lend();

@@ -145,8 +145,8 @@ internal static unsafe partial class NativeMethods
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
     internal static partial void rocksdb_compact_files(
-        nint database, nint options, string[] names, nuint count, int outputLevel, int outputPathId, nint outputNames, nint outputCount,
-        nint jobInfo, out nint error);
+        nint database, nint options, string[] names, nuint count, int outputLevel, int outputPathId, nint outputNames,
+        nint outputCount, nint jobInfo, out nint error);
 
     [LibraryImport(Library)]
     internal static partial nint rocksdb_livefiles(nint database);

@@ -32,7 +32,8 @@ public sealed class ExpiredDiskTests : IDisposable
     {
         LoopMount.SkipUnlessPossible();
         using LoopMount disk = LoopMount.Make(_folder.FullName, mebibytes: 80);
-        EmbeddedStoreOptions options = new() { Path = Path.Combine(disk.Folder, "data"), MinFreeBytes = minFreeMebibytes * Mebibyte };
+        string data = Path.Combine(disk.Folder, "data");
+        EmbeddedStoreOptions options = new() { Path = data, MinFreeBytes = minFreeMebibytes * Mebibyte };
         EmbeddedSessionStore store = EmbeddedSessionStore.Open(options, _time, NullLogger<EmbeddedSessionStore>.Instance);
         try
         {
@@ -92,9 +93,10 @@ public sealed class ExpiredDiskTests : IDisposable
         await using (HoldfastProcess first = await HoldfastProcess.StartAsync(data, environment: settings))
         {
             int count = 0;
-            await Requests.UntilAsync(
-                async () => await http.PostAsync(first, $"key{count++}", new byte[Mebibyte / 2]) == HttpStatusCode.InsufficientStorage,
-                "a full disk");
+            while (await http.PostAsync(first, $"key{count++}", new byte[Mebibyte / 2]) != HttpStatusCode.InsufficientStorage)
+            {
+                Assert.True(count < 100_000, "The disk never filled up.");
+            }
         }
 
         disk.Fill();
@@ -124,7 +126,8 @@ public sealed class ExpiredDiskTests : IDisposable
     private static async Task<bool> SetAsync(EmbeddedSessionStore store, string key, int ttlSeconds)
     {
         ReadOnlySequence<byte> value = new(Value);
-        return (await store.SetAsync(Key(key), value, new SessionTtl(ttlSeconds), CancellationToken.None)).Status == StoreStatus.Ok;
+        WriteResult result = await store.SetAsync(Key(key), value, new SessionTtl(ttlSeconds), CancellationToken.None);
+        return result.Status == StoreStatus.Ok;
     }
 
     private static SessionKey Key(string key) => new(Encoding.UTF8.GetBytes(key));

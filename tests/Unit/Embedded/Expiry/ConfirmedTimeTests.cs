@@ -76,7 +76,7 @@ public sealed class ConfirmedTimeTests
         using DataFolder folder = new();
         FakeTimeProvider time = new(_wall);
         ExpiryClock clock = new(folder.Path, time);
-        File.WriteAllBytes(clock.Path, new ClockRecord(_time, Guid.NewGuid(), time.GetTimestamp()).ToBytes());
+        File.WriteAllBytes(clock.Path, new ClockRecord(_time, Guid.AllBitsSet, time.GetTimestamp()).ToBytes());
         time.Advance(TimeSpan.FromDays(3));
 
         clock.Load();

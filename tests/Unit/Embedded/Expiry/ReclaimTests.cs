@@ -90,10 +90,12 @@ public sealed class ReclaimTests : IDisposable
         await Task.WhenAll(Enumerable.Range(0, Count).Select(i => store.Set($"bulk{i}", Bulk, ttlSeconds)));
     }
 
-    private EmbeddedSessionStore OpenShortOfSpace(TimeProvider time) =>
-        EmbeddedSessionStore.Open(new EmbeddedStoreOptions { Path = _folder.Data, MinFreeBytes = long.MaxValue / 2 }, time, _lines);
+    private EmbeddedSessionStore OpenShortOfSpace(TimeProvider time) => EmbeddedSessionStore.Open(
+        new EmbeddedStoreOptions { Path = _folder.Data, MinFreeBytes = long.MaxValue / 2 }, time, _lines);
 
-    private bool IsLogged(LogLevel level, string part) => _lines.At(level).Any(line => line.Contains(part, StringComparison.Ordinal));
+    private bool IsLogged(LogLevel level, string part) =>
+        _lines.At(level).Any(line => line.Contains(part, StringComparison.Ordinal));
 
-    private Task UntilLoggedAsync(LogLevel level, string part) => Eventually.TrueAsync(() => IsLogged(level, part), $"a line with '{part}'");
+    private Task UntilLoggedAsync(LogLevel level, string part) =>
+        Eventually.TrueAsync(() => IsLogged(level, part), $"a line with '{part}'");
 }

@@ -87,7 +87,7 @@ public sealed class TornLogTests : IDisposable
     public async Task Zeros_that_fill_no_sector_are_refused()
     {
         string log = await WriteAsync(10_000);
-        Change(log, bytes => bytes.AsSpan(bytes.Length - (bytes.Length % 512) + 1).Fill(0));
+        Change(log, bytes => bytes.AsSpan(bytes.Length - (bytes.Length % 512) + 1).Clear());
         Change(log, bytes => bytes[^(bytes.Length % 512)] = 1);
 
         AssertRefused(log);
