@@ -38,7 +38,8 @@ internal sealed class MeasuredMeters : IMeterFactory
 
     public Meter Create(MeterOptions options)
     {
-        Meter meter = new(options.Name);
+        // A server of another test would export a meter without a scope as its own.
+        Meter meter = new(new MeterOptions(options.Name) { Scope = this });
         _meters.Add(meter);
         return meter;
     }
