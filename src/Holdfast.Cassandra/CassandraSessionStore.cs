@@ -20,8 +20,7 @@ public sealed class CassandraSessionStore : ISessionStore
     private readonly TimeSpan _deadline;
     private readonly ILogger _logger;
     private readonly DeleteFallback? _deleteFallback;
-    private readonly CancellationTokenSource _closing = new();
-    private readonly Task _checks;
+    private readonly ClusterWatch _watch;
 
     /// <summary>Starts to connect and returns at once. Without a reachable cluster, it keeps trying.</summary>
     /// <param name="options">The table and the consistency levels.</param>
@@ -58,11 +57,17 @@ public sealed class CassandraSessionStore : ISessionStore
         meters?.Create("Holdfast.Cassandra").CreateObservableCounter(
             "holdfast_deletes_local_only", () => DeletesLocalOnly, "{delete}", "Deletes that succeeded in the local data centre only");
         Cluster.Start();
-        _checks = CheckAsync();
+        _watch = new ClusterWatch(Cluster, options, DeleteReach, time, _logger);
     }
 
     /// <summary>The client, with the states of its coordinators.</summary>
     public CqlCluster Cluster { get; }
+
+    /// <summary>What the checks of the cluster find at present. Each warning is also logged when it begins.</summary>
+    public IReadOnlyList<ClusterWarning> Warnings => _watch.Warnings();
+
+    /// <summary>Null if deletes do not fall back.</summary>
+    internal DeleteReach? DeleteReach => _deleteFallback?.Reach;
 
     internal long DeletesLocalOnly => _deleteFallback?.LocalOnly ?? 0;
 
@@ -74,6 +79,7 @@ public sealed class CassandraSessionStore : ISessionStore
     public async ValueTask<WriteResult> SetAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken)
     {
+        _watch.LongestTtl.Note(ttl);
         SessionValues values = new(key, value, ttl);
         return ToWriteResult(
             await Cluster.ExecuteAsync(_statements.Set, values, Cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false), cancellationToken);
@@ -141,10 +147,8 @@ public sealed class CassandraSessionStore : ISessionStore
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await _closing.CancelAsync();
-        await _checks;
+        await _watch.DisposeAsync();
         await Cluster.DisposeAsync();
-        _closing.Dispose();
     }
 
     /// <summary>Waits for a read and converts its result.</summary>
@@ -197,23 +201,18 @@ public sealed class CassandraSessionStore : ISessionStore
         _ => result.Reason ?? result.Outcome.ToString(),
     };
 
-    private async Task CheckAsync()
-    {
-        try
-        {
-            await StartupChecks.RunAsync(Cluster, _options, _time, _logger, _closing.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (_closing.IsCancellationRequested)
-        {
-            // The store was closed before the cluster answered.
-        }
-    }
-
     private ConditionalWrites WithOneDeadline()
     {
         long began = _time.GetTimestamp();
         return new ConditionalWrites(Cluster, _statements, (statement, values, timestamp, cancellationToken) =>
-            Cluster.ExecuteAsync(statement, values, timestamp, _deadline - _time.GetElapsedTime(began), cancellationToken));
+        {
+            if (values.Ttl is { } ttl)
+            {
+                _watch.LongestTtl.Note(ttl);
+            }
+
+            return Cluster.ExecuteAsync(statement, values, timestamp, _deadline - _time.GetElapsedTime(began), cancellationToken);
+        });
     }
 
     /// <summary>

@@ -27,10 +27,10 @@ public sealed record CassandraStoreOptions
     /// </summary>
     public bool DeleteFallback { get; init; } = true;
 
-    /// <summary>The longest life that a client may ask for, for a check at the start.</summary>
+    /// <summary>The longest life that a client may ask for, for the checks of the cluster.</summary>
     public SessionTtl MaxTtl { get; init; } = new(7 * 24 * 60 * 60);
 
-    /// <summary>The default life of a session, for a check at the start.</summary>
+    /// <summary>The default life of a session, for the checks of the cluster.</summary>
     public SessionTtl DefaultTtl { get; init; } = new(24 * 60 * 60);
 
     /// <summary>The configured deadline of a request. A line at the start warns if it is longer than the real one.</summary>

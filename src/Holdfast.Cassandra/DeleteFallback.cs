@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Cassandra;
 
 /// <summary>
-/// Deletes a session in all data centres. If that fails or would take too long, a delete in the local one is enough. Cassandra still forwards
-/// the delete, and keeps hints for unreachable nodes.
+/// Deletes a session in all data centres. If that fails, is forbidden or would take too long, a delete in the local one
+/// is enough. Cassandra still forwards the delete, and keeps hints for unreachable nodes.
 /// </summary>
 /// <param name="cluster">The client.</param>
 /// <param name="everywhere">The delete at EACH_QUORUM.</param>
@@ -29,36 +29,58 @@ internal sealed class DeleteFallback(
     /// <summary>Deletes that succeeded in the local data centre only.</summary>
     public long LocalOnly => Volatile.Read(ref _localOnly);
 
+    public DeleteReach Reach { get; } = new(time, logger);
+
     public async ValueTask<CqlResult> ExecuteAsync(ICqlValues key, long timestamp, long began, CancellationToken cancellationToken)
     {
-        if (time.GetTimestamp() >= Volatile.Read(ref _onlyLocalUntil))
+        CqlResult? failed = null;
+        if (time.GetTimestamp() >= Volatile.Read(ref _onlyLocalUntil) && !Reach.IsForbidden)
         {
             CqlResult result = await cluster.ExecuteAsync(everywhere, key, timestamp, deadline / 2, cancellationToken).ConfigureAwait(false);
-            if (result.Outcome is CqlOutcome.Success or CqlOutcome.Cancelled or CqlOutcome.Refused or CqlOutcome.OutOfSpace)
+            if (!Reach.NeedsFallback(result))
             {
                 return result;
             }
 
-            long now = time.GetTimestamp();
-            if (result.Outcome != CqlOutcome.Overloaded) // that is no evidence about other data centres
+            failed = result;
+            if (result.Outcome != CqlOutcome.Refused)
             {
-                Volatile.Write(ref _onlyLocalUntil, now + (long)(s_onlyLocalFor.TotalSeconds * time.TimestampFrequency));
-            }
-
-            long before = Interlocked.Exchange(ref _lastFailure, now);
-            if (before == 0 || time.GetElapsedTime(before, now) >= s_logAgainAfter)
-            {
-                logger.DeletesLocalOnly(result.Reason);
+                NotAnswered(result);
             }
         }
 
         CqlResult local = await cluster.ExecuteAsync(
             locally, key, timestamp, deadline - time.GetElapsedTime(began), cancellationToken).ConfigureAwait(false);
-        if (local.Outcome == CqlOutcome.Success)
+        if (local.Outcome != CqlOutcome.Success)
+        {
+            return local;
+        }
+
+        if (failed is { } first)
+        {
+            Reach.FellBack(first);
+        }
+
+        if (Reach.Refusal is null) // a forbidden level does not show that a data centre missed the delete
         {
             Interlocked.Increment(ref _localOnly);
         }
 
         return local;
+    }
+
+    private void NotAnswered(in CqlResult result)
+    {
+        long now = time.GetTimestamp();
+        if (result.Outcome != CqlOutcome.Overloaded) // that is no evidence about other data centres
+        {
+            Volatile.Write(ref _onlyLocalUntil, now + (long)(s_onlyLocalFor.TotalSeconds * time.TimestampFrequency));
+        }
+
+        long before = Interlocked.Exchange(ref _lastFailure, now);
+        if (before == 0 || time.GetElapsedTime(before, now) >= s_logAgainAfter)
+        {
+            logger.DeletesLocalOnly(result.Reason);
+        }
     }
 }

@@ -68,6 +68,9 @@ internal sealed class SessionValues(SessionKey key) : ICqlValues
 
     public ReadOnlySpan<byte> PartitionKey => key.Utf8.Span;
 
+    /// <summary>Null except for a write.</summary>
+    public SessionTtl? Ttl => _ttl;
+
     public string? Caller => key.RequestId;
 
     public int Count => _ttl is null ? 1 : 3;

@@ -32,9 +32,14 @@ internal sealed class SingleCoordinatorStore(CassandraSessionStore store, Sessio
         SessionValues values = new(key);
         long timestamp = _cluster.NextTimestamp();
         CqlResult result = await ExecuteAsync(statements.Delete, values, timestamp, cancellationToken).ConfigureAwait(false);
-        if (result.Outcome is CqlOutcome.Unavailable or CqlOutcome.DeadlineExceeded && statements.DeleteFallsBack)
+        if (store.DeleteReach is { } reach && reach.NeedsFallback(result))
         {
+            CqlResult everywhere = result;
             result = await ExecuteAsync(statements.DeleteLocally, values, timestamp, cancellationToken).ConfigureAwait(false);
+            if (result.Outcome == CqlOutcome.Success)
+            {
+                reach.FellBack(everywhere);
+            }
         }
 
         return CassandraSessionStore.ToWriteResult(result, cancellationToken);

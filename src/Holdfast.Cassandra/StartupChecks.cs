@@ -1,9 +1,8 @@
-using System.Buffers.Binary;
 using System.Globalization;
-using System.Text;
+using System.Numerics;
 using Holdfast.Cql;
 using Holdfast.Cql.Routing;
-using Microsoft.Extensions.Logging;
+using Holdfast.Sessions;
 
 namespace Holdfast.Cassandra;
 
@@ -16,9 +15,14 @@ internal enum Check
     Hints,
     Year2038,
     Clock,
+    Repair,
+    Deletes,
 }
 
-internal readonly record struct Finding(Check Check, string Text);
+/// <param name="Check">The check that found it.</param>
+/// <param name="Text">The problem and its remedy.</param>
+/// <param name="Subject">Tells the findings of one check apart. It stays the same while the figures in the text change.</param>
+internal readonly record struct Finding(Check Check, string Text, string Subject = "");
 
 /// <summary>The properties of a cluster that decide how long sessions live. Null means unknown.</summary>
 /// <param name="LocalDataCenter">The data centre of the coordinators.</param>
@@ -28,7 +32,7 @@ internal readonly record struct Finding(Check Check, string Text);
 /// <param name="OldestVersion">The lowest version of Cassandra, such as <c>4.1.3</c>.</param>
 /// <param name="HintWindow">How long Cassandra keeps writes for a node that is down.</param>
 /// <param name="CompatibilityMode">The setting <c>storage_compatibility_mode</c> of Cassandra 5.</param>
-/// <param name="ClockOffset">How far the clocks of the coordinators are ahead of this machine's.</param>
+/// <param name="Clocks">The clocks of the coordinators that could be measured.</param>
 internal sealed record ClusterFacts(
     string? LocalDataCenter,
     Replication? Replication,
@@ -37,50 +41,28 @@ internal sealed record ClusterFacts(
     string? OldestVersion,
     TimeSpan? HintWindow,
     string? CompatibilityMode,
-    TimeSpan? ClockOffset);
+    IReadOnlyList<HostClock> Clocks)
+{
+    /// <summary>The longest life that a client has asked for since the start.</summary>
+    public SessionTtl? LongestTtl { get; init; }
 
-/// <summary>Warns at the start of everything in the cluster that would lose sessions later, or bring deleted ones back.</summary>
+    /// <summary>Hosts that are or were away for longer than the hint window.</summary>
+    public IReadOnlyList<Absence> Absences { get; init; } = [];
+}
+
+/// <summary>Finds everything in the cluster that would lose sessions later, or bring deleted ones back.</summary>
 internal static class StartupChecks
 {
     /// <summary>The latest expiry that Cassandra can store before version 5.0 (CASSANDRA-14227).</summary>
     public static readonly DateTimeOffset LastExpiry = DateTimeOffset.FromUnixTimeSeconds(int.MaxValue - 1);
 
     private const int ReplicasMin = 3;
-    private static readonly TimeSpan s_clockOffsetMax = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan s_clockPatience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_pollEvery = TimeSpan.FromMilliseconds(100);
-
-    /// <summary>Waits until the cluster answers, and logs the findings. If the table is missing, checks again when it exists.</summary>
-    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
-    public static async Task RunAsync(
-        CqlCluster cluster, CassandraStoreOptions options, TimeProvider time, ILogger logger, CancellationToken cancellationToken)
-    {
-        if ((await CheckAsync().ConfigureAwait(false)).Exists(finding => finding.Check == Check.Schema))
-        {
-            while (!cluster.CanServe || cluster.Topology?.Replication is null)
-            {
-                await Task.Delay(s_pollEvery, time, cancellationToken);
-            }
-
-            await CheckAsync().ConfigureAwait(false);
-        }
-
-        async Task<List<Finding>> CheckAsync()
-        {
-            ClusterFacts facts = await ReadAsync(cluster, options, time, cancellationToken).ConfigureAwait(false);
-            List<Finding> findings = [.. Judge(facts, options, time.GetUtcNow())];
-            findings.ForEach(finding => logger.Found(finding.Check, finding.Text));
-            if (findings.Count == 0)
-            {
-                logger.FoundNothing();
-            }
-
-            return findings;
-        }
-    }
 
     public static IEnumerable<Finding> Judge(ClusterFacts facts, CassandraStoreOptions options, DateTimeOffset now) =>
-        [.. JudgeSchema(facts, options), .. JudgeTtl(facts, options, now), .. JudgeClock(facts)];
+    [
+        .. JudgeSchema(facts, options), .. JudgeLife(facts, options), .. JudgeExpiry(facts, options, now),
+        .. ClockCheck.Judge(facts.Clocks), .. JudgeAbsences(facts, options), .. ListNotRun(facts),
+    ];
 
     /// <summary>Reads a duration of Cassandra, such as 3h, 180m or 10800000ms. Without a unit, it is in milliseconds.</summary>
     public static TimeSpan? ParseDuration(string text)
@@ -115,7 +97,8 @@ internal static class StartupChecks
         if (replication.SimpleFactor > 0)
         {
             yield return new(Check.Replication,
-                $"the keyspace '{options.Keyspace}' uses SimpleStrategy, which knows no data centres: with two of them a quorum is not local; use NetworkTopologyStrategy");
+                $"the keyspace '{options.Keyspace}' uses SimpleStrategy, which knows no data centres: with two of them a quorum is not local; use NetworkTopologyStrategy",
+                "strategy");
         }
 
         (int factor, string where) = replication.SimpleFactor > 0 ? (replication.SimpleFactor, "")
@@ -132,21 +115,83 @@ internal static class StartupChecks
         }
     }
 
-    private static IEnumerable<Finding> JudgeTtl(ClusterFacts facts, CassandraStoreOptions options, DateTimeOffset now)
+    private static IEnumerable<Finding> JudgeLife(ClusterFacts facts, CassandraStoreOptions options)
     {
-        if (facts.GraceSeconds is { } grace && (options.DefaultTtl.IsNever || options.DefaultTtl.Seconds >= grace))
+        long seconds = LongestTtl.Rank(options.DefaultTtl);
+        string source = "default_ttl";
+        if (facts.LongestTtl is { } asked && LongestTtl.Rank(asked) > seconds)
         {
-            yield return new(Check.Tombstones, Text(
-                $"default_ttl {options.DefaultTtl.Seconds} is not below the table's gc_grace_seconds ({grace}): a session that was deleted while a replica was away may come back; lower the one or raise the other"));
+            seconds = LongestTtl.Rank(asked);
+            source = "a client's request";
         }
 
-        if (facts is { HintWindow: { } window, Replication.FactorByDataCenter.Count: > 1 }
-            && (options.DefaultTtl.IsNever || options.DefaultTtl.Seconds > window.TotalSeconds))
+        string life = seconds == LongestTtl.Never ? $"for ever by {source}" : Text($"{seconds} s by {source}");
+
+        // Clients choose the life, so only about each doubling of it is a new finding.
+        string subject = Text($"{BitOperations.Log2((ulong)seconds)}");
+        if (facts.GraceSeconds is { } grace && seconds >= grace)
         {
-            yield return new(Check.Hints, Text(
-                $"Cassandra keeps deletes for {window.TotalHours:0.#} h for nodes that are away (max_hint_window), and sessions live longer (default_ttl {options.DefaultTtl.Seconds} s): after a longer outage, deleted sessions come back in that data centre; raise the hint window, or run a repair before it serves"));
+            yield return new(Check.Tombstones,
+                Text($"sessions live {life}, which is not below the table's gc_grace_seconds ({grace}): ")
+                + "a session that was deleted while a replica was away may come back; "
+                + "raise gc_grace_seconds, shorten the lives, or repair every node within that time",
+                subject);
         }
 
+        // Within one data centre, each quorum has a replica that got the delete.
+        bool canReadMissDelete = facts.Replication?.FactorByDataCenter.Count > 1
+            || options.GetConsistency is ConsistencyLevel.One or ConsistencyLevel.LocalOne;
+        if (facts.HintWindow is { } window && canReadMissDelete && seconds > window.TotalSeconds)
+        {
+            yield return new(Check.Hints,
+                Text($"Cassandra keeps deletes for {window.TotalHours:0.#} h for nodes that are away (max_hint_window), ")
+                + $"and sessions live {life}: after a longer outage, deleted sessions come back in that data centre; "
+                + "raise the hint window, or run a repair before it serves",
+                subject);
+        }
+    }
+
+    private static IEnumerable<Finding> JudgeAbsences(ClusterFacts facts, CassandraStoreOptions options) =>
+        from absence in facts.Absences
+        select new Finding(
+            Check.Repair,
+            Text($"{absence.Name} {(absence.IsOver ? "was" : "has been")} away for {absence.Length.TotalHours:0.#} h, ")
+            + "so Cassandra may not have kept its deletes: deleted sessions can come back; "
+            + $"run 'nodetool repair {options.Keyspace}' there {(absence.IsOver ? "unless that is done" : "before it serves")}",
+            $"{absence.Name} {absence.IsOver}");
+
+    /// <summary>Without the schema, its finding is enough: the checks run again when it exists.</summary>
+    private static IEnumerable<Finding> ListNotRun(ClusterFacts facts)
+    {
+        if (facts.Replication is null || facts.TableExists == false)
+        {
+            yield break;
+        }
+
+        if (facts.GraceSeconds is null)
+        {
+            yield return NotRun(Check.Tombstones,
+                "gc_grace_seconds cannot be read from system_schema.tables; make sure that it is above the life of sessions");
+        }
+
+        if (facts.HintWindow is null)
+        {
+            yield return NotRun(Check.Hints,
+                "max_hint_window cannot be read from system_views.settings (no grant, or a server without it, such as ScyllaDB); "
+                + "compare it with the life of sessions yourself");
+        }
+
+        if (facts.Clocks.Count == 0)
+        {
+            yield return NotRun(Check.Clock,
+                "no coordinator has told its time quickly enough; make sure that all clocks are synchronized");
+        }
+
+        static Finding NotRun(Check check, string reason) => new(check, $"this check did not run: {reason}", "not run");
+    }
+
+    private static IEnumerable<Finding> JudgeExpiry(ClusterFacts facts, CassandraStoreOptions options, DateTimeOffset now)
+    {
         // Cassandra 5.0 can store later ones, unless older versions must be able to read its files.
         bool isUnlimited = ParseVersion(facts.OldestVersion) >= new Version(5, 0)
             && string.Equals(facts.CompatibilityMode, "NONE", StringComparison.OrdinalIgnoreCase);
@@ -157,52 +202,7 @@ internal static class StartupChecks
         }
     }
 
-    private static IEnumerable<Finding> JudgeClock(ClusterFacts facts)
-    {
-        if (facts.ClockOffset is { } offset && offset.Duration() > s_clockOffsetMax)
-        {
-            yield return new(Check.Clock, Text(
-                $"this machine's clock is {offset.Duration().TotalMilliseconds:0} ms {(offset > TimeSpan.Zero ? "behind" : "ahead of")} the coordinators'; newer changes to sessions can be lost. Synchronize it"));
-        }
-    }
-
-    private static async Task<ClusterFacts> ReadAsync(
-        CqlCluster cluster, CassandraStoreOptions options, TimeProvider time, CancellationToken cancellationToken)
-    {
-        (bool isKnown, byte[]? grace) = await QueryAsync(
-            "gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = "
-            + $"{SchemaText.Literal(options.Keyspace)} AND table_name = {SchemaText.Literal(options.Table)}");
-        string? mode = await ReadSettingAsync("storage_compatibility_mode");
-        string? window = await ReadSettingAsync("max_hint_window") ?? await ReadSettingAsync("max_hint_window_in_ms"); // the name before 4.1
-
-        long began = time.GetTimestamp();
-        while ((cluster.ClockOffset is null || cluster.Topology is null) && time.GetElapsedTime(began) < s_clockPatience)
-        {
-            await Task.Delay(s_pollEvery, time, cancellationToken);
-        }
-
-        return new ClusterFacts(
-            cluster.LocalDataCenter,
-            cluster.Topology?.Replication,
-            grace is { Length: 4 } ? BinaryPrimitives.ReadInt32BigEndian(grace) : null,
-            isKnown ? grace is not null : null,
-            cluster.Coordinators().Select(coordinator => coordinator.ReleaseVersion).Where(version => version.Length > 0).MinBy(ParseVersion),
-            window is null ? null : ParseDuration(window),
-            mode,
-            cluster.ClockOffset);
-
-        async Task<string?> ReadSettingAsync(string name) =>
-            (await QueryAsync($"value FROM system_views.settings WHERE name = '{name}'")).Value is { } value ? Encoding.UTF8.GetString(value) : null;
-
-        async Task<(bool IsKnown, byte[]? Value)> QueryAsync(string cql)
-        {
-            CqlResult result = await cluster.QueryAsync($"SELECT {cql}", ConsistencyLevel.One, cancellationToken);
-            using CqlRows? rows = result.Rows;
-            return (result.Outcome == CqlOutcome.Success, rows is not null && rows.Read() && !rows.IsNull(0) ? rows.Column(0).ToArray() : null);
-        }
-    }
-
-    private static Version ParseVersion(string? version) =>
+    public static Version ParseVersion(string? version) =>
         Version.TryParse(version?.Split('-', '~')[0], out Version? parsed) ? parsed : new Version(0, 0);
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);

@@ -14,6 +14,9 @@ internal static partial class StoreLog
     [LoggerMessage(402, LogLevel.Information, "cassandra.query_timeout_ms of {Asked} is longer than clients wait: a request ends after {Used} ms")]
     public static partial void DeadlineShortened(this ILogger logger, double asked, double used);
 
+    [LoggerMessage(410, LogLevel.Error, "The checks of the cluster failed because of a bug. They run again in ten minutes")]
+    public static partial void ChecksFailed(this ILogger logger, Exception fault);
+
     [LoggerMessage(420, LogLevel.Warning, "Deletes reach only the local data centre ({Reason}): Cassandra sends them to the others later")]
     public static partial void DeletesLocalOnly(this ILogger logger, string? reason);
 }

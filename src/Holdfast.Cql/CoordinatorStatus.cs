@@ -32,13 +32,19 @@ public sealed record CoordinatorStatus(
     long ServedAsLastResort, long FailedAsLastResort,
     Contradiction? LastContradiction, TimeSpan? ContradictedFor, string? Trouble, TimeSpan? OutFor, TimeSpan? ClockOffset)
 {
+    /// <summary>The true offset differs from <see cref="ClockOffset"/> by at most this.</summary>
+    public TimeSpan ClockUncertainty { get; init; }
+
     internal static CoordinatorStatus Of(Coordinator coordinator, TimeSpan now) => new(
         coordinator.Id, coordinator.Host.EndPoint.ToString(), coordinator.Host.DataCenter, coordinator.Host.Rack,
         coordinator.Host.ReleaseVersion, coordinator.State, now - coordinator.LastStateChange?.At, coordinator.LastStateChange, coordinator.Weight,
         coordinator.PeakEwma, coordinator.Connection?.InFlight ?? 0, coordinator.Connection?.Orphans ?? 0, coordinator.Served,
         coordinator.Failed, coordinator.AsLastResort.Served, coordinator.AsLastResort.Failed, coordinator.LastContradiction?.What,
         now - coordinator.LastContradiction?.At, coordinator.LastTrouble,
-        now - coordinator.OutSince, coordinator.ClockOffset);
+        now - coordinator.OutSince, coordinator.ClockOffset)
+    {
+        ClockUncertainty = coordinator.Clock?.Uncertainty ?? TimeSpan.Zero,
+    };
 }
 
 /// <summary>The topology of the cluster.</summary>

@@ -271,6 +271,15 @@ public sealed class CqlCluster : IAsyncDisposable
     public int ReplicaSetsWithoutQuorum => Read(core =>
         Math.Max(core.Executor.Waiting.OpenCircuitsAt(ConsistencyLevel.LocalQuorum), core.DataCenters.InUse.CountSetsWithoutQuorum()));
 
+    /// <summary>Why the last write to some replica set failed although enough replicas are up; null if none did lately.</summary>
+    public string? WriteProblem => Read(core => core.Executor.Waiting.WriteProblem);
+
+    /// <summary>
+    /// As <see cref="Coordinators"/>, and also the few hosts of each other data centre that are kept connected.
+    /// </summary>
+    public IReadOnlyList<CoordinatorStatus> CoordinatorsEverywhere() => Read<IReadOnlyList<CoordinatorStatus>>(core =>
+        [.. core.DataCenters.All.SelectMany(pool => pool.All).Select(one => CoordinatorStatus.Of(one, core.Lock.Now))]);
+
     /// <summary>True for an hour after Cassandra warned that the disk of a replica is nearly full.</summary>
     public bool IsDiskNearlyFull => Read(core => core.Telemetry.IsDiskNearlyFull);
 

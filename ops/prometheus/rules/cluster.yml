@@ -73,7 +73,10 @@ groups:
           dashboard: https://grafana.example/d/holdfast-coordinators
           runbook_url: https://holdfast.example/docs/runbook.md#coordinatoroutforlong
       - alert: ClockOffset
-        expr: abs(holdfast_coordinator_clock_offset_seconds) > 0.1
+        # From 10 ms on, beyond the uncertainty. Older instances do not report one: theirs is at most 26 ms.
+        expr: |
+          abs(holdfast_coordinator_clock_offset_seconds) >= 0.01 + holdfast_coordinator_clock_uncertainty_seconds
+          or abs(holdfast_coordinator_clock_offset_seconds) >= 0.036
         for: 2m
         labels: { severity: ticket }
         annotations:

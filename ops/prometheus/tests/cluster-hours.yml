@@ -20,12 +20,12 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="CoordinatorOutForLong", alertstate="firing", coordinator="10.0.0.1:9042", instance="i", job="holdfast", severity="ticket"}', value: 1 }
 
-  - name: clocks that are more than a tenth of a second apart
+  - name: clocks that are 10 ms apart beyond the uncertainty, also on an instance that reports none
     interval: 1m
     input_series:
-      - { series: 'holdfast_coordinator_clock_offset_seconds{job="holdfast", instance="i", coordinator="10.0.0.1:9042"}', values: "0.2x20" }
-      - { series: 'holdfast_coordinator_clock_offset_seconds{job="holdfast", instance="i", coordinator="10.0.0.2:9042"}', values: "0.05x20" }
-      - { series: 'holdfast_coordinator_clock_offset_seconds{job="holdfast", instance="fast", coordinator="10.0.0.2:9042"}', values: "-0.15x20" }
+      - { series: 'holdfast_coordinator_clock_offset_seconds{job="holdfast", instance="i", coordinator="10.0.0.1:9042"}', values: "0.012x20" }
+      - { series: 'holdfast_coordinator_clock_uncertainty_seconds{job="holdfast", instance="i", coordinator="10.0.0.1:9042"}', values: "0.0015x20" }
+      - { series: 'holdfast_coordinator_clock_offset_seconds{job="holdfast", instance="fast", coordinator="10.0.0.2:9042"}', values: "-0.05x20" }
     promql_expr_test:
       - eval_time: 5m
         expr: ALERTS{alertname="ClockOffset", alertstate="firing"}
@@ -33,10 +33,13 @@ tests:
           - { labels: 'ALERTS{alertname="ClockOffset", alertstate="firing", coordinator="10.0.0.1:9042", instance="i", job="holdfast", severity="ticket"}', value: 1 }
           - { labels: 'ALERTS{alertname="ClockOffset", alertstate="firing", coordinator="10.0.0.2:9042", instance="fast", job="holdfast", severity="ticket"}', value: 1 }
 
-  - name: clocks less than a tenth of a second apart are fine
+  - name: clocks that may be less than 10 ms apart are fine
     interval: 1m
     input_series:
-      - { series: 'holdfast_coordinator_clock_offset_seconds{job="holdfast", instance="i", coordinator="10.0.0.1:9042"}', values: "0.08x20" }
+      - { series: 'holdfast_coordinator_clock_offset_seconds{job="holdfast", instance="i", coordinator="10.0.0.1:9042"}', values: "0.025x20" }
+      - { series: 'holdfast_coordinator_clock_uncertainty_seconds{job="holdfast", instance="i", coordinator="10.0.0.1:9042"}', values: "0.02x20" }
+      - { series: 'holdfast_coordinator_clock_offset_seconds{job="holdfast", instance="i", coordinator="10.0.0.2:9042"}', values: "-0.009x20" }
+      - { series: 'holdfast_coordinator_clock_uncertainty_seconds{job="holdfast", instance="i", coordinator="10.0.0.2:9042"}', values: "0.001x20" }
     promql_expr_test:
       - { eval_time: 10m, expr: 'ALERTS{alertname="ClockOffset", alertstate="firing"}', exp_samples: [] }
 

@@ -28,7 +28,7 @@ internal sealed class ClockOffsetReader(ClusterLock core, TimeProvider time)
         foreach (Coordinator coordinator in coordinators)
         {
             if ((isDue || coordinator.ClockOffset is null) && coordinator.Connection is { HasRoom: true } connection
-                && connection.TryTake(new Reading(coordinator, time), out short stream))
+                && connection.TryTake(new Reading(coordinator, core, time), out short stream))
             {
                 RequestWriter.Query(connection.Output, connection.Version, stream, Question, ConsistencyLevel.One);
                 connection.Flush();
@@ -36,7 +36,7 @@ internal sealed class ClockOffsetReader(ClusterLock core, TimeProvider time)
         }
     }
 
-    private sealed class Reading(Coordinator coordinator, TimeProvider time) : PendingResponse
+    private sealed class Reading(Coordinator coordinator, ClusterLock core, TimeProvider time) : PendingResponse
     {
         private readonly DateTimeOffset _sent = time.GetUtcNow();
 
@@ -51,7 +51,8 @@ internal sealed class ClockOffsetReader(ClusterLock core, TimeProvider time)
             using CqlRows rows = ResponseReader.ReadRows(response);
             if (rows.Read() && rows.Column(0).Length == 16 && roundTrip >= TimeSpan.Zero && roundTrip <= s_roundTripMax)
             {
-                coordinator.ClockOffset = TimeOf(rows.Column(0)) - _sent - (roundTrip / 2);
+                ClockReading reading = ClockReading.Of(_sent, roundTrip, TimeOf(rows.Column(0)), core.Now);
+                coordinator.Clock = reading.OrBetter(coordinator.Clock);
             }
         }
 

@@ -35,7 +35,10 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     public TimeSpan PeakEwma { get; set; }
 
     /// <summary>How far its clock is ahead of ours; null until it is known.</summary>
-    public TimeSpan? ClockOffset { get; set; }
+    public TimeSpan? ClockOffset => Clock?.Offset;
+
+    /// <summary>The best recent measurement of its clock.</summary>
+    public ClockReading? Clock { get; set; }
 
     /// <summary>Why the last connection ended, for operators.</summary>
     public string? LastTrouble { get; set; }

@@ -9,6 +9,11 @@ internal static class ErrorTable
     /// <summary>The error Invalid has this text when Cassandra 4.1 or later refuses a write because of <c>data_disk_usage_percentage_fail_threshold</c>.</summary>
     private const string DiskFull = "disk usage exceeds failure threshold";
 
+    /// <summary>
+    /// The error WriteFailure has this text when ScyllaDB rejects a write because the disk of a replica is nearly full.
+    /// </summary>
+    private const string ScyllaDiskFull = "critical disk utilization";
+
     public static AttemptOutcome Read(ErrorResponse error) => error.Code switch
     {
         ErrorCode.Unavailable => AttemptOutcome.Unavailable,
@@ -18,6 +23,8 @@ internal static class ErrorTable
         ErrorCode.ReadTimeout => AttemptOutcome.ReadTimeout,
         ErrorCode.WriteTimeout => AttemptOutcome.WriteTimeout,
         ErrorCode.ReadFailure => AttemptOutcome.ReadFailure,
+        ErrorCode.WriteFailure when error.Message.Contains(ScyllaDiskFull, StringComparison.OrdinalIgnoreCase) =>
+            AttemptOutcome.OutOfSpace,
         ErrorCode.WriteFailure => AttemptOutcome.WriteFailure,
         ErrorCode.Unauthorized => AttemptOutcome.Unauthorized,
         ErrorCode.Invalid when error.Message.Contains(DiskFull, StringComparison.OrdinalIgnoreCase) => AttemptOutcome.OutOfSpace,

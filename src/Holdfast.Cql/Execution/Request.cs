@@ -71,6 +71,18 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
     /// <summary>Retries since the last wait. Speculative attempts do not count.</summary>
     public int Retries { get; set; }
 
+    /// <summary>Attempts of a write that ended with an error that does not say that replicas are down.</summary>
+    public int WriteErrors { get; private set; }
+
+    /// <summary>True if at least half of the failures are <see cref="WriteErrors"/>. Reads of the range may work.</summary>
+    public bool FailsAsWrite => WriteErrors > 0 && WriteErrors * 2 >= Failures.Count;
+
+    /// <summary>The pauses that it has had as a failing write.</summary>
+    public int Pauses { get; set; }
+
+    /// <summary>The end of the last of its <see cref="Pauses"/>.</summary>
+    public TimeSpan PausedUntil { get; set; }
+
     /// <summary>It is the half-open trial of an open circuit, since <see cref="TrialBegan"/>.</summary>
     public bool IsTrial { get; set; }
 
@@ -196,6 +208,11 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
         Failures.Add(failure);
         LastError = message;
         Unavailables += failure.Result.IsUnsent() ? 1 : 0;
+        if (Timestamp is not null && failure.Result is AttemptOutcome.WriteFailure or AttemptOutcome.WriteTimeout
+            or AttemptOutcome.ServerError or AttemptOutcome.Overloaded)
+        {
+            WriteErrors++;
+        }
     }
 
     /// <summary>
@@ -292,6 +309,9 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
         Preferred = null;
         Unavailables = 0;
         Retries = 0;
+        WriteErrors = 0;
+        Pauses = 0;
+        PausedUntil = default;
         IsTrial = false;
         LastError = null;
     }

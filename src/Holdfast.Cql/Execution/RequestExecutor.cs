@@ -9,7 +9,7 @@ namespace Holdfast.Cql.Execution;
 /// <summary>
 /// Sends requests to coordinators, and decides about retries and waits. Synchronous, under the lock.
 /// </summary>
-internal sealed class RequestExecutor
+internal sealed partial class RequestExecutor
 {
     public const string Closing = "the client is closing";
 
@@ -285,81 +285,6 @@ internal sealed class RequestExecutor
         }
     }
 
-    /// <summary>All coordinators have been asked.</summary>
-    private void NoCoordinatorServed(Request request)
-    {
-        if (request.Out.Count > 0 && !request.HasFailedWhileOthersAreLate)
-        {
-            return; // a response may come yet
-        }
-
-        if (request.Refusal is { } refusal)
-        {
-            Complete(request, refusal, request.LastError);
-            return;
-        }
-
-        if (_loadBalancing.IsAnyFull(request))
-        {
-            if (!Waiting.TryDelay(request, budget: null))
-            {
-                Complete(request, CqlOutcome.Overloaded, "every coordinator has as many requests as it takes");
-            }
-
-            return;
-        }
-
-        if (!request.Statement.WaitsInOutage || !_options.QueueRequests)
-        {
-            if (request.Out.Count == 0)
-            {
-                Complete(request, CqlOutcome.Unavailable, request.LastError ?? "no coordinator is connected");
-            }
-
-            return;
-        }
-
-        Waiting.OpenCircuit(request);
-
-        // Coordinators are asked again only after all of them have been asked.
-        if (_loadBalancing.Pick(request) is null)
-        {
-            request.ForgetTries(_core.Now);
-        }
-
-        Wait(request);
-    }
-
-    private void Wait(Request request)
-    {
-        if (!request.Statement.WaitsInOutage)
-        {
-            Complete(request, CqlOutcome.Unavailable, "nobody can serve the range");
-            return;
-        }
-
-        List<Request> failed = [];
-        if (!Waiting.TryEnter(request, failed, isUndecided: request.Out.Count > 0 || _dataCenters.InUse.IsConnecting))
-        {
-            Fail(request);
-        }
-
-        FailAll(failed);
-    }
-
-    private void Release(List<Request> released, Coordinator? by)
-    {
-        foreach (Request request in released)
-        {
-            // The ring may have changed since, and with it the number of the range.
-            request.Set = SetOf(request);
-            request.ForgetTries(_core.Now);
-            request.Preferred = by;
-            request.State = RequestState.Running;
-            Next(request);
-        }
-    }
-
     private void FailAll(List<Request> requests)
     {
         for (int i = 0; i < requests.Count; i++)
@@ -377,7 +302,7 @@ internal sealed class RequestExecutor
     {
         Requests--;
         _bytes -= request.ValueBytes.Length;
-        Waiting.Leave(request);
+        Waiting.Leave(request, outcome);
         request.DetachAttempts(null);
         List<Request>? waited = null;
         if (request.IsTrial && outcome != CqlOutcome.Success)

@@ -18,6 +18,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
 
     private readonly RangeCircuits<Request> _circuits = new();
+    private readonly FailingWrites _writes = new();
 
     /// <summary>Delayed requests, each with the budget that it waits for; null where it waits for a coordinator.</summary>
     private readonly List<(Request Request, RetryBudget? Budget)> _delayed = [];
@@ -28,6 +29,9 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
 
     /// <summary>Ranges that no coordinator serves now, by consistency level.</summary>
     public int OpenCircuits => _circuits.Count;
+
+    /// <summary>Why writes fail that reach enough replicas; null if they do not.</summary>
+    public string? WriteProblem => _writes.Reason(core.Now);
 
     public int OpenCircuitsAt(ConsistencyLevel level) => _circuits.CountAt(level);
 
@@ -95,9 +99,32 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
         return true;
     }
 
-    /// <summary>The request has ended for another reason.</summary>
-    public void Leave(Request request)
+    /// <summary>
+    /// Queues a failing write for a pause, and then until the budget has room. Returns false if it has to fail.
+    /// </summary>
+    public bool TryPause(Request request, RetryBudget budget)
     {
+        if (!options.QueueRequests || !request.Statement.WaitsInOutage
+            || _writes.NextAttemptAt(request.Set, request.Plan, request.Pauses, core.Now) is not { } next)
+        {
+            return false;
+        }
+
+        request.Pauses++;
+        request.PausedUntil = next;
+        request.State = RequestState.Waiting;
+        _delayed.Add((request, budget));
+        return true;
+    }
+
+    /// <summary>The request has ended.</summary>
+    public void Leave(Request request, CqlOutcome outcome)
+    {
+        if (request is { Timestamp: not null, Statement.IsOptional: false } || outcome == CqlOutcome.OutOfSpace)
+        {
+            WriteEnded(request, outcome);
+        }
+
         if (request.State == RequestState.Waiting)
         {
             _circuits.Leave(request.Set, request.Statement.Consistency, request);
@@ -122,6 +149,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     {
         List<Request> released = [];
         _circuits.Clear(released);
+        _writes.Clear();
         telemetry.CircuitsClosed();
         released.AddRange(_delayed.Select(one => one.Request));
         _delayed.Clear();
@@ -159,8 +187,27 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
         }
     }
 
+    private void WriteEnded(Request request, CqlOutcome outcome)
+    {
+        if (outcome == CqlOutcome.Success)
+        {
+            _writes.Served(request.Set);
+        }
+        else if (outcome == CqlOutcome.OutOfSpace || (request.FailsAsWrite && outcome != CqlOutcome.Cancelled))
+        {
+            string reason = $"{request.Failures[^1].Result}: {request.LastError}";
+            _writes.Failed(request.Set, reason, core.Now);
+            telemetry.WriteFailed(reason);
+        }
+    }
+
     private bool TryLeave(Request request, RetryBudget? budget, List<Request> failed, List<Request> next)
     {
+        if (core.Now < request.PausedUntil)
+        {
+            return false;
+        }
+
         // A request whose response would come too late stays here. It is sent if the cluster recovers before its deadline.
         bool hasTime = request.Plan.HasTimeAt(core.Now);
         if (hasTime && (dataCenters.InUse.IsSlowerThan(request.Plan.Deadline - core.Now) || budget?.TryTake(core.Now) == false))

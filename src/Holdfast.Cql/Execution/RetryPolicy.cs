@@ -11,7 +11,7 @@ internal enum RetryDecision
     /// <summary>Another coordinator gets the request when the budget has room.</summary>
     RetryLater,
 
-    /// <summary>Enough coordinators could not reach the replicas.</summary>
+    /// <summary>Enough coordinators could not reach the replicas, or have failed a write.</summary>
     NoCoordinatorServes,
 
     /// <summary>The request itself is wrong.</summary>
@@ -63,6 +63,11 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
 
         bool isUnsent = result.IsUnsent();
         if (isUnsent && request.Unavailables > UnavailableElsewhereMax)
+        {
+            return (RetryDecision.NoCoordinatorServes, Budget);
+        }
+
+        if (request is { FailsAsWrite: true, WriteErrors: >= FailingWrites.AtOnceMax })
         {
             return (RetryDecision.NoCoordinatorServes, Budget);
         }

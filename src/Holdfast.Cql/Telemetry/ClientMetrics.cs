@@ -20,6 +20,7 @@ internal sealed class ClientMetrics(ClusterLock core, IReadOnlyList<CqlStatement
     private static readonly TimeSpan s_outageIsOver = TimeSpan.FromSeconds(5);
 
     private TimeSpan _diskWarnedUntil;
+    private TimeSpan _writesFailUntil;
     private (TimeSpan Since, string Level, string Reason, string? RequestId, string? TraceId)? _outage;
     private TimeSpan? _servedSince;
     private bool _isOutageLogged;
@@ -58,6 +59,17 @@ internal sealed class ClientMetrics(ClusterLock core, IReadOnlyList<CqlStatement
         }
 
         _diskWarnedUntil = core.Now + s_diskWarningEnds;
+    }
+
+    /// <summary>A write failed although it reached enough replicas. Only the first failure of a series is logged.</summary>
+    public void WriteFailed(string reason)
+    {
+        if (core.Now >= _writesFailUntil)
+        {
+            Log(() => logger.WritesFail(reason));
+        }
+
+        _writesFailUntil = core.Now + FailingWrites.ForgetAfter;
     }
 
     /// <summary>Logs a failed attempt, at level Debug.</summary>

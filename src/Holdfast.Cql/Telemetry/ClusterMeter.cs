@@ -48,6 +48,14 @@ internal static class ClusterMeter
                 where offset is not null
                 select new Measurement<double>(offset.Value.TotalSeconds, Tag("coordinator", ClientMetrics.Name(coordinator)))),
             "s", "How far a coordinator's clock is ahead of this process's");
+        _ = meter.CreateObservableGauge(
+            "holdfast_coordinator_clock_uncertainty_seconds", () => Read(core, () =>
+                from coordinator in core.DataCenters.Coordinators
+                let clock = coordinator.Clock
+                where clock is not null
+                select new Measurement<double>(
+                    clock.Uncertainty.TotalSeconds, Tag("coordinator", ClientMetrics.Name(coordinator)))),
+            "s", "The largest possible error of the measured clock offset");
         core.Telemetry.ProbeLatency = new ProbeLatency(meter);
     }
 

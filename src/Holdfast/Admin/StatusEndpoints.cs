@@ -23,10 +23,12 @@ internal static class StatusEndpoints
 
     public static IEnumerable<AdminEndpoint> Create(
         Func<InstanceView> instance, StatusHistory history, RecentEvents events, Func<RequestReport> requests, Depooling depooling,
-        TimeProvider time, ILogger logger) =>
+        Func<CanaryReport> canaries, TimeProvider time, ILogger logger) =>
     [
         new("GET", StatusPath, async (context, store) =>
-            await AdminHttp.AnswerAsync(context, await ReadAsync(instance(), store, time, context.RequestAborted), AdminJson.Default.StatusView)),
+            await AdminHttp.AnswerAsync(
+                context, await ReadAsync(instance(), store, canaries(), time, context.RequestAborted),
+                AdminJson.Default.StatusView)),
         new("GET", "/", async (context, _) =>
         {
             context.Response.ContentType = "text/html; charset=utf-8";
@@ -58,12 +60,14 @@ internal static class StatusEndpoints
         }),
     ];
 
-    private static async Task<StatusView> ReadAsync(InstanceView instance, ISessionStore store, TimeProvider time, CancellationToken cancellation)
+    private static async Task<StatusView> ReadAsync(
+        InstanceView instance, ISessionStore store, CanaryReport canaries, TimeProvider time, CancellationToken cancellation)
     {
         var storage = await store.CheckHealthAsync(cancellation);
         if (store is CassandraSessionStore cassandra)
         {
-            return await ReadAsync(instance, cassandra, storage, time, cancellation);
+            return new StatusFindings(cassandra.Cluster.WriteProblem, cassandra.Warnings, canaries)
+                .AddTo(await ReadAsync(instance, cassandra, storage, time, cancellation));
         }
 
         var embedded = store as EmbeddedSessionStore;
@@ -71,11 +75,12 @@ internal static class StatusEndpoints
             storage.IsHealthy ? (StatusHealth.Healthy, "All sessions are served.")
             : storage.CanRead ? (StatusHealth.Degraded, $"Sessions can be read, but not written: {storage.Reason}.")
             : (StatusHealth.Unavailable, $"No session is served: {storage.Reason}.");
-        return new(health, summary, false, instance)
+        StatusView status = new(health, summary, false, instance)
         {
             Embedded = embedded is null || health == StatusHealth.Unavailable ? null
                 : new(embedded.FreeBytes, embedded.SizeBytes, await ReadLastBackupAsync(embedded, cancellation), storage.IsHealthy),
         };
+        return new StatusFindings(WriteProblem: null, Warnings: [], canaries).AddTo(status);
     }
 
     private static async Task<StatusView> ReadAsync(
@@ -112,7 +117,7 @@ internal enum StatusHealth
     [JsonStringEnumMemberName("healthy")]
     Healthy,
 
-    /// <summary>All sessions are served, but no host may go down. With the embedded store: sessions can be read only.</summary>
+    /// <summary>Sessions can be read, but no host may go down, or writes fail or can be lost.</summary>
     [JsonStringEnumMemberName("degraded")]
     Degraded,
 
@@ -130,6 +135,10 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
     public IReadOnlyList<HostView> Hosts { get; init; } = [];
 
     public EmbeddedView? Embedded { get; init; }
+
+    /// <summary>What can lose sessions or undo logouts, checks that could not run, and failing canaries.</summary>
+    /// <remarks>A server of an older version sends none.</remarks>
+    public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 }
 
 internal sealed record HostView(string Address, string State, DateTimeOffset? Since, string? Reason);

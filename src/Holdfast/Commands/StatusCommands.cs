@@ -81,6 +81,12 @@ internal static class StatusCommand
         {
             console.WriteLine(instance.Depooled is { } depooled ? $"OUT OF USE     since {Time(depooled.Since)}: {depooled.Reason}" : $"NOT READY      {NotReady}");
         }
+
+        foreach (var warning in status.Warnings)
+        {
+            console.WriteLine();
+            console.WriteLine($"warning: {warning}", new Style(Color.Yellow));
+        }
     }
 
     private static string Size(long bytes) => bytes < 10L << 30 ? Invariant($"{bytes >> 20} MiB") : Invariant($"{bytes >> 30} GiB");

@@ -48,6 +48,14 @@ internal sealed class Canary
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5] });
     }
 
+    /// <summary>The coordinators through which the last two canaries failed. A single failure may be chance.</summary>
+    public CanaryReport Report()
+    {
+        var all = _results.ToArray();
+        var failures = all.Select(one => one.Value.Failure).OfType<CanaryFailure>();
+        return new(all.Length, [.. failures.OrderBy(failure => failure.Coordinator, StringComparer.Ordinal)]);
+    }
+
     /// <summary>Runs until it is cancelled. The first round begins after one interval, when coordinators are connected.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -115,6 +123,10 @@ internal sealed class Canary
             {
                 _checks.Logger.CanaryFails(coordinator, NameOf(failed), reason ?? "no reason given");
             }
+            else
+            {
+                results.Failure = new(coordinator, NameOf(failed), reason ?? "no reason given");
+            }
 
             return;
         }
@@ -124,6 +136,7 @@ internal sealed class Canary
         {
             _checks.Logger.CanarySucceeds(coordinator, results.FailuresInARow);
             results.FailuresInARow = 0;
+            results.Failure = null;
         }
     }
 
@@ -143,6 +156,9 @@ internal sealed class Canary
         public long[] Runs { get; } = new long[s_steps.Length];
 
         public long FailuresInARow { get; set; }
+
+        /// <summary>The last failure, from the second one in a row.</summary>
+        public CanaryFailure? Failure { get; set; }
     }
 }
 

@@ -41,6 +41,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private readonly ServiceHealth _health;
     private readonly ServiceEndpoints _endpoints;
     private ISessionStore? _store;
+    private Canary? _canary;
     private RequestDelegate _handler;
     private Task _background = Task.CompletedTask;
 
@@ -118,7 +119,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
             .. _adminEndpoints,
             .. StatusEndpoints.Create(
                 () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current), history, _events,
-                () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, metrics.ReadCounts()), _depooling, _time, _logger),
+                () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, metrics.ReadCounts()), _depooling,
+                () => _canary?.Report() ?? CanaryReport.None, _time, _logger),
         ];
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
         HttpRouter router = new(
@@ -270,7 +272,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         StoreChecks checks = new(_options.CanaryInterval, coordinators, keys, meters, _time, _logger);
         if (_options.CanaryInterval > TimeSpan.Zero)
         {
-            yield return ("canaries", new Canary(checks).RunAsync);
+            _canary = new Canary(checks);
+            yield return ("canaries", _canary.RunAsync);
         }
 
         if (_options.SentinelInterval > TimeSpan.Zero)

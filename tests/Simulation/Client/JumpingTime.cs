@@ -7,11 +7,14 @@ internal sealed class JumpingTime(TimeProvider time) : TimeProvider
 
     public override long TimestampFrequency => time.TimestampFrequency;
 
+    /// <summary>How far the wall clock is ahead of the lab's.</summary>
+    public TimeSpan WallClockError { get; set; }
+
     public void Jump(int seconds) => _jumped += seconds * TimestampFrequency;
 
     public override long GetTimestamp() => time.GetTimestamp() + _jumped;
 
-    public override DateTimeOffset GetUtcNow() => time.GetUtcNow();
+    public override DateTimeOffset GetUtcNow() => time.GetUtcNow() + WallClockError;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         time.CreateTimer(callback, state, dueTime, period);

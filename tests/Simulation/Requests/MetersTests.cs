@@ -38,6 +38,7 @@ public sealed class MetersTests : IDisposable
             Assert.InRange(now[$"holdfast_coordinator_latency_seconds{{coordinator={node}}}"], 0.0001, 0.1);
             Assert.True(now[$"holdfast_coordinator_probes{{coordinator={node},result=passed}}"] > 0);
             Assert.InRange(now[$"holdfast_coordinator_clock_offset_seconds{{coordinator={node}}}"], -0.002, 0.002);
+            Assert.InRange(now[$"holdfast_coordinator_clock_uncertainty_seconds{{coordinator={node}}}"], 0.001, 0.005);
         }
 
         Assert.Equal(Asked, Sum(now, "holdfast_coordinator_attempts", "outcome=Success") - Sum(before, "holdfast_coordinator_attempts", "outcome=Success"));

@@ -52,7 +52,7 @@ internal sealed class RequestSite : IDisposable
         }
         else
         {
-            Store = new CassandraSessionStore(store with { Keyspace = "sessions", Table = "values" }, options, Lab.Time, _log.Of("client"), null, Connect);
+            Store = new CassandraSessionStore(store with { Keyspace = "sessions", Table = "values" }, options, ClientTime, _log.Of("client"), null, Connect);
         }
 
         Assert.True(Lab.Scheduler.RunUntil(

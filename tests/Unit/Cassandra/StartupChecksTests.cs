@@ -11,14 +11,34 @@ public sealed class StartupChecksTests
     private static readonly DateTimeOffset s_now = new(2026, 11, 23, 12, 0, 0, TimeSpan.Zero);
 
     private static readonly ClusterFacts s_sound = new(
-        "eqiad", Network(("eqiad", 3), ("codfw", 3)), 864_000, TableExists: true, "4.1.3", TimeSpan.FromDays(2), CompatibilityMode: null, TimeSpan.FromMilliseconds(20));
+        "eqiad", Network(("eqiad", 3), ("codfw", 3)), 864_000, TableExists: true, "4.1.3", TimeSpan.FromDays(2), CompatibilityMode: null, [Clock(2)]);
 
     [Fact]
     public void A_sound_cluster_gives_nothing_to_say() => Assert.Empty(Judge(s_sound));
 
     [Fact]
-    public void What_is_not_known_is_not_judged() =>
-        Assert.Empty(Judge(s_sound with { GraceSeconds = null, TableExists = null, OldestVersion = null, ClockOffset = null, LocalDataCenter = null }));
+    public void A_check_without_its_facts_is_reported_as_not_run()
+    {
+        List<Finding> findings = Judge(
+            s_sound with { GraceSeconds = null, HintWindow = null, TableExists = null, OldestVersion = null, Clocks = [], LocalDataCenter = null });
+
+        Assert.Equal([Check.Tombstones, Check.Hints, Check.Clock], findings.Select(finding => finding.Check));
+        Assert.All(findings, finding => Assert.StartsWith("this check did not run: ", finding.Text, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(Week / 7, 0)]
+    [InlineData(Week, 1)]
+    [InlineData(2 * Week, 2)]
+    [InlineData(0, 2)] // entries that never expire
+    public void The_longest_life_that_clients_ask_for_counts(int seconds, int findings)
+    {
+        LongestTtl longest = new();
+        longest.Note(new SessionTtl(seconds));
+        longest.Note(new SessionTtl(60));
+
+        Assert.Equal(findings, Judge(s_sound with { LongestTtl = longest.Value }).Count);
+    }
 
     [Theory]
     [InlineData(Week, Week + 1, false)]
@@ -26,7 +46,7 @@ public sealed class StartupChecksTests
     [InlineData(Week + 1, Week, true)]
     [InlineData(0, Week, true)] // entries that never expire
     public void A_ttl_is_below_the_grace_of_tombstones_or_the_deleted_come_back(int defaultTtl, int grace, bool told) =>
-        Expect(told, Check.Tombstones, Judge(s_sound with { GraceSeconds = grace, HintWindow = null }, defaultTtl: defaultTtl));
+        Expect(told, Check.Tombstones, Judge(s_sound with { GraceSeconds = grace, Replication = Network(("eqiad", 3)) }, defaultTtl: defaultTtl));
 
     [Theory]
     [InlineData(24, false)]
@@ -89,16 +109,29 @@ public sealed class StartupChecksTests
     }
 
     [Theory]
-    [InlineData(100, false, "")]
-    [InlineData(101, true, "101 ms behind")]
-    [InlineData(-350, true, "350 ms ahead of")]
-    public void Clocks_that_are_apart_are_told(int milliseconds, bool told, string says)
+    [InlineData(9, 0, false, "")]
+    [InlineData(10, 0, true, "10 ms behind")]
+    [InlineData(30, 21, false, "")]
+    [InlineData(50, 26, true, "50 ms behind")]
+    [InlineData(-350, 1, true, "350 ms ahead of")]
+    public void Clocks_that_are_apart_beyond_the_uncertainty_are_told(int milliseconds, int uncertainty, bool told, string says)
     {
-        List<Finding> findings = Judge(s_sound with { ClockOffset = TimeSpan.FromMilliseconds(milliseconds) });
+        List<Finding> findings = Judge(s_sound with { Clocks = [Clock(milliseconds, uncertainty), Clock(milliseconds, uncertainty), Clock(0)] });
 
         Expect(told, Check.Clock, findings);
         Assert.All(findings, finding => Assert.Contains(says, finding.Text, StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void A_single_host_with_a_wrong_clock_is_named()
+    {
+        Finding finding = Assert.Single(Judge(s_sound with { Clocks = [Clock(0), Clock(40) with { Address = "b" }, Clock(1)] }));
+
+        Assert.Equal("the clocks of b and this machine differ by 40 ms; synchronize them", finding.Text);
+    }
+
+    private static HostClock Clock(int offset, int uncertainty = 1) =>
+        new("a", TimeSpan.FromMilliseconds(offset), TimeSpan.FromMilliseconds(uncertainty));
 
     private static List<Finding> Judge(ClusterFacts facts, int maxTtl = Week, int defaultTtl = Week / 7) =>
         [.. StartupChecks.Judge(facts, new CassandraStoreOptions { MaxTtl = new SessionTtl(maxTtl), DefaultTtl = new SessionTtl(defaultTtl) }, s_now)];

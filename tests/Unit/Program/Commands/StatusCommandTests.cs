@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Holdfast.Admin;
 using Holdfast.Commands;
 using Spectre.Console;
@@ -46,6 +47,22 @@ public sealed class StatusCommandTests
                 "OUT OF USE     since 2026-01-31 23:50Z: row B moves",
             ],
             lines[3..]);
+    }
+
+    [Fact]
+    public void Warnings_follow_the_state()
+    {
+        var lines = Write(new(StatusHealth.Healthy, "All sessions are served.", true, s_instance) { Warnings = ["Hints: too short"] });
+
+        Assert.Equal("warning: Hints: too short", lines[^1]);
+    }
+
+    [Fact]
+    public void The_status_of_an_older_server_has_no_warnings()
+    {
+        var status = JsonSerializer.Deserialize("""{"health": "healthy", "summary": "Well."}""", AdminJson.Default.StatusView);
+
+        Assert.Empty(status!.Warnings);
     }
 
     private static string[] Write(StatusView status)

@@ -16,10 +16,14 @@ public sealed class CanaryTests : IAsyncDisposable
     private readonly MeasuredMeters _meters = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<(string, ISessionStore)> _coordinators = [];
+    private readonly Canary _canary;
     private readonly Task _running;
 
-    public CanaryTests() =>
-        _running = new Canary(new(s_interval, () => [.. _coordinators], new InternalKeys("x"), _meters, _time, _log)).RunAsync(_stopping.Token);
+    public CanaryTests()
+    {
+        _canary = new Canary(new(s_interval, () => [.. _coordinators], new InternalKeys("x"), _meters, _time, _log));
+        _running = _canary.RunAsync(_stopping.Token);
+    }
 
     [Fact]
     public async Task Each_coordinator_is_tried_once_an_interval()
@@ -58,6 +62,24 @@ public sealed class CanaryTests : IAsyncDisposable
         Assert.Equal(2, metrics["holdfast_canary_runs{coordinator=a,result=ok,step=none}"]);
         Assert.Equal(0, metrics["holdfast_canary_runs{coordinator=b,result=failed,step=read}"]);
         Assert.Equal(6, metrics["holdfast_canary_runs{coordinator=b,result=ok,step=none}"]);
+        await StopAsync();
+    }
+
+    [Fact]
+    public async Task The_report_has_a_coordinator_from_its_second_failure_until_its_next_success()
+    {
+        ScriptedStore a = Add("a");
+        a.OnDelete = _ => new(WriteResult.Unavailable("refused"));
+        Pass(s_interval);
+        Assert.Empty(_canary.Report().Failures);
+
+        Pass(s_interval);
+        Assert.Equal([new CanaryFailure("a", "delete", "refused")], _canary.Report().Failures);
+        Assert.True(_canary.Report().AllFail);
+
+        a.OnDelete = null;
+        Pass(s_interval);
+        Assert.Empty(_canary.Report().Failures);
         await StopAsync();
     }
 

@@ -1,0 +1,54 @@
+using System.Buffers.Binary;
+using System.Text;
+using Holdfast.Cql;
+
+namespace Holdfast.Cassandra;
+
+/// <summary>Asks the cluster for the <see cref="ClusterFacts"/> that its system tables hold.</summary>
+internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptions options, TimeProvider time)
+{
+    private static readonly TimeSpan s_clockPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_pollEvery = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Waits until the cluster answers. What it does not tell this time is taken from the earlier facts.</summary>
+    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
+    public async Task<ClusterFacts> ReadAsync(ClusterFacts? earlier, CancellationToken cancellationToken)
+    {
+        (bool isKnown, byte[]? grace) = await QueryAsync(
+            "gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = "
+            + $"{SchemaText.Literal(options.Keyspace)} AND table_name = {SchemaText.Literal(options.Table)}");
+        string? mode = await ReadSettingAsync("storage_compatibility_mode");
+        string? window = await ReadSettingAsync("max_hint_window")
+            ?? await ReadSettingAsync("max_hint_window_in_ms"); // the name before 4.1
+
+        long began = time.GetTimestamp();
+        while ((cluster.ClockOffset is null || cluster.Topology is null) && time.GetElapsedTime(began) < s_clockPatience)
+        {
+            await Task.Delay(s_pollEvery, time, cancellationToken);
+        }
+
+        return new ClusterFacts(
+            cluster.LocalDataCenter,
+            cluster.Topology?.Replication,
+            grace is { Length: 4 } ? BinaryPrimitives.ReadInt32BigEndian(grace) : earlier?.GraceSeconds,
+            isKnown ? grace is not null : null,
+            cluster.Coordinators().Select(coordinator => coordinator.ReleaseVersion).Where(version => version.Length > 0)
+                .MinBy(StartupChecks.ParseVersion),
+            window is null ? earlier?.HintWindow : StartupChecks.ParseDuration(window),
+            mode ?? earlier?.CompatibilityMode,
+            Clocks: []);
+
+        async Task<string?> ReadSettingAsync(string name) =>
+            (await QueryAsync($"value FROM system_views.settings WHERE name = '{name}'")).Value is { } value
+                ? Encoding.UTF8.GetString(value)
+                : null;
+
+        async Task<(bool IsKnown, byte[]? Value)> QueryAsync(string cql)
+        {
+            CqlResult result = await cluster.QueryAsync($"SELECT {cql}", ConsistencyLevel.One, cancellationToken);
+            using CqlRows? rows = result.Rows;
+            byte[]? value = rows is not null && rows.Read() && !rows.IsNull(0) ? rows.Column(0).ToArray() : null;
+            return (result.Outcome == CqlOutcome.Success, value);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.Buffers;
+using Holdfast.Cassandra;
+using Holdfast.Cql;
+using Holdfast.Sessions;
+using Xunit;
+
+namespace Holdfast.Simulation.Tests.Requests;
+
+/// <summary>The store warns of what would lose sessions or undo logouts, also when it begins long after the start.</summary>
+public sealed class ClusterWarningTests
+{
+    private const int Hour = 60 * 60;
+
+    private static readonly SessionKey s_key = new("key"u8.ToArray());
+    private static readonly CassandraStoreOptions s_short = new() { DefaultTtl = new SessionTtl(Hour) };
+
+    [Theory]
+    [InlineData(-50, 1)]
+    [InlineData(15, 1)]
+    [InlineData(8, 0)]
+    public void A_clock_that_goes_wrong_is_logged_once_and_is_a_warning_while_it_lasts(int milliseconds, int lines)
+    {
+        using RequestSite site = new(store: s_short);
+
+        site.ClientTime.WallClockError = TimeSpan.FromMilliseconds(milliseconds);
+        site.Run(45);
+
+        Assert.Equal(lines, Count(site, "this machine's clock is"));
+        Assert.Equal(lines, site.Store!.Warnings.Count(warning => warning.LosesWrites));
+
+        site.ClientTime.WallClockError = TimeSpan.Zero;
+        site.Run(15);
+
+        Assert.Empty(site.Store.Warnings);
+    }
+
+    [Theory]
+    [InlineData("set")]
+    [InlineData("create")]
+    [InlineData("renew")]
+    public void The_life_that_a_client_asks_for_is_compared_with_the_hint_window_and_the_grace(string request)
+    {
+        using RequestSite site = new(store: s_short);
+        CassandraSessionStore store = site.Store!;
+        SessionTtl month = new(30 * 24 * Hour);
+        ReadOnlySequence<byte> value = new([1]);
+
+        if (request == "renew")
+        {
+            site.Await(store.SetAsync(s_key, value, s_short.DefaultTtl, CancellationToken.None).AsTask());
+        }
+
+        site.Await(request switch
+        {
+            "set" => store.SetAsync(s_key, value, month, CancellationToken.None).AsTask(),
+            "create" => store.SetIfAbsentAsync(s_key, value, month, CancellationToken.None).AsTask(),
+            _ => store.TouchAsync(s_key, month, CancellationToken.None).AsTask(),
+        });
+        site.Run(5);
+
+        Assert.Equal((1, 1), (Count(site, "gc_grace_seconds"), Count(site, "max_hint_window")));
+    }
+
+    [Theory]
+    [InlineData("eqiad-2", 4, 1)]
+    [InlineData("codfw-2", 4, 1)]
+    [InlineData("eqiad-2", 2, 0)]
+    public void A_host_that_is_away_for_longer_than_the_hint_window_needs_a_repair(string host, int hours, int lines)
+    {
+        using RequestSite site = new(store: s_short);
+        site.Lab.Fault("kill", host);
+        site.Run(20);
+
+        site.ClientTime.Jump(hours * Hour);
+        site.Run(20);
+
+        Assert.Equal(lines, Count(site, "nodetool repair sessions"));
+    }
+
+    /// <summary>The instance reaches all hosts, but the data centres do not reach each other.</summary>
+    [Fact]
+    public void A_data_centre_that_misses_deletes_for_longer_than_the_hint_window_needs_a_repair()
+    {
+        using RequestSite site = new(store: s_short);
+        site.Transport.Script = asked => asked is { IsUsers: true, Level: ConsistencyLevel.EachQuorum } ? Reply.Unavailable : null;
+
+        for (int minutes = 0; minutes < 200; minutes += 5)
+        {
+            site.Await(site.Store!.DeleteAsync(s_key, CancellationToken.None).AsTask());
+            site.ClientTime.Jump(5 * 60);
+            site.Run(1.5);
+        }
+
+        Assert.Equal(1, Count(site, "another data centre has been away"));
+    }
+
+    private static int Count(RequestSite site, string text) => site.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
+}
