@@ -36,7 +36,10 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
                 .MinBy(StartupChecks.ParseVersion),
             window is null ? earlier?.HintWindow : StartupChecks.ParseDuration(window),
             mode ?? earlier?.CompatibilityMode,
-            Clocks: []);
+            Clocks: [])
+        {
+            UnknownStrategy = cluster.Topology?.UnknownStrategy,
+        };
 
         async Task<string?> ReadSettingAsync(string name) =>
             (await QueryAsync($"value FROM system_views.settings WHERE name = '{name}'")).Value is { } value

@@ -111,7 +111,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
     }
 
     private bool IsSchemaNew(ClusterFacts facts) =>
-        (facts.Replication is null || facts.TableExists == false) && _cluster.Topology?.Replication is not null;
+        facts.LacksSchema && _cluster.Topology is { Replication: not null } or { UnknownStrategy: not null };
 
     private ClusterFacts WithPresentState(ClusterFacts facts)
     {

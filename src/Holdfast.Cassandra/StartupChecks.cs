@@ -26,7 +26,7 @@ internal readonly record struct Finding(Check Check, string Text, string Subject
 
 /// <summary>The properties of a cluster that decide how long sessions live. Null means unknown.</summary>
 /// <param name="LocalDataCenter">The data centre of the coordinators.</param>
-/// <param name="Replication">Null if the keyspace does not exist.</param>
+/// <param name="Replication">Null if the keyspace does not exist, or has an unknown strategy.</param>
 /// <param name="GraceSeconds">The <c>gc_grace_seconds</c> of the table.</param>
 /// <param name="TableExists">Whether the table exists.</param>
 /// <param name="OldestVersion">The lowest version of Cassandra, such as <c>4.1.3</c>.</param>
@@ -43,6 +43,12 @@ internal sealed record ClusterFacts(
     string? CompatibilityMode,
     IReadOnlyList<HostClock> Clocks)
 {
+    /// <inheritdoc cref="ClusterTopology.UnknownStrategy"/>
+    public string? UnknownStrategy { get; init; }
+
+    /// <summary>True if the keyspace or the table is missing.</summary>
+    public bool LacksSchema => (Replication is null && UnknownStrategy is null) || TableExists == false;
+
     /// <summary>The longest life that a client has asked for since the start.</summary>
     public SessionTtl? LongestTtl { get; init; }
 
@@ -83,7 +89,7 @@ internal static class StartupChecks
 
     private static IEnumerable<Finding> JudgeSchema(ClusterFacts facts, CassandraStoreOptions options)
     {
-        if (facts.Replication is not { } replication)
+        if (facts is { Replication: null, UnknownStrategy: null })
         {
             yield return new(Check.Schema, $"the keyspace '{options.Keyspace}' does not exist; 'holdfast schema apply' creates it");
             yield break;
@@ -92,6 +98,15 @@ internal static class StartupChecks
         if (facts.TableExists == false)
         {
             yield return new(Check.Schema, $"the table '{options.Keyspace}.{options.Table}' does not exist; 'holdfast schema apply' creates it");
+        }
+
+        if (facts.Replication is not { } replication)
+        {
+            yield return new(Check.Replication,
+                $"the keyspace '{options.Keyspace}' uses {facts.UnknownStrategy}, whose copies Holdfast cannot count: "
+                + "it cannot use another data centre or clear a host to stop; use NetworkTopologyStrategy with a number of replicas",
+                "strategy");
+            yield break;
         }
 
         if (replication.SimpleFactor > 0)
@@ -163,7 +178,7 @@ internal static class StartupChecks
     /// <summary>Without the schema, its finding is enough: the checks run again when it exists.</summary>
     private static IEnumerable<Finding> ListNotRun(ClusterFacts facts)
     {
-        if (facts.Replication is null || facts.TableExists == false)
+        if (facts.LacksSchema)
         {
             yield break;
         }

@@ -95,6 +95,15 @@ public sealed class StartupChecksTests
     }
 
     [Fact]
+    public void An_unknown_strategy_is_named_and_not_taken_for_a_missing_keyspace()
+    {
+        Finding finding = Assert.Single(Judge(s_sound with { Replication = null, UnknownStrategy = "EverywhereStrategy" }));
+
+        Assert.Equal(Check.Replication, finding.Check);
+        Assert.Contains("uses EverywhereStrategy", finding.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Simple_strategy_has_no_local_quorum()
     {
         Expect(true, Check.Replication, Judge(s_sound with { Replication = new Replication(new Dictionary<string, int>(), 3) }));
