@@ -94,6 +94,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         CheckLogs(Database);
         while (true)
         {
+            OpenAttempt attempt = new(Database);
             try
             {
                 // The space that the reserve gave back is for the log.
@@ -101,6 +102,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             }
             catch (RocksDbException error) when (error.IsNoSpace)
             {
+                attempt.RemoveLeftovers();
                 if (!Reserve.TryRelease())
                 {
                     throw;
