@@ -21,6 +21,12 @@ public sealed class StoreChecksTests
         await Eventually.TrueAsync(async () => await ShowsAsync("holdfast_session_sentinel_reads_total{result=\"found\"}"), "sentinels");
         server.Store.Intercept = _ => new(WriteResult.Unavailable("away"));
         await server.LogLineAsync("The canary through embedded fails");
+        using HttpClient admin = new() { BaseAddress = server.AdminAddress };
+        await Eventually.TrueAsync(
+            async () => Regex.IsMatch(
+                await admin.GetStringAsync(new Uri("/admin/status", UriKind.Relative), TestContext.Current.CancellationToken),
+                "(?s)\"degraded\".*The canary through embedded fails"),
+            "the canary in the status");
         Assert.NotEmpty(server.Store.Keys);
         Assert.DoesNotContain(server.Store.Keys, key => server.Log.Contains(key.TrimStart('\0'), StringComparison.Ordinal));
 
