@@ -1,3 +1,4 @@
+using Holdfast.Embedded.Clock;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded.Expiry;

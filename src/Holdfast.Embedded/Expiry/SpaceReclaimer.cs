@@ -1,3 +1,4 @@
+using Holdfast.Embedded.Clock;
 using Holdfast.Embedded.Commit;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.RocksDb;

@@ -1,5 +1,5 @@
 using System.Text;
-using Holdfast.Embedded.Expiry;
+using Holdfast.Embedded.Clock;
 using Holdfast.Embedded.RocksDb;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

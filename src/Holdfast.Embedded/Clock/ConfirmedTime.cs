@@ -1,4 +1,4 @@
-namespace Holdfast.Embedded.Expiry;
+namespace Holdfast.Embedded.Clock;
 
 /// <summary>
 /// The time that has certainly come, even if the wall clock is ahead. It advances with the steady clock. A step of the wall clock

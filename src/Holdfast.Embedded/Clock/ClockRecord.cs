@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Holdfast.Embedded.Expiry;
+namespace Holdfast.Embedded.Clock;
 
 /// <summary>The content of the file <c>CLOCK</c>: four numbers, the id of the boot, and a SHA-256 of them.</summary>
 /// <param name="Boot">The boot to which <paramref name="Timestamp"/> belongs, or empty if that is unknown.</param>

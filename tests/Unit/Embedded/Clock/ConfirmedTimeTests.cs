@@ -1,8 +1,8 @@
-using Holdfast.Embedded.Expiry;
+using Holdfast.Embedded.Clock;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
-namespace Holdfast.Embedded.Tests.Expiry;
+namespace Holdfast.Embedded.Tests.Clock;
 
 public sealed class ConfirmedTimeTests
 {

@@ -1,4 +1,4 @@
-namespace Holdfast.Embedded.Expiry;
+namespace Holdfast.Embedded.Clock;
 
 /// <summary>
 /// The clock for removing expired entries. Reads use the wall clock, because their mistakes end when the clock is corrected. A
