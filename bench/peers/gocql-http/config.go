@@ -24,6 +24,7 @@ type settings struct {
 	connectTimeout time.Duration
 	username       string
 	password       string
+	ca             string
 }
 
 // readSettings understands what Kask's files are made of: keys with scalars, sections by indentation, lists of dashes or
@@ -129,8 +130,10 @@ func (s *settings) set(key, value string) error {
 		s.username = value
 	case "cassandra.authentication.password":
 		s.password = value
-	case "cassandra.tls.ca", "cassandra.tls.cert", "cassandra.tls.key", "tls.cert", "tls.key":
-		err = fmt.Errorf("%s: this program speaks no TLS", key)
+	case "cassandra.tls.ca":
+		s.ca = value
+	case "cassandra.tls.cert", "cassandra.tls.key", "tls.cert", "tls.key":
+		err = fmt.Errorf("%s: of TLS, this program has only cassandra.tls.ca", key)
 	}
 	return err
 }

@@ -32,6 +32,9 @@ func connect(s *settings, tokenAware bool, version int) (*sessions, error) {
 	if s.username != "" {
 		cluster.Authenticator = gocql.PasswordAuthenticator{Username: s.username, Password: s.password}
 	}
+	if s.ca != "" {
+		cluster.SslOpts = &gocql.SslOptions{CaPath: s.ca, EnableHostVerification: true}
+	}
 
 	session, err := cluster.CreateSession()
 	if err != nil {
