@@ -5,6 +5,7 @@ using Holdfast.Embedded;
 using Holdfast.Health;
 using Holdfast.Hosting;
 using Holdfast.Http;
+using Holdfast.Operations;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -51,11 +52,10 @@ public class HandlerBenchmarks
         _store = EmbeddedSessionStore.Open(options.Storage.Embedded, TimeProvider.System, NullLogger<EmbeddedSessionStore>.Instance);
         var meters = _services.GetRequiredService<System.Diagnostics.Metrics.IMeterFactory>();
         _endpoint = new SessionEndpoint(
-            options,
-            _store,
+            options.Service,
+            new SessionService(_store, new Limits(options.Limits, meters), new StorageFailures(meters, NullLogger.Instance), options.Service.DefaultTtl),
             TimeProvider.System,
             new RequestMetrics(meters),
-            new BufferBudget(options.Limits.MaxBufferedBytes),
             NullLogger.Instance,
             new ServiceHealth(requireBackend: false, new Depooling(""), TimeProvider.System, NullLogger.Instance),
             access: null);

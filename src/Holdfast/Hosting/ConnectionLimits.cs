@@ -4,6 +4,7 @@ using System.Net;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Holdfast.Configuration;
+using Holdfast.Operations;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Connections;
 
@@ -15,8 +16,8 @@ namespace Holdfast.Hosting;
 /// would use up the files that this process may open, and .NET ends a process that can open no file.
 /// </remarks>
 /// <param name="limits">May be lowered until the listener is bound.</param>
-/// <param name="refused">Called with the limit's name for each connection that is closed.</param>
-internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, Action<string> refused)
+/// <param name="counted">Where refusals are counted; null for nowhere.</param>
+internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, Func<Limits?> counted)
 {
     private readonly Dictionary<IPAddress, int> _clients = [];
     private int _open;
@@ -29,12 +30,11 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
     {
         while (await listener.AcceptAsync(cancellationToken) is { } connection)
         {
-            if (Add(ClientOf(connection)) is not { } limit)
+            if (TryAdd(ClientOf(connection)))
             {
                 return connection;
             }
 
-            refused(limit);
             await connection.DisposeAsync();
         }
 
@@ -73,14 +73,15 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
         ? null
         : address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
-    /// <summary>Counts a connection, or returns the name of the limit that it exceeds.</summary>
-    private string? Add(IPAddress? client)
+    /// <summary>Counts a connection, or else its refusal.</summary>
+    private bool TryAdd(IPAddress? client)
     {
         lock (_clients)
         {
             if (_open >= limits.MaxConnections)
             {
-                return "max_connections";
+                counted()?.Connections.CountRefusal();
+                return false;
             }
 
             if (client is not null)
@@ -88,14 +89,15 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
                 var count = _clients.GetValueOrDefault(client);
                 if (count >= limits.MaxConnectionsPerClient)
                 {
-                    return "max_connections_per_client";
+                    counted()?.ConnectionsPerClient.CountRefusal();
+                    return false;
                 }
 
                 _clients[client] = count + 1;
             }
 
             _open++;
-            return null;
+            return true;
         }
     }
 

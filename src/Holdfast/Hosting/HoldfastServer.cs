@@ -6,6 +6,7 @@ using Holdfast.Cassandra;
 using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Http;
+using Holdfast.Operations;
 using Holdfast.Redis;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
@@ -105,14 +106,15 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _store = _openStore(services);
         var meters = services.GetRequiredService<IMeterFactory>();
         var metrics = new RequestMetrics(meters);
-        _kestrel.ConnectionRefused = limit => metrics.LimitHit(limit);
+        Limits limits = new(_options.Limits, meters);
+        _kestrel.Limits = limits;
         OpenTelemetrySetup.RegisterServiceMetrics(meters, _health, _log, _kestrel.Certificate, _options.Cassandra);
         BackgroundLoops loops = new(meters, _time, _logger);
 
-        BufferBudget budget = new(_options.Limits.MaxBufferedBytes);
-        var sessions = new SessionEndpoint(_options, _store, _time, metrics, budget, _logger, _health, _access);
-        RedisCommands commands = new(_options, _store, _time, metrics, budget, _logger);
-        _kestrel.ServeRedis(connection => new RedisConnection(commands, budget, _options.Limits, _access, _time, connection).RunAsync());
+        SessionService service = new(_store, limits, new StorageFailures(meters, _logger), _options.Service.DefaultTtl);
+        var sessions = new SessionEndpoint(_options.Service, service, _time, metrics, _logger, _health, _access);
+        CommandRunner commands = new(service, new CommandMetrics(meters), new EquivalentRequests(metrics), _time, _logger);
+        _kestrel.ServeRedis(connection => RedisConnection.ServeAsync(commands, _access, _time, connection));
         StatusHistory history = new(metrics.ReadTotals, ReadHosts, _time);
         IEnumerable<AdminEndpoint> actions =
         [
@@ -127,7 +129,6 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _options, sessions, Operators(), actions.Select(guard.Protect), _store, context => _kestrel.IsAdmin(context), _logger);
         Volatile.Write(ref _handler, router.HandleAsync);
         _opened.SetResult();
-        metrics.ShowFromStart();
         _logger.Serving($"{Address}{_options.Service.BaseUri.TrimStart('/')}", string.Join(' ', new[] { Address, AdminAddress, RedisAddress }.OfType<Uri>()));
         AccessControl.LogCallers(_access, _kestrel.SessionEndPoints, _logger);
         (string Name, Func<CancellationToken, Task> RunAsync)[] background =

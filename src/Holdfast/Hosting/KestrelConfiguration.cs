@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Holdfast.Configuration;
-using Holdfast.Http;
+using Holdfast.Operations;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -24,7 +24,7 @@ internal sealed class KestrelConfiguration
     /// The minimum rate of request bodies and answers, after ten seconds. With Kestrel's default, a client could hold 1 MiB for more than
     /// an hour. MediaWiki waits three seconds for a request.
     /// </summary>
-    private static readonly MinDataRate s_slowest = new(bytesPerSecond: 100 * 1024, gracePeriod: TimeSpan.FromSeconds(10));
+    private static readonly MinDataRate s_slowest = new(BufferBudget.SlowestBytesPerSecond, BufferBudget.SlowClientGrace);
 
     private const int SendBufferBytes = 64 * 1024;
 
@@ -43,8 +43,8 @@ internal sealed class KestrelConfiguration
     public KestrelConfiguration(HoldfastOptions options, TimeProvider time)
     {
         _options = options;
-        _adminConnections = new ConnectionLimits(s_adminLimits, time, _ => { });
-        _mainConnections = new ConnectionLimits(options.Limits, time, limit => ConnectionRefused?.Invoke(limit));
+        _adminConnections = new ConnectionLimits(s_adminLimits, time, () => null);
+        _mainConnections = new ConnectionLimits(options.Limits, time, () => Limits);
 
         // Some proxies do not end a line at a bare line feed. Such a proxy would see other headers than Kestrel.
         AppContext.SetSwitch("Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators", true);
@@ -54,8 +54,8 @@ internal sealed class KestrelConfiguration
         }
     }
 
-    /// <summary>Called with the limit's name for each connection that the main listener refuses.</summary>
-    public Action<string>? ConnectionRefused { get; set; }
+    /// <summary>Counts the connections that the main listener refuses; null until the metrics have started.</summary>
+    public Limits? Limits { get; set; }
 
     /// <summary>Of the main listener; null without TLS.</summary>
     public ServerCertificate? Certificate { get; }

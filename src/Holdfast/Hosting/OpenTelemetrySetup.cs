@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Http;
+using Holdfast.Operations;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;
 using OpenTelemetry.Exporter;
@@ -87,8 +88,8 @@ internal static class OpenTelemetrySetup
             context.Response.Body = text;
             await scrape(context);
             context.Response.Body = body;
-            var reserved = isAdmin(context) ? 0 : text.Length; // the admin listener has few connections
-            if (!unsent.TryReserve(reserved))
+            long reserved = 0;
+            if (!isAdmin(context) && !unsent.TryCover(ref reserved, text.Length, exemptBytes: 0)) // the admin listener has few connections
             {
                 context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
                 return;

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Access;
+using Holdfast.Operations;
 using Holdfast.Telemetry.Logging;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
@@ -53,6 +54,20 @@ internal sealed class ProblemDetails(int status, string name, string title, stri
     /// <summary>A bad request with its cause after Kask's sentence.</summary>
     /// <param name="cause">ASCII without characters that JSON escapes. Never contains a key.</param>
     public static ProblemDetails BadRequestFor(string cause) => new(400, "bad_request", "Bad request", $"{Incorrect}: {cause}");
+
+    /// <summary>The document for an outcome other than <see cref="Outcome.Done"/>.</summary>
+    public static ProblemDetails For(Outcome outcome) => outcome switch
+    {
+        Outcome.Missing => NotFound,
+        Outcome.Exists => PreconditionFailed,
+        Outcome.Invalid => BadRequest,
+        Outcome.NotLoggedIn => NotAuthorized,
+        Outcome.Forbidden => Forbidden,
+        Outcome.ValueTooLarge => TooLarge,
+        Outcome.Busy or Outcome.Unavailable => Unavailable,
+        Outcome.OutOfSpace => OutOfSpace,
+        _ => ServerError,
+    };
 
     /// <summary>The caller lacks a right for this key.</summary>
     public static ProblemDetails MissingRight(Rights rights) =>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Holdfast.Operations;
 
 namespace Holdfast.Http;
 
@@ -18,10 +19,10 @@ internal readonly record struct RequestBody(
     /// </summary>
     /// <exception cref="BadHttpRequestException">The body is malformed or too slow. Kestrel must get this exception: it answers the
     /// client.</exception>
-    public static async ValueTask<RequestBody> ReadAsync(
-        HttpRequest request, int maxBytes, BufferBudget budget, CancellationToken cancellationToken)
+    public static async ValueTask<RequestBody> ReadAsync(HttpRequest request, Limits limits, CancellationToken cancellationToken)
     {
-        if (request.ContentLength > maxBytes)
+        var budget = limits.Buffers;
+        if (limits.ValueBytes.Refuses(request.ContentLength ?? 0))
         {
             return new RequestBody(null, default, null, 0, ProblemDetails.TooLarge);
         }
@@ -35,19 +36,14 @@ internal readonly record struct RequestBody(
                 // Kestrel cancels a pending read when the server stops. The client is still sending then, so the loop goes on.
                 var read = await reader.ReadAsync(cancellationToken);
                 var length = read.Buffer.Length;
-                if (length > maxBytes)
+                if (limits.ValueBytes.Refuses(length))
                 {
                     return new RequestBody(reader, read.Buffer, budget, reserved, ProblemDetails.TooLarge);
                 }
 
-                if (length > BufferBudget.ExemptBytes)
+                if (!budget.TryCover(ref reserved, length))
                 {
-                    if (!budget.TryReserve(length - reserved))
-                    {
-                        return new RequestBody(reader, read.Buffer, budget, reserved, ProblemDetails.Unavailable);
-                    }
-
-                    reserved = length;
+                    return new RequestBody(reader, read.Buffer, budget, reserved, ProblemDetails.Unavailable);
                 }
 
                 if (read.IsCompleted)
@@ -76,32 +72,4 @@ internal readonly record struct RequestBody(
         Reader?.AdvanceTo(Bytes.End);
         Budget?.Release(Reserved);
     }
-}
-
-/// <summary>
-/// Limits the memory that request bodies and unsent answers take together (<c>limits.max_buffered_bytes</c>), of HTTP and of Redis clients.
-/// </summary>
-internal sealed class BufferBudget(long maxBytes)
-{
-    /// <summary>
-    /// Bodies and answers up to this size reserve nothing: <c>limits.max_connections</c> bounds them. So ordinary sessions are served while
-    /// the budget is used up.
-    /// </summary>
-    public const int ExemptBytes = 16 * 1024;
-
-    private long _reserved;
-
-    /// <summary>False when there is no room; nothing is reserved then.</summary>
-    public bool TryReserve(long bytes)
-    {
-        if (Interlocked.Add(ref _reserved, bytes) <= maxBytes)
-        {
-            return true;
-        }
-
-        Release(bytes);
-        return false;
-    }
-
-    public void Release(long bytes) => Interlocked.Add(ref _reserved, -bytes);
 }

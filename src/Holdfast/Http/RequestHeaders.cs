@@ -1,6 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
-using Holdfast.Sessions;
+using Holdfast.Telemetry;
 using Microsoft.Extensions.Primitives;
 
 namespace Holdfast.Http;
@@ -29,7 +28,7 @@ internal static class HeaderValues
 /// <summary>The request's id in the log: the header X-Request-ID, or Kask's zero UUID.</summary>
 internal static class RequestIds
 {
-    public const string None = "00000000-0000-0000-0000-000000000000";
+    public const string None = Log.NoRequestId;
     public const int MaxLength = 128;
 
     /// <summary>The id is short and has visible ASCII only, so that a client cannot forge log lines.</summary>
@@ -47,43 +46,6 @@ internal static class RequestIds
             context.TraceIdentifier = id;
         }
     }
-}
-
-/// <summary>The header Holdfast-TTL: whole seconds; 0 for an entry that never expires.</summary>
-internal static class TtlHeader
-{
-    /// <summary>
-    /// Reads the TTL of a request. Returns the error if the header is malformed, is given twice, or is longer than <paramref name="max"/>. A TTL
-    /// of 0 is allowed only if <paramref name="max"/> sets no limit.
-    /// </summary>
-    public static string? Parse(StringValues header, SessionTtl max, out SessionTtl ttl, out bool exceedsLimit)
-    {
-        ttl = default;
-        exceedsLimit = false;
-        if (header is not [{ Length: > 0 } text])
-        {
-            return header.Count > 1 ? "Holdfast-TTL is given more than once" : "Holdfast-TTL is empty";
-        }
-
-        if (!text.All(char.IsAsciiDigit))
-        {
-            return "Holdfast-TTL is not a whole number of seconds";
-        }
-
-        var seconds = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : long.MaxValue;
-        var longest = max.IsNever ? SessionTtl.MaxSeconds : max.Seconds;
-        exceedsLimit = seconds > longest || (seconds == 0 && !max.IsNever);
-        if (exceedsLimit)
-        {
-            return seconds == 0 ? "Holdfast-TTL 0 (no expiry) is allowed only with limits.max_ttl 0"
-                : max.IsNever ? $"Holdfast-TTL {seconds} exceeds {longest}" : $"Holdfast-TTL {seconds} exceeds limits.max_ttl {longest}";
-        }
-
-        ttl = new SessionTtl((int)seconds);
-        return null;
-    }
-
-    public static StringValues Format(int secondsLeft) => secondsLeft.ToString(CultureInfo.InvariantCulture);
 }
 
 /// <summary>

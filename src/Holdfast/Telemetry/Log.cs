@@ -8,6 +8,9 @@ namespace Holdfast.Telemetry;
 /// </summary>
 internal static partial class Log
 {
+    /// <summary>Kask's id for a request that has none.</summary>
+    public const string NoRequestId = "00000000-0000-0000-0000-000000000000";
+
     /// <summary>Ids from 1000 to 1099 are for lines about a single request.</summary>
     public static bool IsAboutOneRequest(int id) => id is >= 1000 and < 1100;
 

@@ -1,11 +1,9 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Counting;
 
 namespace Holdfast.Telemetry;
 
-/// <summary>Kask's request metrics with Kask's names, and metrics of storage failures and limits.</summary>
+/// <summary>Kask's request metrics with Kask's names.</summary>
 /// <remarks>
 /// Each request is counted once, by method and status code (<see cref="DurationTally"/>). All request metrics are computed from these
 /// counts when they are read. The labels have a fixed set of values.
@@ -32,8 +30,6 @@ internal sealed class RequestMetrics
     private readonly Series[] _series;
     private readonly DurationTally _tally;
     private readonly Histogram<double> _duration;
-    private readonly Counter<long> _storageFailures;
-    private readonly Counter<long> _limitHits;
 
     public RequestMetrics(IMeterFactory meters)
     {
@@ -43,10 +39,6 @@ internal sealed class RequestMetrics
         _duration = meter.CreateHistogram(
             "http_request_duration_seconds", "s", "A histogram of latencies for requests, partitioned by status code and HTTP method.", tags: null,
             new InstrumentAdvice<double> { HistogramBucketBoundaries = s_bounds });
-        _storageFailures = meter.CreateCounter<long>(
-            "holdfast_storage_failures_total", null, "Requests that the storage failed, by operation and reason.");
-        _limitHits = meter.CreateCounter<long>(
-            "holdfast_limit_hits_total", null, "Requests and connections refused because of a configured limit.");
         _ = meter.CreateObservableCounter(
             "http_requests_total", Observe, null, "Count of HTTP requests processed, partitioned by status code and HTTP method.");
         _ = meter.CreateObservableCounter(
@@ -85,39 +77,8 @@ internal sealed class RequestMetrics
         }
     });
 
-    /// <summary>
-    /// Creates the series that alerts and panels need, with the value 0. Call this after the exporter has started, because earlier values
-    /// are lost.
-    /// </summary>
-    public void ShowFromStart()
-    {
-        foreach (var operation in Enum.GetValues<StoreOperation>())
-        {
-            foreach (var reason in (ReadOnlySpan<string>)["unavailable", "out_of_space", "fault"])
-            {
-                Failed(operation, reason, 0);
-            }
-        }
-
-        foreach (var limit in (ReadOnlySpan<string>)["max_key_bytes", "max_value_bytes", "max_ttl", "max_buffered_bytes", "max_connections", "max_connections_per_client"])
-        {
-            LimitHit(limit, 0);
-        }
-    }
-
-    /// <summary>A request asked for more than <c>limits.</c><paramref name="limit"/>.</summary>
-    public void LimitHit(string limit, int count = 1) => _limitHits.Add(count, new KeyValuePair<string, object?>("limit", limit));
-
-    public void StorageFailed(StoreOperation operation, StoreStatus status) =>
-        Failed(operation, status == StoreStatus.OutOfSpace ? "out_of_space" : "unavailable");
-
-    public void StoreFaulted(StoreOperation operation) => Failed(operation, "fault");
-
     /// <summary>The last one stands for all other methods.</summary>
     private static int MethodIndex(string method) => Array.IndexOf(s_methods, method) is >= 0 and var index ? index : s_methods.Length - 1;
-
-    private void Failed(StoreOperation operation, string reason, int count = 1) =>
-        _storageFailures.Add(count, new("operation", operation.ToString().ToLowerInvariant()), new("reason", reason));
 
     /// <summary>Classifies the requests as in docs/monitoring.md. Each request counts at most once.</summary>
     private IEnumerable<(string Result, long Count)> Judge() =>
@@ -152,113 +113,5 @@ internal sealed class RequestMetrics
             ("GET", 200 or 404) or ("POST", 201 or 413 or 507) or ("DELETE", 204) => true,
             _ => false,
         };
-    }
-}
-
-/// <summary>The answer of <c>GET /admin/requests</c>. Counts start at zero with the process.</summary>
-/// <param name="Seconds">How long the process has counted.</param>
-internal sealed record RequestReport(double Seconds, IReadOnlyList<RequestCount> Requests);
-
-internal sealed record RequestCount(string Method, int Status, long Count);
-
-/// <summary>The operations of a store, for logs and metrics.</summary>
-internal enum StoreOperation
-{
-    Read,
-    Write,
-    Delete,
-}
-
-/// <summary>
-/// Counts durations for a fixed number of series. A histogram gets the sums once a second and before a scrape
-/// (docs/internals/decisions/monitoring.md).
-/// </summary>
-/// <param name="series">How many series.</param>
-/// <param name="bounds">Upper bounds of the buckets, ascending and inclusive, as in Prometheus. One more bucket counts longer durations.</param>
-internal sealed class DurationTally(int series, IReadOnlyList<double> bounds)
-{
-    private readonly long[] _bounds = [.. bounds.Select(seconds => TimeSpan.FromSeconds(seconds).Ticks)];
-    private readonly StripedCounters _counts = new(series * (bounds.Count + 1)); // a cell for each bucket of each series
-    private readonly StripedCounters _ticks = new(series * (bounds.Count + 1));
-    private readonly (long Count, long Ticks)[] _flushed = new (long, long)[series * (bounds.Count + 1)];
-    private readonly Lock _flushing = new();
-
-    private int Buckets => _bounds.Length + 1;
-
-    /// <summary>Counts a duration. Thread-safe, without a lock or an allocation.</summary>
-    public void Add(int series, TimeSpan duration)
-    {
-        var bucket = 0;
-        while (bucket < _bounds.Length && duration.Ticks > _bounds[bucket])
-        {
-            bucket++;
-        }
-
-        // The count is increased last. A reader that reads the count first then finds all counted durations in the sum.
-        _ticks.Add((series * Buckets) + bucket, duration.Ticks);
-        _counts.Add((series * Buckets) + bucket, 1);
-    }
-
-    public long Count(int series) => Enumerable.Range(0, Buckets).Sum(bucket => Count(series, bucket));
-
-    /// <summary>The durations in one bucket. This number never decreases.</summary>
-    public long Count(int series, int bucket) => _counts.Read((series * Buckets) + bucket);
-
-    /// <summary>
-    /// Reports the durations since the last flush: for each bucket, the number and the mean. A histogram that records the mean that many
-    /// times has the right counts, buckets and sums.
-    /// </summary>
-    public void Flush(Action<int, TimeSpan, long> record)
-    {
-        lock (_flushing)
-        {
-            for (var cell = 0; cell < _flushed.Length; cell++)
-            {
-                ref var flushed = ref _flushed[cell];
-                var count = _counts.Read(cell) - flushed.Count;
-                if (count == 0)
-                {
-                    continue;
-                }
-
-                // The sum may include a duration that is not counted yet. The next flush corrects the difference.
-                var bucket = cell % Buckets;
-                var mean = Math.Max((_ticks.Read(cell) - flushed.Ticks) / count, bucket == 0 ? 0 : _bounds[bucket - 1] + 1);
-                mean = bucket < _bounds.Length ? Math.Min(mean, _bounds[bucket]) : mean;
-                record(cell / Buckets, TimeSpan.FromTicks(mean), count);
-                flushed = (flushed.Count + count, flushed.Ticks + (mean * count));
-            }
-        }
-    }
-}
-
-/// <summary>All requests since the start.</summary>
-/// <param name="Bounds">Upper bounds of the buckets, ascending.</param>
-/// <param name="Buckets">Requests by duration, with one more bucket for longer ones.</param>
-/// <param name="Errors">Requests that were answered with 5xx.</param>
-internal sealed record RequestTotals(IReadOnlyList<TimeSpan> Bounds, IReadOnlyList<long> Buckets, long Errors)
-{
-    public long Requests => Buckets.Sum();
-
-    /// <summary>
-    /// The duration that a share of the requests since <paramref name="before"/> did not exceed, with the precision of the buckets. Null
-    /// without requests.
-    /// </summary>
-    public TimeSpan? PercentileSince(RequestTotals before, double share)
-    {
-        var rank = (Requests - before.Requests) * share;
-        for (var bucket = 0; bucket < Buckets.Count; bucket++)
-        {
-            var count = Buckets[bucket] - before.Buckets[bucket];
-            if (count > 0 && rank <= count)
-            {
-                var from = bucket == 0 ? TimeSpan.Zero : Bounds[bucket - 1];
-                return bucket == Bounds.Count ? from : from + ((Bounds[bucket] - from) * (rank / count));
-            }
-
-            rank -= count;
-        }
-
-        return null;
     }
 }

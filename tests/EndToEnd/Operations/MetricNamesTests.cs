@@ -56,7 +56,8 @@ internal static class MetricsPage
     private static readonly (string Title, Func<string, bool> Belongs)[] s_tables =
     [
         ("Requests and the objective", name => name.StartsWith("http_", StringComparison.Ordinal) || name.Contains("_slo_", StringComparison.Ordinal)
-            || name.Contains("_storage_", StringComparison.Ordinal) || name.Contains("_limit_", StringComparison.Ordinal)),
+            || name.Contains("_storage_", StringComparison.Ordinal) || name.Contains("_limit_", StringComparison.Ordinal)
+            || name.Contains("_redis_", StringComparison.Ordinal)),
         ("Coordinators", name => name.StartsWith("holdfast_coordinator_", StringComparison.Ordinal)),
         ("Requests to the cluster", name => name.StartsWith("holdfast_cql_", StringComparison.Ordinal) || name.StartsWith("holdfast_deletes_", StringComparison.Ordinal)
             || name.StartsWith("db_client_", StringComparison.Ordinal)),

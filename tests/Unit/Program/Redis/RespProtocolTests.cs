@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Holdfast.Redis;
+using Holdfast.Redis.Protocol;
 using Xunit;
 
 namespace Holdfast.Tests.Redis;
@@ -72,45 +72,39 @@ public sealed class RespProtocolTests
     }
 
     [Fact]
-    public void A_command_that_is_skipped_half_way_does_not_hide_the_next_one()
+    public void A_command_that_is_dropped_half_way_does_not_hide_the_next_one()
     {
         RespReader reader = new(MaxArgumentBytes);
-        var start = Sequence("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$200\r\nabc");
-        Assert.Equal(RespResult.Incomplete, reader.Read(ref start));
-        Assert.Equal(RespResult.Incomplete, reader.Skip(ref start, "some_limit"));
+        var start = Bytes("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$200\r\nabc");
+        Assert.Equal(RespResult.Incomplete, reader.Read(ref start, out _));
+        Assert.Equal(RespResult.Incomplete, reader.Drop(ref start));
         Assert.True(start.IsEmpty);
 
-        var rest = Sequence($"{new string('x', 197)}\r\n{RedisSocket.Encode("PING")}");
-        Assert.Equal(RespResult.Skipped, reader.Read(ref rest));
-        Assert.Equal("some_limit", reader.SkippedBecauseOf);
-        Assert.Equal(RespResult.Command, reader.Read(ref rest));
-        Assert.Equal((1, null), (reader.Count, reader.SkippedBecauseOf));
+        var rest = Bytes($"{new string('x', 197)}\r\n{RedisSocket.Encode("PING")}");
+        Assert.Equal(RespResult.Dropped, reader.Read(ref rest, out _));
+        Assert.Equal(RespResult.Command, reader.Read(ref rest, out var arguments));
+        Assert.Equal(1, arguments.Count);
     }
 
     [Theory]
-    [InlineData(false, "$-1\r\n", "*14\r\n", ":2\r\n")]
-    [InlineData(true, "_\r\n", "%7\r\n", ":3\r\n")]
-    public void Replies_differ_between_the_versions_for_missing_values_and_maps(bool isResp3, string missing, string map, string version)
+    [InlineData(false, "$-1\r\n", "*2\r\n")]
+    [InlineData(true, "_\r\n", "%1\r\n")]
+    public void Replies_differ_between_the_versions_for_missing_values_and_maps(bool isResp3, string missing, string map)
     {
-        Assert.Equal(missing, Write(isResp3, writer => writer.WriteLine(writer.Null)));
+        Assert.Equal(missing, Write(isResp3, Reply.Null));
+        Assert.Equal($"{map}$1\r\na\r\n:1\r\n", Write(isResp3, Reply.Map(Reply.String("a"), Reply.Integer(1))));
         Assert.Equal(
-            $"{map}$6\r\nserver\r\n$8\r\nholdfast\r\n$7\r\nversion\r\n$3\r\n1.2\r\n$5\r\nproto\r\n{version}"
-            + "$2\r\nid\r\n:1\r\n$4\r\nmode\r\n$10\r\nstandalone\r\n$4\r\nrole\r\n$6\r\nmaster\r\n$7\r\nmodules\r\n*0\r\n",
-            Write(isResp3, writer => writer.WriteHello("1.2")));
-        Assert.Equal("+OK\r\n:-2\r\n*3\r\n$0\r\n\r\n$2\r\nab\r\n", Write(isResp3, writer =>
-        {
-            writer.WriteLine("+OK");
-            writer.WriteInteger(-2);
-            writer.WriteArray(3);
-            writer.WriteString(Sequence(""));
-            writer.WriteString(Sequence("ab"));
-        }));
+            "*4\r\n+OK\r\n:-2\r\n$0\r\n\r\n$2\r\nab\r\n",
+            Write(isResp3, Reply.Array(Reply.Ok, Reply.Integer(-2), Reply.String(""), Reply.String("ab"))));
     }
 
-    private static string Write(bool isResp3, Action<RespWriter> write)
+    [Fact]
+    public void A_line_end_in_an_error_starts_no_other_reply() => Assert.Equal("-ERR a  +OK\r\n", Write(false, Reply.Error("ERR a\r\n+OK")));
+
+    private static string Write(bool isResp3, Reply reply)
     {
         ArrayBufferWriter<byte> output = new();
-        write(new RespWriter(output, isResp3));
+        new RespWriter(output, isResp3).Write(reply);
         return Encoding.Latin1.GetString(output.WrittenSpan);
     }
 
@@ -123,48 +117,20 @@ public sealed class RespProtocolTests
         do
         {
             end = Math.Min(bytes.Length, end + random.Next(1, random.Next(2, 200)));
-            var buffer = Split(bytes[start..end], random);
-            while ((last = reader.Read(ref buffer)) is RespResult.Command or RespResult.Skipped)
+            var buffer = Bytes(bytes[start..end]);
+            while ((last = reader.Read(ref buffer, out var arguments)) is RespResult.Command or RespResult.TooLarge)
             {
-                commands.Add(last == RespResult.Skipped ? null
-                    : string.Join('|', Enumerable.Range(0, reader.Count).Select(index => Encoding.Latin1.GetString(reader[index]))));
-                if (last == RespResult.Command && reader.Count > 2)
-                {
-                    Assert.EndsWith($"\r\n{Encoding.Latin1.GetString(reader[reader.Count - 1])}\r\n", Encoding.Latin1.GetString(reader.GetEncodedFrom(2)));
-                }
+                commands.Add(last == RespResult.TooLarge ? null
+                    : string.Join('|', Enumerable.Range(0, arguments.Count).Select(index => Encoding.Latin1.GetString(arguments[index].Span))));
             }
 
-            start = end - (int)buffer.Length;
+            start = end - buffer.Length;
         }
         while (end < bytes.Length && last != RespResult.Malformed);
         return commands;
     }
 
-    private static ReadOnlySequence<byte> Sequence(string bytes) => new(Encoding.Latin1.GetBytes(bytes));
-
-    private static ReadOnlySequence<byte> Split(string bytes, Random random)
-    {
-        Segment first = new([], null);
-        var last = first;
-        for (var index = 0; index < bytes.Length;)
-        {
-            var length = random.Next(1, bytes.Length - index + 1);
-            last = new Segment(Encoding.Latin1.GetBytes(bytes.Substring(index, length)), last);
-            index += length;
-        }
-
-        return new(first, 0, last, last.Memory.Length);
-    }
+    private static ReadOnlyMemory<byte> Bytes(string bytes) => Encoding.Latin1.GetBytes(bytes);
 
     private static string RandomText(Random random, int length) => string.Concat(Enumerable.Range(0, length).Select(_ => (char)random.Next(256)));
-
-    private sealed class Segment : ReadOnlySequenceSegment<byte>
-    {
-        public Segment(byte[] bytes, Segment? previous)
-        {
-            Memory = bytes;
-            RunningIndex = previous is null ? 0 : previous.RunningIndex + previous.Memory.Length;
-            previous?.Next = this;
-        }
-    }
 }

@@ -1,0 +1,46 @@
+using System.Diagnostics.Metrics;
+using Holdfast.Configuration;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Operations;
+
+/// <summary>The limits that hold for the clients of both doors together.</summary>
+internal sealed class Limits
+{
+    /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
+    public Limits(LimitsOptions options, IMeterFactory meters)
+    {
+        var hits = meters
+            .Create(RequestMetrics.MeterName)
+            .CreateCounter<long>("holdfast_limit_hits_total", null, "Requests and connections refused because of a configured limit.");
+        AllowsEndlessLife = options.MaxTtl.IsNever;
+        KeyBytes = new("max_key_bytes", options.MaxKeyBytes, hits);
+        ValueBytes = new("max_value_bytes", options.MaxValueBytes, hits);
+        LifeSeconds = new("max_ttl", AllowsEndlessLife ? SessionTtl.MaxSeconds : options.MaxTtl.Seconds, hits);
+        BufferedBytes = new("max_buffered_bytes", options.MaxBufferedBytes, hits);
+        Connections = new("max_connections", options.MaxConnections, hits);
+        ConnectionsPerClient = new("max_connections_per_client", options.MaxConnectionsPerClient, hits);
+        Buffers = new(BufferedBytes.Most, BufferedBytes.CountRefusal);
+    }
+
+    public Limit KeyBytes { get; }
+
+    public Limit ValueBytes { get; }
+
+    public Limit LifeSeconds { get; }
+
+    public Limit BufferedBytes { get; }
+
+    public Limit Connections { get; }
+
+    public Limit ConnectionsPerClient { get; }
+
+    /// <summary>The memory of <see cref="BufferedBytes"/>.</summary>
+    public BufferBudget Buffers { get; }
+
+    public bool AllowsEndlessLife { get; }
+
+    /// <param name="seconds">0 for a life without an end.</param>
+    public bool RefusesLife(long seconds) => LifeSeconds.Refuses(seconds == 0 && !AllowsEndlessLife ? long.MaxValue : seconds);
+}

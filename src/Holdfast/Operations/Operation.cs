@@ -1,0 +1,15 @@
+namespace Holdfast.Operations;
+
+/// <summary>What a request does to its keys. The rights that it needs follow from this.</summary>
+[Flags]
+internal enum Operation
+{
+    /// <summary>It touches no key, so every caller may send it.</summary>
+    None = 0,
+    Read = 1,
+    Write = 2,
+    Delete = 4,
+
+    /// <summary>It changes a life, and leaves the value.</summary>
+    Renew = 8,
+}

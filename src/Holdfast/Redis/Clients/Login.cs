@@ -1,0 +1,37 @@
+using Holdfast.Access;
+
+namespace Holdfast.Redis.Clients;
+
+/// <summary>The credentials of one connection.</summary>
+/// <param name="access">Null to let everybody do everything.</param>
+/// <param name="certificate">The credential of the client's certificate, if it has one.</param>
+internal sealed class Login(AccessControl? access, string? certificate)
+{
+    private string? _token;
+
+    /// <summary>Whether clients have tokens at all.</summary>
+    public bool TakesTokens => access?.HasTokens is true;
+
+    public bool IsComplete => TryFindCaller(out _);
+
+    /// <summary>Ask for each command, so that a token that was removed from the access file ends on open connections too.</summary>
+    /// <param name="caller">Null if everybody may do everything.</param>
+    public bool TryFindCaller(out Caller? caller)
+    {
+        caller = access?.Find(_token, certificate);
+        return access is null || caller is not null;
+    }
+
+    /// <summary>After a wrong token, the earlier one stays in force.</summary>
+    public bool TryLogIn(ReadOnlySpan<byte> token)
+    {
+        var credential = AccessList.CredentialOf(token);
+        if (access?.Find(credential, certificate) is null)
+        {
+            return false;
+        }
+
+        _token = credential;
+        return true;
+    }
+}

@@ -1,0 +1,26 @@
+using Holdfast.Operations;
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>One row of the table of commands. Rights, the order in a pipeline and the metrics all follow from it.</summary>
+/// <param name="Name">In capitals.</param>
+/// <param name="Arity">As in Redis: the number of strings with the name, or minus their least number.</param>
+/// <param name="Operation">What it does to each of its keys, and so the rights that it needs.</param>
+/// <param name="RunAsync">Runs after the checks of the login, the arity, the keys and the rights.</param>
+internal sealed record Command(string Name, int Arity, Keys Keys, Operation Operation, Func<Call, ValueTask<Reply>> RunAsync)
+{
+    /// <summary>For a command that never waits.</summary>
+    public Command(string name, int arity, Keys keys, Operation operation, Func<Call, Reply> run)
+        : this(name, arity, keys, operation, call => new ValueTask<Reply>(run(call))) { }
+
+    /// <summary>For a command whose arguments decide what it does. <see cref="Operation"/> is then the usual case.</summary>
+    public Func<Arguments, Operation>? OperationOf { get; init; }
+
+    public bool WorksBeforeLogin { get; init; }
+
+    /// <summary>The position in <see cref="CommandTable.All"/>.</summary>
+    public int Index { get; init; }
+
+    public bool Takes(int count) => Arity >= 0 ? count == Arity : count >= -Arity;
+}

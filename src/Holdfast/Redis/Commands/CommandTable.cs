@@ -1,0 +1,30 @@
+using System.Collections.Frozen;
+using System.Text;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>All commands. Each family has its rows beside its methods.</summary>
+internal static class CommandTable
+{
+    private const int LongestName = 32;
+
+    public static IReadOnlyList<Command> All { get; } =
+    [
+        .. new[] { ConnectionCommands.Rows, StringCommands.Rows, KeyCommands.Rows, HashCommands.Rows }
+            .SelectMany(family => family)
+            .Select((command, index) => command with { Index = index }),
+    ];
+
+    private static readonly FrozenDictionary<string, Command>.AlternateLookup<ReadOnlySpan<char>> s_byName = All
+        .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase)
+        .GetAlternateLookup<ReadOnlySpan<char>>();
+
+    /// <summary>Returns null if no command has this name, in any case.</summary>
+    public static Command? Find(ReadOnlySpan<byte> name)
+    {
+        Span<char> text = stackalloc char[LongestName];
+        return Encoding.ASCII.TryGetChars(name, text, out var length) && s_byName.TryGetValue(text[..length], out var command)
+            ? command
+            : null;
+    }
+}

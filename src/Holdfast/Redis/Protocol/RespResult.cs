@@ -1,0 +1,19 @@
+namespace Holdfast.Redis.Protocol;
+
+internal enum RespResult
+{
+    /// <summary>The rest of the command has not arrived.</summary>
+    Incomplete,
+
+    /// <summary>A command was read.</summary>
+    Command,
+
+    /// <summary>A command was skipped, because one of its arguments is too long. The next command can be read.</summary>
+    TooLarge,
+
+    /// <summary>A command was skipped, because the connection had no memory for it. The next command can be read.</summary>
+    Dropped,
+
+    /// <summary>The rest of the connection cannot be understood.</summary>
+    Malformed,
+}

@@ -1,0 +1,69 @@
+using System.Buffers;
+using System.Buffers.Text;
+
+namespace Holdfast.Redis.Protocol;
+
+/// <summary>Writes replies.</summary>
+/// <param name="isResp3">Whether the client asked for version 3 of the protocol. Version 3 writes missing values and maps differently.</param>
+internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
+{
+    public void Write(in Reply reply)
+    {
+        switch (reply.Kind)
+        {
+            case ReplyKind.Null:
+                output.Write(isResp3 ? "_\r\n"u8 : "$-1\r\n"u8);
+                break;
+            case ReplyKind.Status:
+                WriteLine('+', reply.Bytes.Span);
+                break;
+            case ReplyKind.Error:
+                WriteLine('-', reply.Bytes.Span);
+                break;
+            case ReplyKind.Integer:
+                WriteNumber(':', reply.Number);
+                break;
+            case ReplyKind.String:
+                WriteNumber('$', reply.Size);
+                reply.Stored?.CopyTo(output);
+                output.Write(reply.Bytes.Span);
+                output.Write("\r\n"u8);
+                break;
+            case ReplyKind.Map when isResp3:
+                WriteItems('%', reply.Items.Length / 2, reply.Items);
+                break;
+            default:
+                WriteItems('*', reply.Items.Length, reply.Items);
+                break;
+        }
+    }
+
+    private void WriteItems(char marker, int count, Reply[] items)
+    {
+        WriteNumber(marker, count);
+        foreach (var item in items)
+        {
+            Write(item);
+        }
+    }
+
+    /// <summary>A line end in the text becomes a space, so that it cannot pass for another reply.</summary>
+    private void WriteLine(char marker, ReadOnlySpan<byte> text)
+    {
+        var line = output.GetSpan(text.Length + 3);
+        line[0] = (byte)marker;
+        text.Replace(line[1..], (byte)'\r', (byte)' ');
+        line.Slice(1, text.Length).Replace((byte)'\n', (byte)' ');
+        "\r\n"u8.CopyTo(line[(text.Length + 1)..]);
+        output.Advance(text.Length + 3);
+    }
+
+    private void WriteNumber(char marker, long value)
+    {
+        var line = output.GetSpan(24);
+        line[0] = (byte)marker;
+        Utf8Formatter.TryFormat(value, line[1..], out var digits);
+        "\r\n"u8.CopyTo(line[(digits + 1)..]);
+        output.Advance(digits + 3);
+    }
+}

@@ -1,0 +1,7 @@
+namespace Holdfast.Telemetry;
+
+/// <summary>The answer of <c>GET /admin/requests</c>. Counts start at zero with the process.</summary>
+/// <param name="Seconds">How long the process has counted.</param>
+internal sealed record RequestReport(double Seconds, IReadOnlyList<RequestCount> Requests);
+
+internal sealed record RequestCount(string Method, int Status, long Count);

@@ -1,0 +1,9 @@
+namespace Holdfast.Telemetry;
+
+/// <summary>The operations of a store, for logs and metrics.</summary>
+internal enum StoreOperation
+{
+    Read,
+    Write,
+    Delete,
+}
