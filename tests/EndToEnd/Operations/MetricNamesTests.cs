@@ -36,6 +36,21 @@ public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<Run
         Assert.Equal(page, File.ReadAllText(file).ReplaceLineEndings("\n"));
     }
 
+    [Fact]
+    public void Every_released_metric_is_kept_with_its_type_and_labels()
+    {
+        List<string> today = [];
+        string[] page = MetricsPage.Write(servers.OnCluster, servers.Embedded).Split('\n');
+        foreach (string row in page.Where(line => line.StartsWith("| `", StringComparison.Ordinal)))
+        {
+            string[] cells = row.Replace("`", "", StringComparison.Ordinal).Split('|', StringSplitOptions.TrimEntries);
+            today.Add($"{cells[1]} {cells[2]}");
+            today.AddRange(cells[3].Split(", ").Where(label => label != "–").Select(label => $"{cells[1]} {{{label}}}"));
+        }
+
+        Released.ReleasedList.AssertKept("metrics.txt", today);
+    }
+
     private IEnumerable<string> Measured => MetricText.Names(servers.OnCluster).Union(MetricText.Names(servers.Embedded));
 }
 
