@@ -77,15 +77,27 @@ internal sealed class ForeignProgram : IDisposable
         return await RunAsync(folder, program, arguments, patience.Token) ?? (false, $"{program} is not installed");
     }
 
-    public static void SkipUnlessInstalled(params string[] programs) =>
-        Assert.All(programs, program => Assert.SkipUnless(File.Exists(program), $"{program} is not installed"));
+    /// <summary>Skips the test if a program is missing. In CI the test fails instead, so that a green run has run it.</summary>
+    public static void Require(bool isInstalled, string problem)
+    {
+        Assert.True(isInstalled || !TestRun.IsCi, $"{problem}. CI skips no test for a missing program: let ./test install it.");
+        Assert.SkipUnless(isInstalled, problem);
+    }
+
+    public static void SkipUnlessInstalled(params string[] programs)
+    {
+        foreach (string program in programs)
+        {
+            Require(File.Exists(program), $"{program} is not installed");
+        }
+    }
 
     /// <summary>Skips the test unless a program ends well.</summary>
     public static async Task RequireAsync(string program, params string[] arguments)
     {
         using CancellationTokenSource patience = Eventually.CancelAtLimit();
         var result = await RunAsync(".", program, arguments, patience.Token);
-        Assert.SkipWhen(result is not { Succeeded: true }, $"{program} {string.Join(' ', arguments)}: {result?.Printed ?? "is not installed"}");
+        Require(result is { Succeeded: true }, $"{program} {string.Join(' ', arguments)}: {result?.Printed ?? "is not installed"}");
     }
 
     /// <summary>Skips the test where there is no Node.js, or its packages cannot be had.</summary>

@@ -14,6 +14,9 @@ internal static class TestRun
     /// <summary>Whether <c>./test --long</c> runs: more seeds and rounds, and the tests with the trait.</summary>
     public static bool IsLong { get; } = Environment.GetEnvironmentVariable("HOLDFAST_TEST_LONG") == "1";
 
+    /// <summary>Whether CI runs the tests. There, a missing program fails a test instead of skipping it.</summary>
+    public static bool IsCi { get; } = Environment.GetEnvironmentVariable("CI") == "true";
+
     /// <summary>The seed of everything random: fixed in <c>./test</c>, drawn by <c>./test --long</c>.</summary>
     public static int Seed { get; } =
         int.TryParse(Environment.GetEnvironmentVariable("HOLDFAST_TEST_SEED"), CultureInfo.InvariantCulture, out int seed) ? seed : 1;

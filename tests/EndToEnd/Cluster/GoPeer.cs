@@ -20,7 +20,7 @@ internal sealed class GoPeer : IDisposable
     /// <summary>Where sessions are, base URI included.</summary>
     public Uri Sessions { get; }
 
-    public static void SkipUnlessPossible() => Assert.SkipUnless(
+    public static void SkipUnlessPossible() => ForeignProgram.Require(
         Directory.Exists("/usr/share/gocode/src/github.com/gocql/gocql") && File.Exists("/usr/bin/go"), "Go and gocql are not installed");
 
     public static async Task<GoPeer> StartAsync(ClusterOnSockets cluster)

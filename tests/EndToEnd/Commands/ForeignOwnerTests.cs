@@ -114,7 +114,7 @@ public sealed class ForeignOwnerTests : IDisposable
         }
         catch (System.ComponentModel.Win32Exception)
         {
-            Assert.Skip("needs setpriv");
+            ForeignProgram.Require(isInstalled: false, "needs setpriv");
         }
     }
 

@@ -41,7 +41,7 @@ public sealed class HangUpTests : IDisposable
     [Fact]
     public async Task A_program_whose_terminal_is_closed_drains_and_stops()
     {
-        Assert.SkipUnless(File.Exists("/usr/bin/script"), "needs script, to make a terminal");
+        ForeignProgram.Require(File.Exists("/usr/bin/script"), "needs script, to make a terminal");
         var log = _folder.Combine("log");
         await using (var terminal = HoldfastProcess.StartThrough(
             ["sh", "-c", $"exec script -qec \"exec {string.Join(' ', s_hearing)} $0 serve > log\" /dev/null"], _folder.Path, [], s_environment))

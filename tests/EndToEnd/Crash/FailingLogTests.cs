@@ -23,7 +23,7 @@ public sealed class FailingLogTests : IDisposable
     [InlineData("relaxed")]
     public async Task Writes_are_answered_503_until_the_store_has_mended_itself_and_nothing_acknowledged_is_lost(string durability)
     {
-        Assert.SkipUnless(File.Exists("/usr/bin/prlimit"), "needs prlimit");
+        ForeignProgram.Require(File.Exists("/usr/bin/prlimit"), "needs prlimit");
         string data = Path.Combine(_folder.FullName, "data");
         List<string> acknowledged = [];
         using HttpClient http = new();

@@ -24,7 +24,8 @@ internal sealed class LoopMount : IDisposable
     public static void SkipUnlessPossible()
     {
         Assert.SkipUnless(Environment.UserName == "root", "needs root on Linux to mount a filesystem");
-        Assert.SkipUnless(Run("sh", "-c", "command -v mkfs.ext4 && test -e /dev/loop-control") == 0, "needs mkfs.ext4 and loop devices");
+        ForeignProgram.Require(Run("sh", "-c", "command -v mkfs.ext4") == 0, "needs mkfs.ext4");
+        Assert.SkipUnless(File.Exists("/dev/loop-control"), "needs loop devices");
     }
 
     /// <summary>Makes a filesystem and mounts it. Its file lies in memory, where an fsync takes no time.</summary>

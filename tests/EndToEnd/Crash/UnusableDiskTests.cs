@@ -46,7 +46,7 @@ public sealed class UnusableDiskTests : IDisposable
     [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Too_few_open_files()
     {
-        Assert.SkipUnless(File.Exists("/usr/bin/prlimit"), "needs prlimit");
+        ForeignProgram.Require(File.Exists("/usr/bin/prlimit"), "needs prlimit");
         string data = Path.Combine(_folder.FullName, "data");
         await FillAsync(data);
         int enough;

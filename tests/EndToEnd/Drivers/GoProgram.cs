@@ -1,4 +1,3 @@
-using Xunit;
 
 namespace Holdfast.Lab.Tests.Drivers;
 
@@ -14,7 +13,7 @@ internal static class GoProgram
         var result = await ForeignProgram.RunAsync(
             ".", "go", ["build", "-tags", tags, "-o", program, Path.Combine(ForeignProgram.Folder("go"), source)], waiting.Token,
             ("GO111MODULE", "off"), ("GOPATH", "/usr/share/gocode"), ("GOFLAGS", ""));
-        Assert.SkipWhen(result is not { Succeeded: true }, $"go build: {result?.Printed ?? "go is not installed"}");
+        ForeignProgram.Require(result is { Succeeded: true }, $"go build: {result?.Printed ?? "go is not installed"}");
         return program;
     }
 }

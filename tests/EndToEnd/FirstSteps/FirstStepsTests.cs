@@ -64,7 +64,7 @@ public sealed partial class FirstStepsTests : IDisposable
     [Fact]
     public async Task The_first_screen_of_the_readme_keeps_its_promise()
     {
-        Assert.SkipUnless(File.Exists("/usr/bin/curl"), "needs curl");
+        ForeignProgram.Require(File.Exists("/usr/bin/curl"), "needs curl");
         string readme = await File.ReadAllTextAsync(RepositoryRoot.Combine("README.md"));
         string[] curls = [.. Curl().Matches(readme[..readme.IndexOf("\n## ", StringComparison.Ordinal)]).Select(match => match.Value)];
         Assert.Equal(2, curls.Length);

@@ -19,9 +19,8 @@ public sealed partial class PackageTests : IDisposable
     [Fact]
     public async Task It_is_built_without_a_warning_serves_a_session_and_leaves_nothing_behind()
     {
-        Assert.SkipUnless(
-            Environment.IsPrivilegedProcess && File.Exists("/usr/bin/clang") && File.Exists("/usr/bin/dpkg-deb"),
-            "needs root, clang, zlib1g-dev and dpkg");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, to install the package");
+        ForeignProgram.SkipUnlessInstalled("/usr/bin/clang", "/usr/bin/dpkg-deb");
         Assert.SkipWhen(File.Exists(Installed), "Holdfast is installed on this machine, and the test would remove it");
         string built = await RunAsync(RepositoryRoot.Combine("ops", "package"), _folder.FullName);
         Assert.DoesNotMatch(@"warning [A-Z]+\d+", built);

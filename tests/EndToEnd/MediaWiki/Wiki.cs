@@ -1,4 +1,3 @@
-using Xunit;
 
 namespace Holdfast.Acceptance.MediaWiki;
 
@@ -36,7 +35,7 @@ internal sealed class Wiki : IDisposable
     public static async Task SkipUnlessInstalledAsync()
     {
         IReadOnlyList<string> missing = await Php.MissingPackagesAsync();
-        Assert.SkipUnless(missing.Count == 0, $"needs Debian's packages {string.Join(", ", missing)}");
+        ForeignProgram.Require(missing.Count == 0, $"needs Debian's packages {string.Join(", ", missing)}");
     }
 
     /// <summary>Installs and serves a wiki that has an account for each of the names.</summary>

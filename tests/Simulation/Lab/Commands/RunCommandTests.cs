@@ -11,7 +11,6 @@ using Xunit;
 namespace Holdfast.Lab.Tests.Commands;
 
 /// <summary>What the commands print when all is well: `run` with its options, `faults`, `state`, `begin`.</summary>
-[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class RunCommandTests : IDisposable
 {
     private const string Pause = """

@@ -11,7 +11,6 @@ using Xunit;
 namespace Holdfast.Lab.Tests.Control;
 
 /// <summary>The oracle as clients on real sockets ask it, with the wall clock's times; the lab's minutes are half a second.</summary>
-[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class VerdictTests : IAsyncLifetime
 {
     private const int Speed = 120;

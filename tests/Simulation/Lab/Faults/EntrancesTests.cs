@@ -29,7 +29,6 @@ public sealed class EntrancesTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    [Trait(TestRun.Trait, TestRun.Long)]
     public void As_it_is_posted(string kind, int nodes) => CheckOrder(kind, nodes, (name, words) =>
     {
         var (names, arguments) = Split(words);
@@ -40,7 +39,6 @@ public sealed class EntrancesTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    [Trait(TestRun.Trait, TestRun.Long)]
     public void As_it_stands_in_a_scenario(string kind, int nodes)
     {
         var effect = FaultEffects.Of(kind, nodes);

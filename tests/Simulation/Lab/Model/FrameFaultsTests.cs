@@ -11,7 +11,6 @@ namespace Holdfast.Lab.Tests.Model;
 /// The built-in client under random faults of frames and connections, with a cluster behind that is well: no request is forgotten,
 /// none takes longer than its timeouts, nothing is left behind in a node, and once all is healed nothing fails.
 /// </summary>
-[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class FrameFaultsTests(ITestOutputHelper output)
 {
     private const int Seeds = 6;

@@ -9,7 +9,6 @@ namespace Holdfast.Lab.Tests.Scenarios;
 /// The same table's other column: gocql 1.3 with a query timeout of 12 s, its default in the original service, asked by clients who give
 /// up after 3 s, with deletes among the requests. Row by row, in virtual time.
 /// </summary>
-[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class GocqlPatienceTableTests(ITestOutputHelper output)
     : GocqlColumn(output, "reads: 0.6, writes: 0.3, deletes: 0.1, timeout: 12s, patience: 3s")
 {

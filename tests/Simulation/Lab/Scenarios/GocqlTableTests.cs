@@ -7,7 +7,6 @@ namespace Holdfast.Lab.Tests.Scenarios;
 /// What gocql 1.3 with its default policies met on a real cluster of three, 100 requests a second with a timeout of 2 s, row by row:
 /// the built-in client, which has its habits, meets the same on the lab.
 /// </summary>
-[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class GocqlTableTests(ITestOutputHelper output)
     : GocqlColumn(output, "reads: 0.7, writes: 0.3, timeout: 2s")
 {

@@ -6,7 +6,6 @@ using Xunit;
 
 namespace Holdfast.Lab.Tests.Scenarios;
 
-[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class HttpLoadTests
 {
     /// <summary>`workload: off` of a scenario that is played against a service: requests come, and nobody is there to take them.</summary>

@@ -4,7 +4,6 @@ using Xunit;
 namespace Holdfast.Lab.Tests.Scenarios;
 
 /// <summary>The four incidents, as they ship, with the habits of the client that met them.</summary>
-[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class IncidentsTests(ITestOutputHelper output)
 {
     private const string Unavailable = "Cannot achieve consistency level LOCAL_QUORUM";

@@ -4,7 +4,6 @@ using Xunit;
 namespace Holdfast.Lab.Tests.Scenarios;
 
 /// <summary>`lab run`'s client meets what happens to frames and connections, and the timeline says what it was.</summary>
-[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class WorkloadFaultsTests(ITestOutputHelper output)
 {
     [Theory]
