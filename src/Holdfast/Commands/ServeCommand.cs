@@ -1,12 +1,9 @@
 using System.CommandLine;
 using System.Net;
-using System.Net.Sockets;
 using Holdfast.Admin;
 using Holdfast.Configuration;
-using Holdfast.Embedded;
 using Holdfast.Hosting;
 using Holdfast.Http;
-using Microsoft.AspNetCore.Connections;
 using Spectre.Console;
 
 namespace Holdfast.Commands;
@@ -138,35 +135,4 @@ internal static class ServeCommand
     }
 
     private static string Trimmed(Uri address) => address.GetLeftPart(UriPartial.Authority);
-}
-
-/// <summary>Explains start failures that an operator can fix.</summary>
-internal static class StartupErrors
-{
-    /// <summary>Returns null for all other failures. These are bugs, and their exceptions are shown unchanged.</summary>
-    public static string? Explain(Exception failure, HoldfastOptions options)
-    {
-        var addresses = $"{options.Service.ListenAddress}:{options.Service.ListenPort} or {options.Admin.ListenAddress}:{options.Admin.ListenPort}"
-            + (options.Redis.ListenPort is { } redis ? $" or {options.Redis.ListenAddress}:{redis}" : "");
-        return failure switch
-        {
-            StoreOpenException => failure.Message,
-            IOException { InnerException: AddressInUseException } =>
-                $"{failure.Message.TrimEnd('.').Replace("http://", "", StringComparison.Ordinal)}; 'ss -ltnp' shows the program that uses it, and "
-                + (IsBusy(options.Admin.ListenPort) ? "admin.listen_port or HOLDFAST__ADMIN__LISTEN_PORT" : IsBusy(options.Redis.ListenPort) ? "--redis" : "--port")
-                + " sets another port.",
-            SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } =>
-                $"another program has just taken a port of {addresses}; 'ss -ltnp' shows it.",
-            SocketException { SocketErrorCode: SocketError.AccessDenied } =>
-                $"not allowed to listen on {addresses}: ports below 1024 need the capability CAP_NET_BIND_SERVICE.",
-            SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
-                $"the name in listen_address, admin.listen_address or redis.listen_address ({addresses}) has no address: {failure.Message}.",
-            SocketException { SocketErrorCode: SocketError.AddressNotAvailable } =>
-                $"this machine does not have the address to listen on ({addresses}): check listen_address, admin.listen_address and redis.listen_address.",
-            IOException or UnauthorizedAccessException or SocketException => failure.Message,
-            _ => null,
-        };
-
-        bool IsBusy(int? port) => port is not null && failure.Message.Contains($":{port}:", StringComparison.Ordinal);
-    }
 }

@@ -108,7 +108,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         var metrics = new RequestMetrics(meters);
         Limits limits = new(_options.Limits, meters);
         _kestrel.Limits = limits;
-        OpenTelemetrySetup.RegisterServiceMetrics(meters, _health, _log, _kestrel.Certificate, _options.Cassandra);
+        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _options.Cassandra);
         BackgroundLoops loops = new(meters, _time, _logger);
 
         SessionService service = new(_store, limits, new StorageFailures(meters, _logger), _options.Service.DefaultTtl);
@@ -221,7 +221,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await _app.StopAsync(cut.Token);
         await _stopping.CancelAsync();
         await _background;
-        await OpenTelemetrySetup.ShutdownAsync(_app.Services); // the last export reads the store's metrics, so the store must still be open
+        await OtlpExport.ShutdownAsync(_app.Services); // the last export reads the store's metrics, so the store must still be open
         if (_store is not null)
         {
             await _store.DisposeAsync();
@@ -287,7 +287,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     {
         ["/healthz"] = _endpoints.HealthAsync,
         ["/readyz"] = _endpoints.ReadyAsync,
-        ["/metrics"] = OpenTelemetrySetup.ScrapeEndpoint(_app.Services, context => _kestrel.IsAdmin(context)),
+        ["/metrics"] = ScrapeEndpoint.Create(_app.Services, context => _kestrel.IsAdmin(context)),
         ["/openapi"] = _endpoints.DescriptionAsync,
         ["/openapi.json"] = _endpoints.DescriptionAsJsonAsync,
     };

@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using Holdfast.Configuration;
 using Holdfast.Operations;
 using Microsoft.AspNetCore.Connections;
@@ -10,7 +8,6 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Options;
-using Microsoft.Net.Http.Headers;
 
 namespace Holdfast.Hosting;
 
@@ -216,110 +213,5 @@ internal sealed class KestrelConfiguration
         return Certificate is { } certificate
             ? listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(certificate.Options) })
             : listen;
-    }
-}
-
-/// <summary>
-/// Makes Kestrel answer 400 to a Content-Length that has other characters than digits (RFC 9110, 8.6). By default, Kestrel also accepts
-/// <c>+1</c>, which a proxy may read as another length. The encoding is the only place where Kestrel shows the bytes.
-/// </summary>
-internal sealed class StrictContentLength : ASCIIEncoding
-{
-    private static readonly StrictContentLength s_instance = new();
-
-    /// <summary>For <c>KestrelServerOptions.RequestHeaderEncodingSelector</c>; all other headers keep Kestrel's encoding.</summary>
-    public static Encoding? Select(string header) => header == HeaderNames.ContentLength ? s_instance : null;
-
-    public override int GetChars(ReadOnlySpan<byte> bytes, Span<char> chars) =>
-        base.GetChars(bytes.Length > chars.Length || bytes.ContainsAnyExceptInRange((byte)'0', (byte)'9') ? "invalid"u8 : bytes, chars);
-}
-
-/// <summary>From a configured host name or address to one that can be listened on.</summary>
-internal static class ListenAddress
-{
-    /// <summary>One address, IPv4 where a name has both, as Kask's runtime chooses; an empty name means all of them.</summary>
-    public static IPEndPoint Resolve(string host, int port)
-    {
-        IPAddress[] addresses = host.Length == 0 ? [Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any]
-            : IPAddress.TryParse(host, out var address) ? [address] : Dns.GetHostAddresses(host);
-        return new(Array.Find(addresses, candidate => candidate.AddressFamily == AddressFamily.InterNetwork) ?? addresses[0], port);
-    }
-
-    /// <summary>The address for users and clients. They cannot connect to a wildcard address, so loopback replaces it.</summary>
-    public static Uri ToUri(IPEndPoint endPoint, bool secure)
-    {
-        var address = endPoint.Address.Equals(IPAddress.Any) ? IPAddress.Loopback
-            : endPoint.Address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback
-            : endPoint.Address;
-        return new($"{(secure ? "https" : "http")}://{new IPEndPoint(address, endPoint.Port)}");
-    }
-}
-
-/// <summary>
-/// The listening sockets that systemd passes to the program (<c>sd_listen_fds(3)</c>). systemd keeps them open during a restart, so new
-/// connections wait instead of being refused.
-/// </summary>
-internal static class InheritedSockets
-{
-    private const int FirstDescriptor = 3;
-
-    /// <summary>The inherited socket with this port and address; null if there is none.</summary>
-    public static Socket? Find(EndPoint wanted) => ReadAll().FirstOrDefault(socket => wanted.Equals(socket.LocalEndPoint));
-
-    /// <summary>The addresses of the inherited sockets that no listener uses. Clients that connect to them get no answer.</summary>
-    public static IEnumerable<EndPoint> FindUnused(IEnumerable<EndPoint> used) => ReadAll().Select(socket => socket.LocalEndPoint!).Except(used);
-
-    private static IEnumerable<Socket> ReadAll()
-    {
-        if (Environment.GetEnvironmentVariable("LISTEN_PID") != Environment.ProcessId.ToString(CultureInfo.InvariantCulture)
-            || !int.TryParse(Environment.GetEnvironmentVariable("LISTEN_FDS"), NumberStyles.None, CultureInfo.InvariantCulture, out var count))
-        {
-            yield break;
-        }
-
-        for (var descriptor = FirstDescriptor; descriptor < FirstDescriptor + count; descriptor++)
-        {
-            // Not owned, because .NET shuts an owned socket down when it closes it, also for systemd.
-            yield return new Socket(new SafeSocketHandle(descriptor, ownsHandle: false));
-        }
-    }
-}
-
-/// <summary>
-/// Selects the threads that handle requests. With Cassandra, requests run on the threads that read the sockets. Each step takes
-/// microseconds and never blocks, so waking another thread would cost more. The embedded store reads from disk, so its requests run on the
-/// thread pool. docs/internals/decisions/threads.md.
-/// </summary>
-internal static class SocketThreading
-{
-    /// <summary>Whether a request is handled on the thread that received it.</summary>
-    public static bool Handle(HoldfastOptions options) => options.Storage.Engine == StorageEngine.Cassandra;
-
-    /// <summary>
-    /// Sets options that the runtime reads only once. Call this before the first socket and the first thread of the pool are created. A
-    /// later call does not change the threads, and requests are only slower.
-    /// </summary>
-    public static void Choose(HoldfastOptions options)
-    {
-        if (!Handle(options))
-        {
-            return;
-        }
-
-        // Half of the processors read the sockets and handle the requests. The other half is for the garbage collector and the thread pool.
-        Prefer("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", 1);
-        Prefer("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", (Environment.ProcessorCount + 1) / 2);
-
-        // The thread pool gets little work, so its threads must not spin while they wait.
-        AppContext.SetData("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit", 0);
-    }
-
-    /// <summary>These options can only be set by environment variables. A value from the operator has priority.</summary>
-    private static void Prefer(string variable, int value)
-    {
-        if (Environment.GetEnvironmentVariable(variable) is null)
-        {
-            Environment.SetEnvironmentVariable(variable, value.ToString(CultureInfo.InvariantCulture));
-        }
     }
 }

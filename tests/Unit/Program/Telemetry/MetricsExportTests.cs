@@ -48,7 +48,7 @@ public sealed class MetricsExportTests
 
     private static async Task<string> ScrapeAsync(ServiceProvider provider)
     {
-        var scrape = OpenTelemetrySetup.ScrapeEndpoint(provider, _ => true);
+        var scrape = ScrapeEndpoint.Create(provider, _ => true);
         using MemoryStream body = new();
         DefaultHttpContext context = new() { RequestServices = provider, Response = { Body = body } };
         context.Request.Method = "GET";

@@ -1,0 +1,92 @@
+using System.CommandLine;
+using Holdfast.Admin;
+using Holdfast.Maintenance;
+using Spectre.Console;
+using static System.FormattableString;
+
+namespace Holdfast.Commands;
+
+/// <summary><c>holdfast status</c>: whether sessions are served, and whether a host may go down.</summary>
+internal static class StatusCommand
+{
+    private const int AddressWidth = 22;
+    private const string NotReady = "the instance waits for the storage, or is stopping";
+
+    public static Command Create(Terminal terminal)
+    {
+        var wait = WaitOption.Create("Waits up to this time until the state is healthy and the instance takes requests. The exit code is 75 if it is not.");
+        Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
+        Command command = new("status", "Shows whether sessions are served, and whether a Cassandra host may go down.") { wait, json };
+        return AdminListener.Attach(terminal, command, changes: false, async (listener, parsed, cancellation) =>
+        {
+            var time = parsed.GetValue(wait);
+            var status = await WaitOption.AskAsync(
+                time, () => AskAsync(listener, cancellation),
+                FindObstacle, terminal.ReportWaiting, cancellation);
+            if (parsed.GetValue(json))
+            {
+                terminal.WriteJson(status, AdminJson.Default.StatusView);
+            }
+            else
+            {
+                Write(terminal.Output, status);
+            }
+
+            return time > TimeSpan.Zero && FindObstacle(status) is not null ? ExitCode.NotNow : ExitCode.Success;
+        });
+    }
+
+    private static async Task<StatusView> AskAsync(AdminListener listener, CancellationToken cancellation)
+    {
+        var status = await AdminClient.AskAsync(listener, HttpMethod.Get, StatusEndpoints.StatusPath, null, AdminJson.Default.StatusView, cancellation);
+        return listener.SessionPort == 0 || listener.SessionPort == new Uri(status.Instance.Address).Port
+            ? status
+            : throw new AdminRequestException($"the admin port belongs to another instance ({status.Instance.Address}). Is this one running?") { MayPass = true };
+    }
+
+    /// <summary>Why <c>--wait</c> goes on. An instance that was taken out of use is not waited for.</summary>
+    private static string? FindObstacle(StatusView status) =>
+        status.Health != StatusHealth.Healthy ? status.Summary
+        : status.Instance.IsInUse || status.Instance.Depooled is not null ? null
+        : NotReady;
+
+    internal static void Write(IAnsiConsole console, StatusView status)
+    {
+        console.Profile.Width = 80;
+        var color = status.Health switch { StatusHealth.Healthy => Color.Green, StatusHealth.Degraded => Color.Yellow, _ => Color.Red };
+        console.WriteLine(status.Health.ToString().ToUpperInvariant(), new Style(color, decoration: Decoration.Bold));
+        console.WriteLine(status.Summary);
+        console.WriteLine();
+        var addresses = status.Hosts.Select(host => host.Address.Length + 1).Append(AddressWidth).Max(); // an IPv6 address can be longer
+        var times = status.Hosts.Select(host => Time(host.Since).Length + 1).Append(0).Max();
+        foreach (var host in status.Hosts)
+        {
+            console.WriteLine($"{host.Address.PadRight(addresses)}{host.State,-11}{Time(host.Since).PadRight(times)}{host.Reason}".TrimEnd());
+        }
+
+        if (status.Embedded is { } disk)
+        {
+            console.WriteLine($"disk           {Size(disk.FreeBytes)} of {Size(disk.SizeBytes)} free");
+            console.WriteLine($"last backup    {(disk.LastBackup is null ? "never" : Time(disk.LastBackup))}");
+            console.WriteLine($"writes         {(disk.TakesWrites ? "accepted" : "refused")}");
+        }
+
+        var instance = status.Instance;
+        console.WriteLine($"this instance  {instance.Address}, version {instance.Version.Split('+')[0]}");
+        console.WriteLine($"started        {Time(instance.Started)}");
+        if (!instance.IsInUse)
+        {
+            console.WriteLine(instance.Depooled is { } depooled ? $"OUT OF USE     since {Time(depooled.Since)}: {depooled.Reason}" : $"NOT READY      {NotReady}");
+        }
+
+        foreach (var warning in status.Warnings)
+        {
+            console.WriteLine();
+            console.WriteLine($"warning: {warning}", new Style(Color.Yellow));
+        }
+    }
+
+    private static string Size(long bytes) => bytes < 10L << 30 ? Invariant($"{bytes >> 20} MiB") : Invariant($"{bytes >> 30} GiB");
+
+    private static string Time(DateTimeOffset? time) => time is { } at ? StopCheck.Time(at, TimeProvider.System.GetUtcNow()) : "";
+}

@@ -1,0 +1,154 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using System.Security.Cryptography;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Health;
+
+/// <summary>Writes, reads, compares and deletes an entry through each coordinator, once an interval.</summary>
+internal sealed class Canary
+{
+    private static readonly CanaryStep[] s_steps = Enum.GetValues<CanaryStep>();
+
+    // An entry that could not be deleted expires.
+    private static readonly SessionTtl s_ttl = new(600);
+
+    private readonly StoreChecks _checks;
+    private readonly TimeProvider _time;
+    private readonly Histogram<double> _duration;
+    private readonly ConcurrentDictionary<string, Results> _results = new(StringComparer.Ordinal);
+    private long _roundEnded;
+
+    public Canary(StoreChecks checks)
+    {
+        _checks = checks;
+        _time = checks.Time;
+        _roundEnded = _time.GetTimestamp();
+        var meter = checks.Meters.Create(RequestMetrics.MeterName);
+        _ = meter.CreateObservableCounter(
+            "holdfast_canary_runs", ReadRuns, "{run}", "Canaries through each coordinator by result, and the step that failed");
+        _ = meter.CreateObservableGauge(
+            "holdfast_canary_age_seconds", () => _time.GetElapsedTime(Volatile.Read(ref _roundEnded)).TotalSeconds, "s",
+            "How long ago the last round of canaries ended, whatever came of it");
+        _ = meter.CreateObservableGauge(
+            "holdfast_canary_interval_seconds", () => checks.Interval.TotalSeconds, "s", "How often a round of canaries is to begin");
+        _duration = meter.CreateHistogram(
+            "holdfast_canary_duration_seconds", "s", "Duration of a canary that succeeded: write, read back and delete",
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5] });
+    }
+
+    /// <summary>The coordinators through which the last two canaries failed. A single failure may be chance.</summary>
+    public CanaryReport Report()
+    {
+        var all = _results.ToArray();
+        var failures = all.Select(one => one.Value.Failure).OfType<CanaryFailure>();
+        return new(all.Length, [.. failures.OrderBy(failure => failure.Coordinator, StringComparer.Ordinal)]);
+    }
+
+    /// <summary>Runs until it is cancelled. The first round begins after one interval, when coordinators are connected.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        using PeriodicTimer timer = new(_checks.Interval, _time);
+        while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
+        {
+            var coordinators = _checks.Coordinators();
+            foreach (var gone in _results.Keys.Except(coordinators.Select(coordinator => coordinator.Name)))
+            {
+                _results.TryRemove(gone, out _);
+            }
+
+            await Task.WhenAll(coordinators.Select(coordinator => CheckAsync(coordinator.Name, coordinator.Store, stopping))).ConfigureAwait(false);
+            Volatile.Write(ref _roundEnded, _time.GetTimestamp());
+        }
+    }
+
+    /// <summary>One canary through one coordinator. The first step that fails ends it.</summary>
+    /// <returns>The step that failed, and the reason, which never holds a key or a value.</returns>
+    internal static async Task<(CanaryStep Failed, string? Reason)> CheckAsync(
+        ISessionStore store, SessionKey key, byte[] value, CancellationToken cancellationToken)
+    {
+        var step = CanaryStep.Write;
+        try
+        {
+            var written = await store.SetAsync(key, new ReadOnlySequence<byte>(value), s_ttl, cancellationToken).ConfigureAwait(false);
+            if (written.Status != StoreStatus.Ok)
+            {
+                return (step, written.Reason ?? written.Status.ToString());
+            }
+
+            step = CanaryStep.Read;
+            var read = await store.GetAsync(key, cancellationToken).ConfigureAwait(false);
+            if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
+            {
+                return (step, read.Reason ?? read.Status.ToString());
+            }
+
+            step = CanaryStep.Compare;
+            using var found = read.Value;
+            if (found is null || !found.Copy().SequenceEqual(value))
+            {
+                return (step, found is null ? "the entry is missing" : "the entry has another value");
+            }
+
+            step = CanaryStep.Delete;
+            var deleted = await store.DeleteAsync(key, cancellationToken).ConfigureAwait(false);
+            return deleted.Status == StoreStatus.Ok ? (CanaryStep.None, null) : (step, deleted.Reason ?? deleted.Status.ToString());
+        }
+        catch (Exception fault) when (!cancellationToken.IsCancellationRequested)
+        {
+            return (step, fault.GetType().Name); // its message may hold a key
+        }
+    }
+
+    private async Task CheckAsync(string coordinator, ISessionStore store, CancellationToken stopping)
+    {
+        var started = _time.GetTimestamp();
+        var (failed, reason) = await CheckAsync(store, _checks.Keys.Canary(coordinator), RandomNumberGenerator.GetBytes(32), stopping).ConfigureAwait(false);
+        var results = _results.GetOrAdd(coordinator, _ => new Results());
+        results.Runs[(int)failed]++;
+        if (failed != CanaryStep.None)
+        {
+            if (results.FailuresInARow++ == 0)
+            {
+                _checks.Logger.CanaryFails(coordinator, NameOf(failed), reason ?? "no reason given");
+            }
+            else
+            {
+                results.Failure = new(coordinator, NameOf(failed), reason ?? "no reason given");
+            }
+
+            return;
+        }
+
+        _duration.Record(_time.GetElapsedTime(started).TotalSeconds, new KeyValuePair<string, object?>("coordinator", coordinator));
+        if (results.FailuresInARow > 0)
+        {
+            _checks.Logger.CanarySucceeds(coordinator, results.FailuresInARow);
+            results.FailuresInARow = 0;
+            results.Failure = null;
+        }
+    }
+
+    /// <summary>Has every step of each coordinator, also those that never failed: an alert needs a series that exists.</summary>
+    private IEnumerable<Measurement<long>> ReadRuns() =>
+        from coordinator in _results
+        from step in s_steps
+        select new Measurement<long>(
+            coordinator.Value.Runs[(int)step],
+            new("coordinator", coordinator.Key), new("result", step == CanaryStep.None ? "ok" : "failed"), new("step", NameOf(step)));
+
+    private static string NameOf(CanaryStep step) => step.ToString().ToLowerInvariant();
+
+    /// <summary>The results through one coordinator. Only one canary at a time writes them.</summary>
+    private sealed class Results
+    {
+        public long[] Runs { get; } = new long[s_steps.Length];
+
+        public long FailuresInARow { get; set; }
+
+        /// <summary>The last failure, from the second one in a row.</summary>
+        public CanaryFailure? Failure { get; set; }
+    }
+}

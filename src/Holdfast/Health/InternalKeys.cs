@@ -1,0 +1,25 @@
+using System.Globalization;
+using System.Text;
+using Holdfast.Sessions;
+
+namespace Holdfast.Health;
+
+/// <summary>
+/// Keys of entries that the service itself writes. They start with NUL. Clients cannot read or change these entries, because requests with
+/// a NUL in the key are refused.
+/// </summary>
+/// <param name="process">Unique for each process, so that instances on the same cluster do not share entries.</param>
+internal sealed class InternalKeys(string process)
+{
+    public SessionKey Canary(string coordinator) => Create($"canary/{process}/{coordinator}");
+
+    public SessionKey Sentinel(long number) => Create(string.Create(CultureInfo.InvariantCulture, $"sentinel/{process}/{number}"));
+
+    /// <summary>The host of a data centre that was cleared to stop. All instances share this entry.</summary>
+    public static SessionKey HostStop(string dataCenter) => Create($"stop/{dataCenter}");
+
+    /// <summary>The time of the last backup of the embedded store.</summary>
+    public static SessionKey LastBackup => Create("backup");
+
+    private static SessionKey Create(string name) => new(Encoding.UTF8.GetBytes($"\0holdfast-{name}"));
+}

@@ -1,0 +1,139 @@
+using System.Buffers;
+using System.Diagnostics.Metrics;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Health;
+
+/// <summary>
+/// Finds out that acknowledged sessions are gone. Each round writes one session and reads older ones through the next coordinator.
+/// Three misses in a row are a loss: a single coordinator with stale data is none.
+/// </summary>
+internal sealed class SentinelSessions
+{
+    private const int ReadsPerRound = 10;
+    private const int MissesUntilLost = 3;
+
+    // The clocks of the storage may differ by this. A session that may have expired is not read.
+    private static readonly TimeSpan s_expiryMargin = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_minLife = TimeSpan.FromMinutes(10);
+    private static readonly byte[] s_value = "holdfast sentinel"u8.ToArray();
+
+    private readonly TimeSpan _life;
+    private readonly ISessionStore _store;
+    private readonly StoreChecks _checks;
+    private readonly TimeProvider _time;
+    private readonly Counter<long> _lost;
+    private readonly Counter<long> _reads;
+    private readonly List<Sentinel> _sentinels = [];
+    private long _answeredAt;
+    private int _round;
+
+    /// <param name="store">Writes the sessions, as it does for users.</param>
+    public SentinelSessions(ISessionStore store, StoreChecks checks)
+    {
+        _life = checks.Interval * 10 > s_minLife ? checks.Interval * 10 : s_minLife;
+        _store = store;
+        _checks = checks;
+        _time = checks.Time;
+        _answeredAt = _time.GetTimestamp();
+        var meter = checks.Meters.Create(RequestMetrics.MeterName);
+        _lost = meter.CreateCounter<long>(
+            "holdfast_session_loss_confirmed", "{session}", "Sentinel sessions that were acknowledged and gone before their time");
+        _reads = meter.CreateCounter<long>("holdfast_session_sentinel_reads", "{read}", "Reads of sentinel sessions by result");
+
+        // Alerts need series that exist.
+        _lost.Add(0);
+        CountRead("found", 0);
+        CountRead("missing", 0);
+        CountRead("unanswered", 0);
+        _ = meter.CreateObservableGauge(
+            "holdfast_session_sentinel_age_seconds", () => _time.GetElapsedTime(Volatile.Read(ref _answeredAt)).TotalSeconds, "s",
+            "How long ago the storage last said whether a sentinel session is there");
+        _ = meter.CreateObservableGauge(
+            "holdfast_session_sentinel_interval_seconds", () => checks.Interval.TotalSeconds, "s", "How often a sentinel session is to be written");
+    }
+
+    /// <summary>Runs until it is cancelled. The sessions it leaves expire.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        using PeriodicTimer timer = new(_checks.Interval, _time);
+        while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
+        {
+            _round++;
+            _sentinels.RemoveAll(MayHaveExpired);
+            var coordinators = _checks.Coordinators();
+            if (coordinators.Count > 0)
+            {
+                // Sessions that were missing are read first, to confirm or refute a loss soon. New sessions follow, and then the sessions
+                // with the oldest read.
+                var store = coordinators[_round % coordinators.Count].Store;
+                var due = _sentinels.OrderByDescending(sentinel => sentinel.Misses).ThenBy(sentinel => sentinel.ReadAt).Take(ReadsPerRound).ToList();
+                await Task.WhenAll(due.Select(sentinel => ReadAsync(store, sentinel, stopping))).ConfigureAwait(false);
+                _sentinels.RemoveAll(sentinel => sentinel.Misses == MissesUntilLost);
+            }
+
+            await WriteAsync(stopping).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReadAsync(ISessionStore store, Sentinel sentinel, CancellationToken stopping)
+    {
+        var status = StoreStatus.Unavailable;
+        try
+        {
+            var read = await store.GetAsync(sentinel.Key, stopping).ConfigureAwait(false);
+            read.Value?.Dispose();
+            status = read.Status;
+        }
+        catch (Exception) when (!stopping.IsCancellationRequested)
+        {
+            // No answer is no miss. Users' requests meet the same fault, and log it.
+        }
+
+        sentinel.ReadAt = _time.GetTimestamp();
+        if (status is not (StoreStatus.Ok or StoreStatus.NotFound) || MayHaveExpired(sentinel))
+        {
+            CountRead("unanswered");
+            return;
+        }
+
+        Volatile.Write(ref _answeredAt, sentinel.ReadAt);
+        CountRead(status == StoreStatus.Ok ? "found" : "missing");
+        sentinel.Misses = status == StoreStatus.Ok ? 0 : sentinel.Misses + 1;
+        if (sentinel.Misses == MissesUntilLost)
+        {
+            _lost.Add(1);
+            _checks.Logger.SessionLost(_time.GetElapsedTime(sentinel.WrittenAt).TotalSeconds, _life.TotalSeconds);
+        }
+    }
+
+    private async Task WriteAsync(CancellationToken stopping)
+    {
+        Sentinel sentinel = new(_checks.Keys.Sentinel(_round), _time.GetTimestamp());
+        try
+        {
+            var written = await _store.SetAsync(
+                sentinel.Key, new ReadOnlySequence<byte>(s_value), new SessionTtl((int)_life.TotalSeconds), stopping).ConfigureAwait(false);
+            if (written.Status == StoreStatus.Ok)
+            {
+                _sentinels.Add(sentinel);
+            }
+        }
+        catch (Exception) when (!stopping.IsCancellationRequested)
+        {
+            // Not acknowledged, so nothing can be lost.
+        }
+    }
+
+    private void CountRead(string result, int count = 1) => _reads.Add(count, new KeyValuePair<string, object?>("result", result));
+
+    private bool MayHaveExpired(Sentinel sentinel) => _time.GetElapsedTime(sentinel.WrittenAt) > _life - s_expiryMargin;
+
+    private sealed record Sentinel(SessionKey Key, long WrittenAt)
+    {
+        public long ReadAt { get; set; }
+
+        public int Misses { get; set; }
+    }
+}

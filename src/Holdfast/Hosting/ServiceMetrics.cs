@@ -1,0 +1,60 @@
+using System.Diagnostics.Metrics;
+using System.Security.Cryptography.X509Certificates;
+using Holdfast.Configuration;
+using Holdfast.Health;
+using Holdfast.Telemetry;
+using Holdfast.Telemetry.Logging;
+
+namespace Holdfast.Hosting;
+
+/// <summary>Metrics of the service as a whole: the build, the readiness, the log and the certificates.</summary>
+internal static class ServiceMetrics
+{
+    public static void Register(
+        IMeterFactory meters,
+        ServiceHealth health,
+        ConsoleLoggerProvider log,
+        ServerCertificate? certificate,
+        CassandraOptions? cassandra)
+    {
+        var meter = meters.Create(RequestMetrics.MeterName);
+        KeyValuePair<string, object?>[] build =
+        [
+            new("version", BuildInfo.Version),
+            new("build_date", BuildInfo.Date),
+            new("build_host", BuildInfo.Host),
+            new("go_version", BuildInfo.Runtime),
+        ];
+        _ = meter.CreateObservableGauge("kask_build_info", () => new Measurement<int>(1, build), null, "Build information");
+        _ = meter.CreateObservableGauge("holdfast_ready", () => health.IsInUse ? 1 : 0, null, "1 while the service asks for requests.");
+        _ = meter.CreateObservableGauge(
+            "holdfast_depooled", () => new Measurement<int>(health.DepoolReason is null ? 0 : 1, [new("reason", health.DepoolReason ?? "")]), null,
+            "1 while an operator keeps the instance out of use.");
+        _ = meter.CreateObservableGauge("holdfast_storage_ready", () => health.IsStorageReady ? 1 : 0, null, "1 when the storage answered when last asked.");
+        LogLevel[] levels = [LogLevel.Debug, LogLevel.Information, LogLevel.Warning, LogLevel.Error, LogLevel.Critical];
+        _ = meter.CreateObservableCounter(
+            "holdfast_log_messages_total",
+            () => levels.Select(level => new Measurement<long>(log.Count(level), [new("level", JsonLogFormatter.Name(level))])),
+            null, "Log messages by level, including those that repetition kept from being written.");
+
+        // The Cassandra client reads its certificates only at the start.
+        (string Setting, DateTime Expiry)[] fixedExpiries =
+            [.. ReadExpiry("cassandra.tls.ca", cassandra?.TlsCaPath), .. ReadExpiry("cassandra.tls.cert", cassandra?.TlsCertificatePath)];
+        _ = meter.CreateObservableGauge(
+            "holdfast_certificate_expiry_timestamp_seconds",
+            () => fixedExpiries.Concat(certificate?.Expiries ?? []).Select(one =>
+                new Measurement<double>(new DateTimeOffset(one.Expiry).ToUnixTimeSeconds(), [new("setting", one.Setting)])),
+            null, "When the certificate in use expires, as a Unix time.");
+    }
+
+    private static IEnumerable<(string Setting, DateTime Expiry)> ReadExpiry(string setting, string? path)
+    {
+        X509Certificate2Collection certificates = [];
+        if (path is not null)
+        {
+            certificates.ImportFromPemFile(path);
+        }
+
+        return certificates.Count == 0 ? [] : [(setting, certificates.Min(one => one.NotAfter))];
+    }
+}
