@@ -2,8 +2,10 @@ using System.CommandLine;
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Net;
+using Holdfast.Configuration;
 using Holdfast.Cql;
 using Holdfast.CqlLoop;
+using Holdfast.Engines.Cassandra;
 using Holdfast.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry.Metrics;
@@ -29,7 +31,7 @@ var command = new RootCommand("Prepared reads through the CQL client, in kask.va
 command.SetAction(async parsed =>
 {
     // As the service sets itself up for a cluster.
-    SocketThreading.Choose(new Holdfast.Configuration.HoldfastOptions { Storage = { Engine = Holdfast.Configuration.StorageEngine.Cassandra } });
+    SocketThreading.Choose(new CassandraEngine(new HoldfastOptions(), TimeProvider.System));
     var read = new CqlStatement("get", "SELECT value FROM kask.values WHERE key = ?", ConsistencyLevel.LocalQuorum);
     var options = new CqlClusterOptions
     {

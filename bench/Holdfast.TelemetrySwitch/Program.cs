@@ -1,4 +1,5 @@
 using Holdfast.Configuration;
+using Holdfast.Engines;
 using Holdfast.Hosting;
 using Holdfast.TelemetrySwitch;
 
@@ -15,10 +16,10 @@ foreach (var (word, file) in hosts)
     }
 
     var options = configuration.Options;
-    SocketThreading.Choose(options);
+    var engine = EngineChoice.For(options, TimeProvider.System);
+    SocketThreading.Choose(engine);
     Eyes.Set(options, word);
-    var server = new HoldfastServer(
-        options, services => StoreFactory.Open(options, TimeProvider.System, services), TimeProvider.System, logOutput: Stream.Null);
+    var server = new HoldfastServer(options, engine, TimeProvider.System, logOutput: Stream.Null);
     await server.StartAsync(CancellationToken.None);
     servers.Add(server);
 }

@@ -2,9 +2,9 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Holdfast.Engines.Features;
 using Holdfast.Health;
 using Holdfast.Http;
-using Holdfast.Maintenance;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;
@@ -13,6 +13,8 @@ namespace Holdfast.Admin;
 internal sealed record AdminError(string Title, int Status, string Detail)
 {
     public static AdminError BadRequest(string detail) => new("Bad request", StatusCodes.Status400BadRequest, detail);
+
+    public static AdminError NotImplemented(string detail) => new("Not implemented", StatusCodes.Status501NotImplemented, detail);
 }
 
 /// <summary>Reads requests and writes answers of the admin endpoints, as JSON. Errors are problem documents.</summary>
@@ -78,9 +80,9 @@ internal sealed class AdminGuard(string listenAddress, Func<HttpContext, bool> i
     /// <summary>The same endpoint behind this check.</summary>
     public AdminEndpoint Protect(AdminEndpoint endpoint) => endpoint with
     {
-        HandleAsync = (context, store) => FindRefusal(context) is { } refusal
+        HandleAsync = context => FindRefusal(context) is { } refusal
             ? AdminHttp.RefuseAsync(context, new AdminError("Forbidden", StatusCodes.Status403Forbidden, refusal))
-            : endpoint.HandleAsync(context, store),
+            : endpoint.HandleAsync(context),
     };
 
     private string? FindRefusal(HttpContext context) =>

@@ -1,29 +1,25 @@
-using System.Buffers;
-using System.Globalization;
-using System.Text;
 using System.Text.Json.Serialization;
-using Holdfast.Embedded;
-using Holdfast.Health;
+using Holdfast.Engines;
+using Holdfast.Engines.Features;
 using Holdfast.Http;
-using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;
 
 /// <summary>POST /admin/backup on the Unix socket: copies the running store to a folder, and answers when the backup is complete.</summary>
-internal sealed class BackupEndpoint(TimeProvider time)
+internal sealed class BackupEndpoint(IEngine engine)
 {
     public const string Path = "/admin/backup";
 
     private int _running;
 
-    public static AdminEndpoint Create(TimeProvider time) => new("POST", Path, new BackupEndpoint(time).HandleAsync);
+    public static AdminEndpoint Create(IEngine engine) => new("POST", Path, new BackupEndpoint(engine).HandleAsync);
 
-    private async Task HandleAsync(HttpContext context, ISessionStore store)
+    private async Task HandleAsync(HttpContext context)
     {
-        if (store is not EmbeddedSessionStore embedded)
+        if (engine.GetFeature<IBackup>() is not { } backup)
         {
-            await AdminHttp.RefuseAsync(context, new("Not implemented", StatusCodes.Status501NotImplemented, "Only the embedded store is backed up this way."));
+            await AdminHttp.RefuseAsync(context, AdminError.NotImplemented("Only the embedded store is backed up this way."));
         }
         else if (await AdminHttp.ReadAsync(context, AdminJson.Default.BackupRequest, """{"directory": "/an/absolute/path"}""") is { } request)
         {
@@ -31,17 +27,15 @@ internal sealed class BackupEndpoint(TimeProvider time)
                     ? AdminHttp.RefuseAsync(context, AdminError.BadRequest("'directory' must be an absolute path on the server's machine."))
                 : Interlocked.Exchange(ref _running, 1) != 0
                     ? AdminHttp.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, "A backup is running already; one at a time."))
-                : BackUpAsync(context, embedded, request));
+                : BackUpAsync(context, backup, request));
         }
     }
 
-    private async Task BackUpAsync(HttpContext context, EmbeddedSessionStore store, BackupRequest request)
+    private async Task BackUpAsync(HttpContext context, IBackup backup, BackupRequest request)
     {
         try
         {
-            await store.BackupAsync(System.IO.Path.GetFullPath(request.Directory), new Progress<BackupProgress>(), context.RequestAborted);
-            var now = Encoding.UTF8.GetBytes(time.GetUtcNow().ToString("O", CultureInfo.InvariantCulture));
-            _ = await store.SetAsync(InternalKeys.LastBackup, new ReadOnlySequence<byte>(now), default, CancellationToken.None); // only for 'holdfast status'
+            await backup.BackUpAsync(System.IO.Path.GetFullPath(request.Directory), context.RequestAborted);
             await AdminHttp.AnswerAsync(context, request, AdminJson.Default.BackupRequest);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -1,12 +1,8 @@
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
-using Holdfast.Cassandra;
 using Holdfast.Configuration;
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
+using Holdfast.Engines;
+using Holdfast.Engines.Features;
 using Holdfast.Http;
-using Holdfast.Maintenance;
-using Holdfast.Sessions;
 
 namespace Holdfast.Admin;
 
@@ -24,143 +20,92 @@ internal static class CoordinatorEndpoints
     /// <summary>One decision at a time. Otherwise two operators could take out two hosts at once.</summary>
     private static readonly SemaphoreSlim s_deciding = new(1);
 
-    public static IReadOnlyList<AdminEndpoint> Create(TimeProvider time) =>
+    public static IReadOnlyList<AdminEndpoint> Create(IEngine engine) =>
     [
-        new("GET", Path, (context, store) => WithCluster(context, store, sessions => ShowAsync(context, sessions.Cluster, time))),
-        Post(DrainPath, AdminJson.Default.CoordinatorRequest, AddressExample, async (context, store, request) =>
-        {
-            var answer = await DecideAsync(store, time, async stops =>
-                await stops.AskAsync(request.Address, claim: false, context.RequestAborted) is { Verdict: not StopVerdict.Yes } no ? no
-                : store.Cluster.Drain(request.Address) ? new(StopVerdict.Yes, "") : new(StopVerdict.No, "no coordinator has this address."), context.RequestAborted);
-            await (answer.Verdict == StopVerdict.Yes
-                ? ShowAsync(context, store.Cluster, time)
-                : AdminHttp.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, $"{request.Address} is not drained: {answer.Reason}")));
-        }),
-        Post(UndrainPath, AdminJson.Default.CoordinatorRequest, AddressExample, (context, store, request) => store.Cluster.Undrain(request.Address)
-            ? ShowAsync(context, store.Cluster, time)
-            : AdminHttp.RefuseAsync(context, new("Not found", StatusCodes.Status404NotFound, $"No coordinator has this address; GET {Path} lists them."))),
-        Post(ModePath, AdminJson.Default.HealthModeRequest, """{"mode": "act"} or {"mode": "observe"}""", (context, store, request) =>
-        {
-            store.Cluster.Observe = request.Mode == HealthMode.Observe;
-            return ShowAsync(context, store.Cluster, time);
-        }),
-        Post(StopPath, AdminJson.Default.StopRequest, """{"host": "10.0.0.1"}""", async (context, store, request) =>
-        {
-            var answer = await DecideAsync(store, time, stops => request.Withdraw
-                ? stops.WithdrawAsync(request.Host, context.RequestAborted)
-                : stops.AskAsync(request.Host, claim: true, context.RequestAborted), context.RequestAborted);
-            await AdminHttp.AnswerAsync(context, answer, AdminJson.Default.StopAnswer);
-        }),
+        new("GET", Path, With<ICoordinators>(engine, ShowAsync)),
+        new("POST", DrainPath, With<ICoordinators>(engine, DrainAsync)),
+        new("POST", UndrainPath, With<ICoordinators>(engine, UndrainAsync)),
+        new("POST", ModePath, With<ICoordinators>(engine, SetModeAsync)),
+        new("POST", StopPath, With<IHostStops>(engine, AnswerStopAsync)),
     ];
 
-    private static AdminEndpoint Post<T>(string path, JsonTypeInfo<T> type, string example, Func<HttpContext, CassandraSessionStore, T, Task> act)
-        where T : class => new("POST", path, (context, store) => WithCluster(context, store, async sessions =>
+    private static RequestDelegate With<TFeature>(IEngine engine, Func<HttpContext, TFeature, Task> act)
+        where TFeature : class => context =>
         {
-            if (await AdminHttp.ReadAsync(context, type, example) is { } request)
+            if (engine.GetFeature<TFeature>() is { } feature)
             {
-                await act(context, sessions, request);
+                return act(context, feature);
             }
-        }));
 
-    private static Task WithCluster(HttpContext context, ISessionStore store, Func<CassandraSessionStore, Task> act) =>
-        store is CassandraSessionStore sessions ? act(sessions)
-        : AdminHttp.RefuseAsync(context, new(
-            "Not implemented", StatusCodes.Status501NotImplemented, "The embedded store has no coordinators; storage.engine is not cassandra."));
+            var name = char.ToUpperInvariant(engine.Name[0]) + engine.Name[1..];
+            var refusal = AdminError.NotImplemented($"{name} has no coordinators; storage.engine is not cassandra.");
+            return AdminHttp.RefuseAsync(context, refusal);
+        };
+
+    private static Task ShowAsync(HttpContext context, ICoordinators coordinators) =>
+        AdminHttp.AnswerAsync(context, coordinators.Read(), AdminJson.Default.ClusterView);
+
+    private static async Task DrainAsync(HttpContext context, ICoordinators coordinators)
+    {
+        if (await AdminHttp.ReadAsync(context, AdminJson.Default.CoordinatorRequest, AddressExample) is not { } request)
+        {
+            return;
+        }
+
+        var answer = await DecideAsync(coordinators.DrainAsync, request.Address, context.RequestAborted);
+        await (answer.Verdict == StopVerdict.Yes
+            ? ShowAsync(context, coordinators)
+            : AdminHttp.RefuseAsync(
+                context, new("Conflict", StatusCodes.Status409Conflict, $"{request.Address} is not drained: {answer.Reason}")));
+    }
+
+    private static async Task UndrainAsync(HttpContext context, ICoordinators coordinators)
+    {
+        if (await AdminHttp.ReadAsync(context, AdminJson.Default.CoordinatorRequest, AddressExample) is not { } request)
+        {
+            return;
+        }
+
+        await (coordinators.Undrain(request.Address)
+            ? ShowAsync(context, coordinators)
+            : AdminHttp.RefuseAsync(
+                context, new("Not found", StatusCodes.Status404NotFound, $"No coordinator has this address; GET {Path} lists them.")));
+    }
+
+    private static async Task SetModeAsync(HttpContext context, ICoordinators coordinators)
+    {
+        const string Example = """{"mode": "act"} or {"mode": "observe"}""";
+        if (await AdminHttp.ReadAsync(context, AdminJson.Default.HealthModeRequest, Example) is { } request)
+        {
+            coordinators.SetMode(request.Mode);
+            await ShowAsync(context, coordinators);
+        }
+    }
+
+    private static async Task AnswerStopAsync(HttpContext context, IHostStops stops)
+    {
+        if (await AdminHttp.ReadAsync(context, AdminJson.Default.StopRequest, """{"host": "10.0.0.1"}""") is { } request)
+        {
+            var answer = await DecideAsync(
+                request.Withdraw ? stops.WithdrawAsync : stops.ClearAsync, request.Host, context.RequestAborted);
+            await AdminHttp.AnswerAsync(context, answer, AdminJson.Default.StopAnswer);
+        }
+    }
 
     private static async Task<StopAnswer> DecideAsync(
-        CassandraSessionStore store, TimeProvider time, Func<HostStops, Task<StopAnswer>> decide, CancellationToken cancellation)
+        Func<string, CancellationToken, Task<StopAnswer>> decide, string host, CancellationToken cancellation)
     {
         await s_deciding.WaitAsync(cancellation);
         try
         {
-            return await decide(new HostStops(store, time));
+            return await decide(host, cancellation);
         }
         finally
         {
             s_deciding.Release();
         }
     }
-
-    private static Task ShowAsync(HttpContext context, CqlCluster cluster, TimeProvider time)
-    {
-        var now = time.GetUtcNow();
-        var all = cluster.Coordinators();
-        var names = all.ToDictionary(coordinator => coordinator.Host, coordinator => coordinator.Address);
-        return AdminHttp.AnswerAsync(
-            context,
-            new ClusterView(
-                cluster.LocalDataCenter,
-                cluster.DataCenterInUse,
-                cluster.Topology?.DataCenters ?? [],
-                cluster.Observe ? HealthMode.Observe : HealthMode.Act,
-                cluster.CanServe,
-                cluster.ClockOffset?.TotalSeconds,
-                [.. all.OrderBy(one => one.Address, StringComparer.Ordinal).Select(one => View(one, now, id => names.GetValueOrDefault(id) ?? id.ToString()))]),
-            AdminJson.Default.ClusterView);
-    }
-
-    private static CoordinatorView View(CoordinatorStatus coordinator, DateTimeOffset now, Func<HostId, string> nameOf) => new(
-        coordinator.Host.ToString(),
-        coordinator.Address,
-        coordinator.DataCenter,
-        coordinator.Rack,
-        coordinator.ReleaseVersion,
-        coordinator.State.ToString(),
-        now - coordinator.StateFor,
-        coordinator.LastTransition?.Reason.ToString(),
-        coordinator.LastTransition?.Evidence is { } evidence
-            ? new(evidence.Level.ToString(), evidence.Required, evidence.Alive, evidence.ContradictedBy is { } by ? nameOf(by) : null,
-                evidence.Count, evidence.Within.TotalSeconds)
-            : null,
-        coordinator.Weight,
-        coordinator.Latency.TotalSeconds,
-        coordinator.InFlight,
-        coordinator.Orphans,
-        coordinator.Served,
-        coordinator.Failed,
-        coordinator.ServedAsLastResort,
-        coordinator.FailedAsLastResort,
-        coordinator is { LastContradiction: { } last, ContradictedFor: { } ago }
-            ? new(now - ago, last.Kind.ToString(), last.Level.ToString(), last.Required, last.Alive, nameOf(last.By))
-            : null,
-        coordinator.State == CoordinatorState.Up ? null : coordinator.Trouble);
 }
-
-internal sealed record ClusterView(
-    string? LocalDataCenter,
-    string? DataCenterInUse,
-    IReadOnlyList<string> DataCenters,
-    HealthMode Mode,
-    bool Serves,
-    double? ClockOffsetSeconds,
-    IReadOnlyList<CoordinatorView> Coordinators);
-
-/// <summary>One coordinator: the state, the reason and evidence for the last change, and the current traffic.</summary>
-internal sealed record CoordinatorView(
-    string Host,
-    string Address,
-    string DataCenter,
-    string Rack,
-    string Version,
-    string State,
-    DateTimeOffset? Since,
-    string? Reason,
-    EvidenceView? Evidence,
-    double Weight,
-    double LatencySeconds,
-    int InFlight,
-    int Orphans,
-    long Served,
-    long Failed,
-    long ServedAsLastResort,
-    long FailedAsLastResort,
-    ContradictionView? LastContradiction,
-    string? Trouble);
-
-internal sealed record EvidenceView(string Level, int Required, int Alive, string? ContradictedBy, int Count, double WithinSeconds);
-
-/// <summary>The last request that failed on this coordinator and then succeeded on another one.</summary>
-internal sealed record ContradictionView(DateTimeOffset At, string Kind, string Level, int Required, int Alive, string By);
 
 /// <summary>Selects a coordinator by its address, with or without the port.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]

@@ -1,11 +1,11 @@
-using Holdfast.Cassandra;
+using Holdfast.Engines;
 using Holdfast.Health;
 
 namespace Holdfast.Admin;
 
 /// <summary>Problems that the states of the hosts do not show.</summary>
 /// <param name="WriteProblem">Why the writes of users fail; null if they do not.</param>
-internal sealed record StatusFindings(string? WriteProblem, IReadOnlyList<ClusterWarning> Warnings, CanaryReport Canaries)
+internal sealed record StatusFindings(string? WriteProblem, IReadOnlyList<EngineWarning> Warnings, CanaryReport Canaries)
 {
     /// <summary>
     /// Adds the warnings. A problem that hurts users now also makes the state degraded, and becomes the summary.

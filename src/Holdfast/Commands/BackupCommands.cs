@@ -1,8 +1,7 @@
 using System.CommandLine;
 using Holdfast.Admin;
-using Holdfast.Configuration;
-using Holdfast.Embedded;
-using Holdfast.Embedded.Backup;
+using Holdfast.Engines;
+using Holdfast.Engines.Features;
 using Spectre.Console;
 
 namespace Holdfast.Commands;
@@ -43,27 +42,29 @@ internal static class BackupCommands
 
     private static async Task<int> RestoreAsync(Terminal terminal, string directory, string? file, CancellationToken cancellation)
     {
-        if (ConfigCommand.Load(terminal, file, needsSecrets: false) is not { Options.Storage: var storage })
+        if (ConfigCommand.Load(terminal, file, needsSecrets: false) is not { Options: var options })
         {
             return ExitCode.BadConfiguration;
         }
 
-        if (storage.Engine != StorageEngine.Embedded)
+        var engine = EngineChoice.For(options, TimeProvider.System);
+        if (engine.GetFeature<IRestore>() is not { } restore)
         {
             return terminal.Fail(
-                $"{file ?? "the environment"} keeps sessions in Cassandra, so there is no folder to restore into: a backup is of the embedded store, "
-                + "and Cassandra's own tools restore a cluster. Name another file with --config, or set storage.engine to embedded.",
+                $"{file ?? "the environment"} keeps sessions in {engine.Name}, so there is no folder to restore into: "
+                + $"a backup is of the embedded store, and {engine.Name}'s own tools restore a cluster. "
+                + "Name another file with --config, or set storage.engine to embedded.",
                 ExitCode.BadConfiguration);
         }
 
-        var target = Path.GetFullPath(storage.Embedded.Path);
+        var target = restore.Target;
         try
         {
-            await StoreBackup.RestoreAsync(directory, storage.Embedded, cancellation);
+            await restore.RestoreAsync(directory, cancellation);
             terminal.Output.MarkupLineInterpolated($"[green]restored[/] {directory} to {target}");
             return ExitCode.Success;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or StoreOpenException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             return terminal.Fail(failure.Message, ExitCode.Failure);
         }

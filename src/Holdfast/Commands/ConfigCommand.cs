@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Access;
 using Holdfast.Configuration;
+using Holdfast.Engines;
 using Holdfast.Hosting;
 using Spectre.Console;
 
@@ -75,7 +76,7 @@ internal static class ConfigCommand
             Print(terminal, configuration.OutOfReach.Order(StringComparer.Ordinal).Select(setting =>
                 $"not checked: {configuration.SourceOf(setting).Place}: {setting}: "
                     + "a credential of systemd is available only inside the unit"));
-            var errors = StartFiles.Check(configuration).ToList();
+            var errors = StartFiles.Check(configuration, EngineChoice.For(configuration.Options, TimeProvider.System)).ToList();
             Print(terminal, errors);
             if (!CheckAccessFile(terminal, configuration) || errors.Count > 0)
             {

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Holdfast.Admin;
-using Holdfast.Maintenance;
+using Holdfast.Engines.Features;
 using Spectre.Console;
 
 namespace Holdfast.Commands;
@@ -12,15 +12,37 @@ internal static class OkToStopCommand
     {
         Argument<string> host = new("HOST") { Description = "The address or the name of the Cassandra host." };
         var wait = WaitOption.Create("Asks again for up to this time, until the answer is yes.");
-        Option<bool> withdraw = new("--withdraw") { Description = "Takes back an earlier yes, because the host will not restart." };
-        Command command = new("ok-to-stop", "Answers yes if a Cassandra host may stop now. Then no other host gets a yes until this one is back.") { host, wait, withdraw };
+        Option<bool> withdraw = new("--withdraw")
+        {
+            Description = "Takes back an earlier yes, because the host will not restart.",
+        };
+        Command command = new(
+            "ok-to-stop",
+            "Answers yes if a Cassandra host may stop now. Then no other host gets a yes until this one is back."
+        )
+        {
+            host,
+            wait,
+            withdraw,
+        };
         return AdminListener.Attach(terminal, command, changes: true, async (listener, parsed, cancellation) =>
         {
             StopRequest question = new(parsed.GetRequiredValue(host), parsed.GetValue(withdraw));
             var answer = await WaitOption.AskAsync(
                 parsed.GetValue(wait),
-                () => AdminClient.PostAsync(listener, CoordinatorEndpoints.StopPath, question, AdminJson.Default.StopRequest, AdminJson.Default.StopAnswer, cancellation),
-                answer => answer.Verdict is StopVerdict.NotNow or StopVerdict.Unknown ? answer.Reason : null, terminal.ReportWaiting, cancellation);
+                () =>
+                    AdminClient.PostAsync(
+                        listener,
+                        CoordinatorEndpoints.StopPath,
+                        question,
+                        AdminJson.Default.StopRequest,
+                        AdminJson.Default.StopAnswer,
+                        cancellation
+                    ),
+                answer => answer.Verdict is StopVerdict.NotNow or StopVerdict.Unknown ? answer.Reason : null,
+                terminal.ReportWaiting,
+                cancellation
+            );
             foreach (var warning in answer.Warnings)
             {
                 terminal.Error.MarkupLineInterpolated($"[yellow]warning:[/] {warning}");

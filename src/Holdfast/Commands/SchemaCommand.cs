@@ -1,11 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Holdfast.Cassandra;
-using Holdfast.Configuration;
-using Holdfast.Cql;
-using Holdfast.Hosting;
-using Microsoft.Extensions.Logging.Abstractions;
+using Holdfast.Engines;
+using Holdfast.Engines.Features;
 using Spectre.Console;
 
 namespace Holdfast.Commands;
@@ -16,17 +13,15 @@ namespace Holdfast.Commands;
 internal static class SchemaCommand
 {
     private const int FactorMax = 100;
-    private static readonly TimeSpan s_reachMin = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan s_applyMax = TimeSpan.FromMinutes(2);
 
     public static Command Create(Terminal terminal)
     {
         var schema = Create(
             terminal, "schema", "Prints the keyspace and the table as CQL.",
             "How often the keyspace is replicated in a data centre; three times in cassandra.local_dc when not given.", isRequired: false,
-            (_, cassandra, given, _) =>
+            (tables, given, _) =>
             {
-                foreach (string statement in Statements(cassandra, given.Length > 0 ? given : [new(cassandra.LocalDataCenter ?? "datacenter1", 3)]))
+                foreach (string statement in tables.Statements(given))
                 {
                     terminal.Output.WriteLine($"{statement};");
                 }
@@ -36,13 +31,13 @@ internal static class SchemaCommand
         schema.Add(Create(
             terminal, "apply", "Creates the keyspace and the table where they are missing; changes nothing that is there.",
             "How often the keyspace is replicated in a data centre; once for each.", isRequired: true,
-            (options, cassandra, dataCenters, cancellation) => ApplyAsync(terminal, options, cassandra, dataCenters, cancellation)));
+            (tables, dataCenters, cancellation) => ApplyAsync(terminal, tables, dataCenters, cancellation)));
         return schema;
     }
 
     private static Command Create(
         Terminal terminal, string name, string description, string dataCenterDescription, bool isRequired,
-        Func<HoldfastOptions, CassandraOptions, KeyValuePair<string, int>[], CancellationToken, Task<int>> run)
+        Func<ISchema, KeyValuePair<string, int>[], CancellationToken, Task<int>> run)
     {
         var file = ConfigCommand.FileOption();
         Option<KeyValuePair<string, int>[]> dataCenters = new("--dc")
@@ -55,56 +50,23 @@ internal static class SchemaCommand
         };
         Command command = new(name, description) { file, dataCenters };
         command.SetAction(async (parsed, cancellation) => ConfigCommand.Load(terminal, parsed.GetValue(file)) is { Options: var options }
-            ? await run(options, options.Cassandra ?? new CassandraOptions(), parsed.GetValue(dataCenters) ?? [], cancellation)
+            ? await run(EngineChoice.SchemaFor(options, TimeProvider.System), parsed.GetValue(dataCenters) ?? [], cancellation)
             : ExitCode.BadConfiguration);
         return command;
     }
 
     private static async Task<int> ApplyAsync(
-        Terminal terminal, HoldfastOptions options, CassandraOptions cassandra, KeyValuePair<string, int>[] dataCenters, CancellationToken cancellation)
+        Terminal terminal, ISchema schema, KeyValuePair<string, int>[] dataCenters, CancellationToken cancellation)
     {
-        await using CqlCluster cluster = new(StoreFactory.Cluster(options, cassandra), [], TimeProvider.System, NullLoggerFactory.Instance, null);
-        cluster.Start();
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-
-        // Connecting, the login and reading the topology may each take the time to connect.
-        var patience = cassandra.ConnectTimeout * 3 > s_reachMin ? cassandra.ConnectTimeout * 3 : s_reachMin;
-        either.CancelAfter(patience);
-        SchemaResult result;
-        try
+        var answer = await schema.ApplyAsync(dataCenters, cancellation);
+        if (!answer.IsReady)
         {
-            // A data centre that the cluster does not have would get a keyspace that stores nothing there: said before anything is created.
-            await SchemaInstaller.ReachAsync(cluster, TimeProvider.System, either.Token);
-            if (dataCenters.Select(pair => pair.Key).Except(cluster.Topology!.DataCenters).ToList() is { Count: > 0 } unknown)
-            {
-                return terminal.Fail(
-                    $"the cluster has no data centre {string.Join(", ", unknown)}; it has {string.Join(", ", cluster.Topology.DataCenters)}.",
-                    ExitCode.Failure);
-            }
-
-            patience += s_applyMax;
-            either.CancelAfter(patience);
-            result = await SchemaInstaller.InstallAsync(cluster, Statements(cassandra, dataCenters), TimeProvider.System, either.Token);
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            return terminal.Fail($"not done within {patience.TotalSeconds:0} s: {cluster.DescribeUnreachable()}", ExitCode.Failure);
+            return terminal.Fail(answer.Text, ExitCode.Failure);
         }
 
-        if (result.Problem is { } problem)
-        {
-            return terminal.Fail(problem, ExitCode.Failure);
-        }
-
-        var agreement = result.HostsBehind.Count == 0
-            ? "and every node agrees on the schema"
-            : $"but not yet on {string.Join(", ", result.HostsBehind)}. A host that is down gets the schema when it starts";
-        terminal.Output.MarkupLineInterpolated($"[green]ready[/] {cassandra.Keyspace}.{cassandra.Table} is there, {agreement}");
+        terminal.Output.MarkupLineInterpolated($"[green]ready[/] {answer.Text}");
         return ExitCode.Success;
     }
-
-    private static string[] Statements(CassandraOptions cassandra, IReadOnlyCollection<KeyValuePair<string, int>> dataCenters) =>
-        [SchemaText.Keyspace(cassandra.Keyspace, dataCenters), SchemaText.Table(cassandra.Keyspace, cassandra.Table)];
 
     private static KeyValuePair<string, int>[] Parse(ArgumentResult result)
     {

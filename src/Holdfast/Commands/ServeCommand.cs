@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using Holdfast.Admin;
 using Holdfast.Configuration;
+using Holdfast.Engines;
 using Holdfast.Hosting;
 using Holdfast.Http;
 using Spectre.Console;
@@ -60,8 +61,9 @@ internal static class ServeCommand
         }
 
         var options = configuration.Options;
-        SocketThreading.Choose(options);
         var clock = TimeProvider.System;
+        var engine = EngineChoice.For(options, clock);
+        SocketThreading.Choose(engine);
 
         // Signals are handled from here on. A SIGTERM while the store is being opened must end the service cleanly.
         using var signals = new ProcessSignals();
@@ -76,8 +78,8 @@ internal static class ServeCommand
             options.Service.IsLogText = file is null && terminal.IsOutputWatched;
 
             // The constructor resolves names and reads certificates. StartAsync binds the ports and opens the store.
-            AdminEndpoint[] actions = [BackupEndpoint.Create(clock), .. CoordinatorEndpoints.Create(clock)];
-            server = new HoldfastServer(options, services => StoreFactory.Open(options, clock, services), clock, actions);
+            AdminEndpoint[] actions = [BackupEndpoint.Create(engine), .. CoordinatorEndpoints.Create(engine)];
+            server = new HoldfastServer(options, engine, clock, actions);
             signals.Reload = server.Reload;
             await server.StartAsync(cancellation);
         }
@@ -92,23 +94,22 @@ internal static class ServeCommand
         }
 
         await using var started = server;
-        PrintWelcome(terminal.Error, started, options, file, await started.FindStorageProblemAsync(cancellation));
+        PrintWelcome(terminal.Error, started, options, engine, file, await started.FindStorageProblemAsync(cancellation));
         await started.RunAsync(signals, cancellation);
         return ExitCode.Success;
     }
 
     /// <summary>Prints the addresses, the storage and some example requests after the start.</summary>
-    private static void PrintWelcome(IAnsiConsole console, HoldfastServer server, HoldfastOptions options, string? file, string? storageProblem)
+    private static void PrintWelcome(
+        IAnsiConsole console, HoldfastServer server, HoldfastOptions options, IEngine engine, string? file,
+        string? storageProblem)
     {
-        var embedded = options.Storage.Embedded;
         var configuration = file ?? "built-in ('holdfast config show' prints it)";
         var example = $"{Trimmed(server.Address)}{options.Service.BaseUri}greeting";
         var flags = (server.Address.Scheme == "https" ? "-k " : "") + (options.AccessFile is null ? "" : "-H 'Authorization: Bearer TOKEN' ");
 
         console.MarkupLineInterpolated($"[green]Holdfast {BuildInfo.Version.Split('+')[0]}[/] serves sessions on [bold]{Trimmed(server.Address)}{options.Service.BaseUri}[/]");
-        console.MarkupLineInterpolated(options.Storage.Engine == StorageEngine.Embedded
-            ? $"  data           {Path.GetFullPath(embedded.Path)} (durability: {embedded.Durability.ToString().ToLowerInvariant()})"
-            : (FormattableString)$"  data           Cassandra, {options.Cassandra!.Keyspace}.{options.Cassandra.Table} by way of {string.Join(", ", options.Cassandra.Hosts)}");
+        console.MarkupLineInterpolated($"  data           {engine.Describe()}");
         console.MarkupLineInterpolated($"  configuration  {configuration}");
         if (server.AdminAddress is { } admin)
         {

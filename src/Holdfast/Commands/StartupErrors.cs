@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using Holdfast.Configuration;
-using Holdfast.Embedded;
 using Microsoft.AspNetCore.Connections;
 
 namespace Holdfast.Commands;
@@ -11,15 +10,19 @@ internal static class StartupErrors
     /// <summary>Returns null for all other failures. These are bugs, and their exceptions are shown unchanged.</summary>
     public static string? Explain(Exception failure, HoldfastOptions options)
     {
-        var addresses = $"{options.Service.ListenAddress}:{options.Service.ListenPort} or {options.Admin.ListenAddress}:{options.Admin.ListenPort}"
+        var addresses =
+            $"{options.Service.ListenAddress}:{options.Service.ListenPort} or {options.Admin.ListenAddress}:{options.Admin.ListenPort}"
             + (options.Redis.ListenPort is { } redis ? $" or {options.Redis.ListenAddress}:{redis}" : "");
         return failure switch
         {
-            StoreOpenException => failure.Message,
             IOException { InnerException: AddressInUseException } =>
                 $"{failure.Message.TrimEnd('.').Replace("http://", "", StringComparison.Ordinal)}; 'ss -ltnp' shows the program that uses it, and "
-                + (IsBusy(options.Admin.ListenPort) ? "admin.listen_port or HOLDFAST__ADMIN__LISTEN_PORT" : IsBusy(options.Redis.ListenPort) ? "--redis" : "--port")
-                + " sets another port.",
+                    + (
+                        IsBusy(options.Admin.ListenPort) ? "admin.listen_port or HOLDFAST__ADMIN__LISTEN_PORT"
+                        : IsBusy(options.Redis.ListenPort) ? "--redis"
+                        : "--port"
+                    )
+                    + " sets another port.",
             SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } =>
                 $"another program has just taken a port of {addresses}; 'ss -ltnp' shows it.",
             SocketException { SocketErrorCode: SocketError.AccessDenied } =>

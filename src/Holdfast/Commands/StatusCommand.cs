@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Admin;
-using Holdfast.Maintenance;
+using Holdfast.Engines;
+using Holdfast.Health;
 using Spectre.Console;
 using static System.FormattableString;
 
@@ -14,15 +15,25 @@ internal static class StatusCommand
 
     public static Command Create(Terminal terminal)
     {
-        var wait = WaitOption.Create("Waits up to this time until the state is healthy and the instance takes requests. The exit code is 75 if it is not.");
+        var wait = WaitOption.Create(
+            "Waits up to this time until the state is healthy and the instance takes requests. The exit code is 75 if it is not."
+        );
         Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
-        Command command = new("status", "Shows whether sessions are served, and whether a Cassandra host may go down.") { wait, json };
+        Command command = new("status", "Shows whether sessions are served, and whether a Cassandra host may go down.")
+        {
+            wait,
+            json,
+        };
         return AdminListener.Attach(terminal, command, changes: false, async (listener, parsed, cancellation) =>
         {
             var time = parsed.GetValue(wait);
             var status = await WaitOption.AskAsync(
-                time, () => AskAsync(listener, cancellation),
-                FindObstacle, terminal.ReportWaiting, cancellation);
+                time,
+                () => AskAsync(listener, cancellation),
+                FindObstacle,
+                terminal.ReportWaiting,
+                cancellation
+            );
             if (parsed.GetValue(json))
             {
                 terminal.WriteJson(status, AdminJson.Default.StatusView);
@@ -38,10 +49,22 @@ internal static class StatusCommand
 
     private static async Task<StatusView> AskAsync(AdminListener listener, CancellationToken cancellation)
     {
-        var status = await AdminClient.AskAsync(listener, HttpMethod.Get, StatusEndpoints.StatusPath, null, AdminJson.Default.StatusView, cancellation);
+        var status = await AdminClient.AskAsync(
+            listener,
+            HttpMethod.Get,
+            StatusEndpoints.StatusPath,
+            null,
+            AdminJson.Default.StatusView,
+            cancellation
+        );
         return listener.SessionPort == 0 || listener.SessionPort == new Uri(status.Instance.Address).Port
             ? status
-            : throw new AdminRequestException($"the admin port belongs to another instance ({status.Instance.Address}). Is this one running?") { MayPass = true };
+            : throw new AdminRequestException(
+                $"the admin port belongs to another instance ({status.Instance.Address}). Is this one running?"
+            )
+            {
+                MayPass = true,
+            };
     }
 
     /// <summary>Why <c>--wait</c> goes on. An instance that was taken out of use is not waited for.</summary>
@@ -53,7 +76,12 @@ internal static class StatusCommand
     internal static void Write(IAnsiConsole console, StatusView status)
     {
         console.Profile.Width = 80;
-        var color = status.Health switch { StatusHealth.Healthy => Color.Green, StatusHealth.Degraded => Color.Yellow, _ => Color.Red };
+        var color = status.Health switch
+        {
+            StatusHealth.Healthy => Color.Green,
+            StatusHealth.Degraded => Color.Yellow,
+            _ => Color.Red,
+        };
         console.WriteLine(status.Health.ToString().ToUpperInvariant(), new Style(color, decoration: Decoration.Bold));
         console.WriteLine(status.Summary);
         console.WriteLine();
@@ -61,7 +89,9 @@ internal static class StatusCommand
         var times = status.Hosts.Select(host => Time(host.Since).Length + 1).Append(0).Max();
         foreach (var host in status.Hosts)
         {
-            console.WriteLine($"{host.Address.PadRight(addresses)}{host.State,-11}{Time(host.Since).PadRight(times)}{host.Reason}".TrimEnd());
+            console.WriteLine(
+                $"{host.Address.PadRight(addresses)}{host.State, -11}{Time(host.Since).PadRight(times)}{host.Reason}".TrimEnd()
+            );
         }
 
         if (status.Embedded is { } disk)
@@ -76,7 +106,11 @@ internal static class StatusCommand
         console.WriteLine($"started        {Time(instance.Started)}");
         if (!instance.IsInUse)
         {
-            console.WriteLine(instance.Depooled is { } depooled ? $"OUT OF USE     since {Time(depooled.Since)}: {depooled.Reason}" : $"NOT READY      {NotReady}");
+            console.WriteLine(
+                instance.Depooled is { } depooled
+                    ? $"OUT OF USE     since {Time(depooled.Since)}: {depooled.Reason}"
+                    : $"NOT READY      {NotReady}"
+            );
         }
 
         foreach (var warning in status.Warnings)
@@ -86,7 +120,9 @@ internal static class StatusCommand
         }
     }
 
-    private static string Size(long bytes) => bytes < 10L << 30 ? Invariant($"{bytes >> 20} MiB") : Invariant($"{bytes >> 30} GiB");
+    private static string Size(long bytes) =>
+        bytes < 10L << 30 ? Invariant($"{bytes >> 20} MiB") : Invariant($"{bytes >> 30} GiB");
 
-    private static string Time(DateTimeOffset? time) => time is { } at ? StopCheck.Time(at, TimeProvider.System.GetUtcNow()) : "";
+    private static string Time(DateTimeOffset? time) =>
+        time is { } at ? ShortTime.Format(at, TimeProvider.System.GetUtcNow()) : "";
 }

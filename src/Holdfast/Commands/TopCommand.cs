@@ -16,8 +16,14 @@ internal static class TopCommand
 
     public static Command Create(Terminal terminal)
     {
-        Option<bool> once = new("--once") { Description = "Prints once, after two seconds, and exits. This is the default where standard output is no terminal." };
-        Option<bool> json = new("--json") { Description = "Prints the counters since the start of the server as JSON, and exits." };
+        Option<bool> once = new("--once")
+        {
+            Description = "Prints once, after two seconds, and exits. This is the default where standard output is no terminal.",
+        };
+        Option<bool> json = new("--json")
+        {
+            Description = "Prints the counters since the start of the server as JSON, and exits.",
+        };
         Command top = new("top", "Shows requests by method and status.") { once, json };
         return AdminListener.Attach(terminal, top, changes: false, async (listener, parsed, cancellation) =>
         {
@@ -31,19 +37,24 @@ internal static class TopCommand
                 else if (parsed.GetValue(once) || !terminal.IsOutputWatched)
                 {
                     await Task.Delay(s_interval, TimeProvider.System, cancellation);
-                    (terminal.IsOutputWatched ? terminal.Screen : terminal.Output).Write(View(before, await AskAsync(listener, cancellation), int.MaxValue));
+                    (terminal.IsOutputWatched ? terminal.Screen : terminal.Output).Write(
+                        View(before, await AskAsync(listener, cancellation), int.MaxValue)
+                    );
                 }
                 else
                 {
-                    await terminal.Screen.Live(View(null, before, terminal.Screen.Profile.Height)).Overflow(VerticalOverflow.Crop).StartAsync(async live =>
-                    {
-                        while (!await Terminal.IsQuitTypedAsync(s_interval, cancellation))
+                    await terminal
+                        .Screen.Live(View(null, before, terminal.Screen.Profile.Height))
+                        .Overflow(VerticalOverflow.Crop)
+                        .StartAsync(async live =>
                         {
-                            var after = await AskAsync(listener, cancellation);
-                            live.UpdateTarget(View(before, after, terminal.Screen.Profile.Height));
-                            before = after;
-                        }
-                    });
+                            while (!await Terminal.IsQuitTypedAsync(s_interval, cancellation))
+                            {
+                                var after = await AskAsync(listener, cancellation);
+                                live.UpdateTarget(View(before, after, terminal.Screen.Profile.Height));
+                                before = after;
+                            }
+                        });
                 }
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -56,7 +67,14 @@ internal static class TopCommand
     }
 
     private static Task<RequestReport> AskAsync(AdminListener listener, CancellationToken cancellation) =>
-        AdminClient.AskAsync(listener, HttpMethod.Get, StatusEndpoints.RequestsPath, content: null, AdminJson.Default.RequestReport, cancellation);
+        AdminClient.AskAsync(
+            listener,
+            HttpMethod.Get,
+            StatusEndpoints.RequestsPath,
+            content: null,
+            AdminJson.Default.RequestReport,
+            cancellation
+        );
 
     /// <summary>Shows the rates between two reports. Without the first report, or after a restart, shows the rates since the start.</summary>
     /// <param name="height">The lines of the window.</param>
@@ -65,11 +83,21 @@ internal static class TopCommand
         before = before?.Seconds < after.Seconds ? before : new(0, []);
         var earlier = before.Requests.ToDictionary(one => (one.Method, one.Status), one => one.Count);
         var table = Terminal.CreateTable("method", "status", "requests/s");
-        foreach (var (rate, one) in after.Requests
-            .Select(one => ((one.Count - earlier.GetValueOrDefault((one.Method, one.Status))) / (after.Seconds - before.Seconds), one))
-            .Where(row => row.Item1 > 0).OrderByDescending(row => row.Item1).Take(Math.Max(1, height - TableFrameLines)))
+        foreach (
+            var (rate, one) in after
+                .Requests.Select(one =>
+                    ((one.Count - earlier.GetValueOrDefault((one.Method, one.Status))) / (after.Seconds - before.Seconds), one)
+                )
+                .Where(row => row.Item1 > 0)
+                .OrderByDescending(row => row.Item1)
+                .Take(Math.Max(1, height - TableFrameLines))
+        )
         {
-            table.AddRow(one.Method, one.Status.ToString(CultureInfo.InvariantCulture), rate.ToString(rate < 10 ? "0.#" : "0", CultureInfo.InvariantCulture));
+            table.AddRow(
+                one.Method,
+                one.Status.ToString(CultureInfo.InvariantCulture),
+                rate.ToString(rate < 10 ? "0.#" : "0", CultureInfo.InvariantCulture)
+            );
         }
 
         return table;

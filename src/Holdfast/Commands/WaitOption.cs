@@ -8,26 +8,32 @@ internal static class WaitOption
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
 
-    public static Option<TimeSpan> Create(string description) => new("--wait")
-    {
-        Description = description,
-        HelpName = "TIME",
-        CustomParser = result =>
+    public static Option<TimeSpan> Create(string description) =>
+        new("--wait")
         {
-            if (!SettingFormat.TryParseDuration(result.Tokens[0].Value, TimeSpan.Zero, TimeSpan.FromDays(1), out var time))
+            Description = description,
+            HelpName = "TIME",
+            CustomParser = result =>
             {
-                result.AddError("--wait needs a time with its unit, such as 30s or 15m");
-            }
+                if (!SettingFormat.TryParseDuration(result.Tokens[0].Value, TimeSpan.Zero, TimeSpan.FromDays(1), out var time))
+                {
+                    result.AddError("--wait needs a time with its unit, such as 30s or 15m");
+                }
 
-            return time;
-        },
-    };
+                return time;
+            },
+        };
 
     /// <summary>Returns the first good answer, or the last one. While there is time, a server that may be restarting is asked again.</summary>
     /// <param name="findObstacle">Why the answer is not good yet; null if it is good.</param>
     /// <param name="report">Gets each new reason to wait.</param>
     public static async Task<T> AskAsync<T>(
-        TimeSpan wait, Func<Task<T>> ask, Func<T, string?> findObstacle, Action<string> report, CancellationToken cancellation)
+        TimeSpan wait,
+        Func<Task<T>> ask,
+        Func<T, string?> findObstacle,
+        Action<string> report,
+        CancellationToken cancellation
+    )
     {
         var began = TimeProvider.System.GetTimestamp();
         string? reported = null;

@@ -28,15 +28,32 @@ internal sealed class Canary
         _roundEnded = _time.GetTimestamp();
         var meter = checks.Meters.Create(RequestMetrics.MeterName);
         _ = meter.CreateObservableCounter(
-            "holdfast_canary_runs", ReadRuns, "{run}", "Canaries through each coordinator by result, and the step that failed");
+            "holdfast_canary_runs",
+            ReadRuns,
+            "{run}",
+            "Canaries through each coordinator by result, and the step that failed"
+        );
         _ = meter.CreateObservableGauge(
-            "holdfast_canary_age_seconds", () => _time.GetElapsedTime(Volatile.Read(ref _roundEnded)).TotalSeconds, "s",
-            "How long ago the last round of canaries ended, whatever came of it");
+            "holdfast_canary_age_seconds",
+            () => _time.GetElapsedTime(Volatile.Read(ref _roundEnded)).TotalSeconds,
+            "s",
+            "How long ago the last round of canaries ended, whatever came of it"
+        );
         _ = meter.CreateObservableGauge(
-            "holdfast_canary_interval_seconds", () => checks.Interval.TotalSeconds, "s", "How often a round of canaries is to begin");
+            "holdfast_canary_interval_seconds",
+            () => checks.Interval.TotalSeconds,
+            "s",
+            "How often a round of canaries is to begin"
+        );
         _duration = meter.CreateHistogram(
-            "holdfast_canary_duration_seconds", "s", "Duration of a canary that succeeded: write, read back and delete",
-            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5] });
+            "holdfast_canary_duration_seconds",
+            "s",
+            "Duration of a canary that succeeded: write, read back and delete",
+            advice: new InstrumentAdvice<double>
+            {
+                HistogramBucketBoundaries = [.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5],
+            }
+        );
     }
 
     /// <summary>The coordinators through which the last two canaries failed. A single failure may be chance.</summary>
@@ -59,7 +76,8 @@ internal sealed class Canary
                 _results.TryRemove(gone, out _);
             }
 
-            await Task.WhenAll(coordinators.Select(coordinator => CheckAsync(coordinator.Name, coordinator.Store, stopping))).ConfigureAwait(false);
+            await Task.WhenAll(coordinators.Select(coordinator => CheckAsync(coordinator.Name, coordinator.Store, stopping)))
+                .ConfigureAwait(false);
             Volatile.Write(ref _roundEnded, _time.GetTimestamp());
         }
     }
@@ -67,12 +85,18 @@ internal sealed class Canary
     /// <summary>One canary through one coordinator. The first step that fails ends it.</summary>
     /// <returns>The step that failed, and the reason, which never holds a key or a value.</returns>
     internal static async Task<(CanaryStep Failed, string? Reason)> CheckAsync(
-        ISessionStore store, SessionKey key, byte[] value, CancellationToken cancellationToken)
+        ISessionStore store,
+        SessionKey key,
+        byte[] value,
+        CancellationToken cancellationToken
+    )
     {
         var step = CanaryStep.Write;
         try
         {
-            var written = await store.SetAsync(key, new ReadOnlySequence<byte>(value), s_ttl, cancellationToken).ConfigureAwait(false);
+            var written = await store
+                .SetAsync(key, new ReadOnlySequence<byte>(value), s_ttl, cancellationToken)
+                .ConfigureAwait(false);
             if (written.Status != StoreStatus.Ok)
             {
                 return (step, written.Reason ?? written.Status.ToString());
@@ -94,7 +118,9 @@ internal sealed class Canary
 
             step = CanaryStep.Delete;
             var deleted = await store.DeleteAsync(key, cancellationToken).ConfigureAwait(false);
-            return deleted.Status == StoreStatus.Ok ? (CanaryStep.None, null) : (step, deleted.Reason ?? deleted.Status.ToString());
+            return deleted.Status == StoreStatus.Ok
+                ? (CanaryStep.None, null)
+                : (step, deleted.Reason ?? deleted.Status.ToString());
         }
         catch (Exception fault) when (!cancellationToken.IsCancellationRequested)
         {
@@ -105,7 +131,13 @@ internal sealed class Canary
     private async Task CheckAsync(string coordinator, ISessionStore store, CancellationToken stopping)
     {
         var started = _time.GetTimestamp();
-        var (failed, reason) = await CheckAsync(store, _checks.Keys.Canary(coordinator), RandomNumberGenerator.GetBytes(32), stopping).ConfigureAwait(false);
+        var (failed, reason) = await CheckAsync(
+                store,
+                _checks.Keys.Canary(coordinator),
+                RandomNumberGenerator.GetBytes(32),
+                stopping
+            )
+            .ConfigureAwait(false);
         var results = _results.GetOrAdd(coordinator, _ => new Results());
         results.Runs[(int)failed]++;
         if (failed != CanaryStep.None)
@@ -122,7 +154,10 @@ internal sealed class Canary
             return;
         }
 
-        _duration.Record(_time.GetElapsedTime(started).TotalSeconds, new KeyValuePair<string, object?>("coordinator", coordinator));
+        _duration.Record(
+            _time.GetElapsedTime(started).TotalSeconds,
+            new KeyValuePair<string, object?>("coordinator", coordinator)
+        );
         if (results.FailuresInARow > 0)
         {
             _checks.Logger.CanarySucceeds(coordinator, results.FailuresInARow);
@@ -137,7 +172,10 @@ internal sealed class Canary
         from step in s_steps
         select new Measurement<long>(
             coordinator.Value.Runs[(int)step],
-            new("coordinator", coordinator.Key), new("result", step == CanaryStep.None ? "ok" : "failed"), new("step", NameOf(step)));
+            new("coordinator", coordinator.Key),
+            new("result", step == CanaryStep.None ? "ok" : "failed"),
+            new("step", NameOf(step))
+        );
 
     private static string NameOf(CanaryStep step) => step.ToString().ToLowerInvariant();
 

@@ -13,7 +13,8 @@ internal sealed class InternalKeys(string process)
 {
     public SessionKey Canary(string coordinator) => Create($"canary/{process}/{coordinator}");
 
-    public SessionKey Sentinel(long number) => Create(string.Create(CultureInfo.InvariantCulture, $"sentinel/{process}/{number}"));
+    public SessionKey Sentinel(long number) =>
+        Create(string.Create(CultureInfo.InvariantCulture, $"sentinel/{process}/{number}"));
 
     /// <summary>The host of a data centre that was cleared to stop. All instances share this entry.</summary>
     public static SessionKey HostStop(string dataCenter) => Create($"stop/{dataCenter}");

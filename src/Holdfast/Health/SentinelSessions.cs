@@ -39,7 +39,10 @@ internal sealed class SentinelSessions
         _answeredAt = _time.GetTimestamp();
         var meter = checks.Meters.Create(RequestMetrics.MeterName);
         _lost = meter.CreateCounter<long>(
-            "holdfast_session_loss_confirmed", "{session}", "Sentinel sessions that were acknowledged and gone before their time");
+            "holdfast_session_loss_confirmed",
+            "{session}",
+            "Sentinel sessions that were acknowledged and gone before their time"
+        );
         _reads = meter.CreateCounter<long>("holdfast_session_sentinel_reads", "{read}", "Reads of sentinel sessions by result");
 
         // Alerts need series that exist.
@@ -48,10 +51,17 @@ internal sealed class SentinelSessions
         CountRead("missing", 0);
         CountRead("unanswered", 0);
         _ = meter.CreateObservableGauge(
-            "holdfast_session_sentinel_age_seconds", () => _time.GetElapsedTime(Volatile.Read(ref _answeredAt)).TotalSeconds, "s",
-            "How long ago the storage last said whether a sentinel session is there");
+            "holdfast_session_sentinel_age_seconds",
+            () => _time.GetElapsedTime(Volatile.Read(ref _answeredAt)).TotalSeconds,
+            "s",
+            "How long ago the storage last said whether a sentinel session is there"
+        );
         _ = meter.CreateObservableGauge(
-            "holdfast_session_sentinel_interval_seconds", () => checks.Interval.TotalSeconds, "s", "How often a sentinel session is to be written");
+            "holdfast_session_sentinel_interval_seconds",
+            () => checks.Interval.TotalSeconds,
+            "s",
+            "How often a sentinel session is to be written"
+        );
     }
 
     /// <summary>Runs until it is cancelled. The sessions it leaves expire.</summary>
@@ -68,7 +78,11 @@ internal sealed class SentinelSessions
                 // Sessions that were missing are read first, to confirm or refute a loss soon. New sessions follow, and then the sessions
                 // with the oldest read.
                 var store = coordinators[_round % coordinators.Count].Store;
-                var due = _sentinels.OrderByDescending(sentinel => sentinel.Misses).ThenBy(sentinel => sentinel.ReadAt).Take(ReadsPerRound).ToList();
+                var due = _sentinels
+                    .OrderByDescending(sentinel => sentinel.Misses)
+                    .ThenBy(sentinel => sentinel.ReadAt)
+                    .Take(ReadsPerRound)
+                    .ToList();
                 await Task.WhenAll(due.Select(sentinel => ReadAsync(store, sentinel, stopping))).ConfigureAwait(false);
                 _sentinels.RemoveAll(sentinel => sentinel.Misses == MissesUntilLost);
             }
@@ -113,8 +127,9 @@ internal sealed class SentinelSessions
         Sentinel sentinel = new(_checks.Keys.Sentinel(_round), _time.GetTimestamp());
         try
         {
-            var written = await _store.SetAsync(
-                sentinel.Key, new ReadOnlySequence<byte>(s_value), new SessionTtl((int)_life.TotalSeconds), stopping).ConfigureAwait(false);
+            var written = await _store
+                .SetAsync(sentinel.Key, new ReadOnlySequence<byte>(s_value), new SessionTtl((int)_life.TotalSeconds), stopping)
+                .ConfigureAwait(false);
             if (written.Status == StoreStatus.Ok)
             {
                 _sentinels.Add(sentinel);
@@ -126,7 +141,8 @@ internal sealed class SentinelSessions
         }
     }
 
-    private void CountRead(string result, int count = 1) => _reads.Add(count, new KeyValuePair<string, object?>("result", result));
+    private void CountRead(string result, int count = 1) =>
+        _reads.Add(count, new KeyValuePair<string, object?>("result", result));
 
     private bool MayHaveExpired(Sentinel sentinel) => _time.GetElapsedTime(sentinel.WrittenAt) > _life - s_expiryMargin;
 

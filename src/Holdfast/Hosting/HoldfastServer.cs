@@ -2,16 +2,14 @@ using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using Holdfast.Access;
 using Holdfast.Admin;
-using Holdfast.Cassandra;
 using Holdfast.Configuration;
+using Holdfast.Engines;
+using Holdfast.Engines.Features;
 using Holdfast.Health;
 using Holdfast.Http;
-using Holdfast.Operations;
-using Holdfast.Redis;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Holdfast.Hosting;
 
@@ -21,15 +19,11 @@ namespace Holdfast.Hosting;
 /// </summary>
 internal sealed class HoldfastServer : IAsyncDisposable
 {
-    /// <summary>MediaWiki gives up after three seconds.</summary>
-    private static readonly TimeSpan s_openingPatience = StoreFactory.TestDeadline ?? TimeSpan.FromSeconds(2.5);
-
     private readonly HoldfastOptions _options;
-    private readonly Func<IServiceProvider, ISessionStore> _openStore;
+    private readonly IEngine _engine;
     private readonly TimeProvider _time;
     private readonly IReadOnlyList<AdminEndpoint> _adminEndpoints;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RecentEvents _events;
     private readonly ConsoleLogWriter _logQueue;
     private readonly ConsoleLoggerProvider _log;
@@ -41,23 +35,23 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private readonly Depooling _depooling;
     private readonly ServiceHealth _health;
     private readonly ServiceEndpoints _endpoints;
+    private readonly RequestGate _gate;
     private ISessionStore? _store;
     private Canary? _canary;
-    private RequestDelegate _handler;
     private Task _background = Task.CompletedTask;
 
-    /// <param name="openStore">Opens the store, once at start. <see cref="StartAsync"/> does not catch its exceptions. The server disposes
-    /// the store.</param>
+    /// <param name="engine">Opens the store, once at start. <see cref="StartAsync"/> does not catch its exceptions. The
+    /// server disposes the store.</param>
     /// <param name="logOutput">The output for the log; null for standard output.</param>
     public HoldfastServer(
         HoldfastOptions options,
-        Func<IServiceProvider, ISessionStore> openStore,
+        IEngine engine,
         TimeProvider time,
         IReadOnlyList<AdminEndpoint>? adminEndpoints = null,
         Stream? logOutput = null)
     {
         _options = options;
-        _openStore = openStore;
+        _engine = engine;
         _time = time;
         _adminEndpoints = adminEndpoints ?? [];
         _events = new RecentEvents(time);
@@ -65,14 +59,14 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _log = new ConsoleLoggerProvider(
             options.Service.IsLogText ? TextLogFormatter.Format : new JsonLogFormatter(options.Service.ServiceName).Format, _logQueue, time);
         _access = AccessControl.Create(options);
-        _kestrel = new KestrelConfiguration(options, time);
-        _app = Build();
+        _kestrel = new KestrelConfiguration(options, engine.NeverBlocks, time);
+        _app = WebHostSetup.Build(options, _kestrel, _log, _events, () => _logger!);
         _logger = _app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Holdfast");
         _started = time.GetUtcNow();
         _depooling = new Depooling(Path.Combine(options.Admin.StateFolder, $"holdfast-depooled-{options.Service.ListenPort}"));
         _health = new ServiceHealth(options.RequireBackend, _depooling, time, _logger);
         _endpoints = new ServiceEndpoints(options, _health, _depooling, context => _kestrel.IsAdmin(context));
-        _handler = AnswerStarting;
+        _gate = new RequestGate(options.Admin, _endpoints, _kestrel.IsAdmin, time);
     }
 
     /// <summary>Where sessions are served, with the real port and without a path; known once started.</summary>
@@ -93,7 +87,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     {
         OpenFileLimit.Apply(_options.Limits, _logger);
         OpenFileLimit.LoadAssemblies();
-        _app.Run(context => Volatile.Read(ref _handler)(context));
+        _app.Run(_gate.HandleAsync);
         await _app.StartAsync(cancellationToken);
         _kestrel.Problems.ForEach(_logger.NoAdminListener);
         InheritedSockets.FindUnused(_kestrel.EndPoints).ToList().ForEach(unused => _logger.UnusedSocket(unused.ToString()!));
@@ -102,39 +96,24 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _logger.Depooled(depooled.Reason);
         }
 
-        var services = _app.Services;
-        _store = _openStore(services);
-        var meters = services.GetRequiredService<IMeterFactory>();
-        var metrics = new RequestMetrics(meters);
-        Limits limits = new(_options.Limits, meters);
-        _kestrel.Limits = limits;
-        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _options.Cassandra);
+        var meters = _app.Services.GetRequiredService<IMeterFactory>();
+        _store = _engine.Open(_app.Services.GetRequiredService<ILoggerFactory>(), meters);
+        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.GetFeature<ICertificates>());
         BackgroundLoops loops = new(meters, _time, _logger);
 
-        SessionService service = new(_store, limits, new StorageFailures(meters, _logger), _options.Service.DefaultTtl);
-        var sessions = new SessionEndpoint(_options.Service, service, _time, metrics, _logger, _health, _access);
-        CommandRunner commands = new(service, new CommandMetrics(meters), new EquivalentRequests(metrics), _time, _logger);
-        _kestrel.ServeRedis(connection => RedisConnection.ServeAsync(commands, _access, _time, connection));
-        StatusHistory history = new(metrics.ReadTotals, ReadHosts, _time);
-        IEnumerable<AdminEndpoint> actions =
-        [
-            .. _adminEndpoints,
-            .. StatusEndpoints.Create(
-                () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current), history, _events,
-                () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, metrics.ReadCounts()), _depooling,
-                () => _canary?.Report() ?? CanaryReport.None, _time, _logger),
-        ];
-        AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
-        HttpRouter router = new(
-            _options, sessions, Operators(), actions.Select(guard.Protect), _store, context => _kestrel.IsAdmin(context), _logger);
-        Volatile.Write(ref _handler, router.HandleAsync);
-        _opened.SetResult();
+        Doors doors = new(_options, _store, _access, _health, meters, _time, _logger);
+        var hosts = _engine.GetFeature<IHosts>();
+        StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
+        HttpRouter router = new(_options, doors.Http, Operators(), Actions(history, doors.Metrics), _kestrel.IsAdmin, _logger);
+        _kestrel.Limits = doors.Limits;
+        _kestrel.ServeRedis(doors.Redis);
+        _gate.Open(router.HandleAsync);
         _logger.Serving($"{Address}{_options.Service.BaseUri.TrimStart('/')}", string.Join(' ', new[] { Address, AdminAddress, RedisAddress }.OfType<Uri>()));
         AccessControl.LogCallers(_access, _kestrel.SessionEndPoints, _logger);
         (string Name, Func<CancellationToken, Task> RunAsync)[] background =
         [
             ("readiness", stopping => _health.WatchAsync(_store, stopping)),
-            ("metrics", stopping => SumUpAsync(metrics, stopping)),
+            ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),
             .. StoreChecks(_store, meters),
         ];
@@ -179,14 +158,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
     {
         if (_health.BeginDraining() && drain && _options.Shutdown.Drain > TimeSpan.Zero)
         {
-            // Clients that keep connections open must leave too, or the end of the drain would cut their next request.
-            var handler = _handler;
             _kestrel.BeginDraining();
-            Volatile.Write(ref _handler, context =>
-            {
-                context.Response.Headers.Connection = "close";
-                return handler(context);
-            });
+            _gate.BeginDraining();
             _logger.Draining(_options.Shutdown.Drain.TotalSeconds);
             await Task.Delay(_options.Shutdown.Drain, _time, forceStop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -232,43 +205,12 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await _logQueue.DisposeAsync();
     }
 
-    private WebApplication Build()
-    {
-        // The empty builder has no configuration sources, log providers, middleware or signal handlers. The code below adds only the parts
-        // in use.
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(_kestrel.Configure).UseSockets(_kestrel.Configure);
-        builder.Services.AddSingleton(_kestrel.CreateSockets);
-        if (_options.Service.TlsCertificatePath is not null)
-        {
-            builder.WebHost.UseKestrelHttpsConfiguration();
-        }
-
-        _log.AddTo(builder.Logging, _options.Service.LogLevel);
-        builder.Logging.AddProvider(_events);
-        builder.Logging.AddFilter<RecentEvents>((category, level) =>
-            level >= LogLevel.Information && category?.StartsWith("Holdfast", StringComparison.Ordinal) is true);
-        builder.Services.AddMetricsExport();
-        if (_options.Telemetry.Meters is { } meters)
-        {
-            builder.Services.AddSingleton(meters);
-        }
-
-        builder.Services.AddOtlpExport(_options, () => _logger);
-        builder.Services.AddSingleton<IHostLifetime, OwnLifetime>();
-        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan);
-        return builder.Build();
-    }
-
-    private IEnumerable<(string Address, string State)> ReadHosts() => _store is CassandraSessionStore cassandra
-        ? cassandra.Cluster.Coordinators().Select(host => (host.Address, host.State.ToString()))
-        : [];
-
     /// <summary>The loops that check the store with test entries.</summary>
     private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> StoreChecks(ISessionStore store, IMeterFactory meters)
     {
+        // Without hosts, the label 'coordinator' of the canary's metrics has this one value.
         Func<IReadOnlyList<(string, ISessionStore)>> coordinators =
-            store is CassandraSessionStore cassandra ? cassandra.ThroughEach : () => [("embedded", store)];
+            _engine.GetFeature<IHosts>() is { } hosts ? hosts.ThroughEach : () => [("embedded", store)];
         InternalKeys keys = new(Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
         StoreChecks checks = new(_options.CanaryInterval, coordinators, keys, meters, _time, _logger);
         if (_options.CanaryInterval > TimeSpan.Zero)
@@ -283,6 +225,23 @@ internal sealed class HoldfastServer : IAsyncDisposable
         }
     }
 
+    /// <summary>The endpoints of the admin listener, each behind the guard.</summary>
+    private IEnumerable<AdminEndpoint> Actions(StatusHistory history, RequestMetrics metrics)
+    {
+        var status = StatusEndpoints.Create(
+            _engine,
+            () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current),
+            history,
+            _events,
+            () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, metrics.ReadCounts()),
+            _depooling,
+            () => _canary?.Report() ?? CanaryReport.None,
+            _time,
+            _logger);
+        AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
+        return _adminEndpoints.Concat(status).Select(guard.Protect);
+    }
+
     private Dictionary<string, RequestDelegate> Operators() => new()
     {
         ["/healthz"] = _endpoints.HealthAsync,
@@ -291,33 +250,6 @@ internal sealed class HoldfastServer : IAsyncDisposable
         ["/openapi"] = _endpoints.DescriptionAsync,
         ["/openapi.json"] = _endpoints.DescriptionAsJsonAsync,
     };
-
-    /// <summary>
-    /// Answers while the store opens, which may take minutes. <c>/healthz</c> returns 200, so that the process is not restarted.
-    /// <c>/readyz</c> returns 503. Requests for sessions wait instead of failing, because most stores open within a second.
-    /// </summary>
-    private async Task AnswerStarting(HttpContext context)
-    {
-        var isAdmin = _kestrel.IsAdmin(context);
-        var target = RequestPath.Decode(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
-        RequestDelegate? answer = _options.Admin.Only && !isAdmin ? null
-            : target.Path.Span.SequenceEqual("/healthz"u8) ? _endpoints.HealthAsync
-            : target.Path.Span.SequenceEqual("/readyz"u8) ? _endpoints.ReadyAsync
-            : null;
-        if (answer is null && !isAdmin)
-        {
-            await _opened.Task.WaitAsync(s_openingPatience, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        answer ??= _opened.Task.IsCompletedSuccessfully ? _handler : null;
-        if (answer is null)
-        {
-            ProblemDetails.Unavailable.Write(context, target.Path.Span);
-        }
-
-        target.Return();
-        await (answer?.Invoke(context) ?? Task.CompletedTask);
-    }
 
     /// <summary>Logs how many repeated lines were suppressed, and records the request durations, once a second.</summary>
     private async Task SumUpAsync(RequestMetrics metrics, CancellationToken stopping)
@@ -328,13 +260,5 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _log.Summarise();
             metrics.Flush();
         }
-    }
-
-    /// <summary>The host is started and stopped by this class alone.</summary>
-    private sealed class OwnLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -16,12 +16,20 @@ internal static class InheritedSockets
     public static Socket? Find(EndPoint wanted) => ReadAll().FirstOrDefault(socket => wanted.Equals(socket.LocalEndPoint));
 
     /// <summary>The addresses of the inherited sockets that no listener uses. Clients that connect to them get no answer.</summary>
-    public static IEnumerable<EndPoint> FindUnused(IEnumerable<EndPoint> used) => ReadAll().Select(socket => socket.LocalEndPoint!).Except(used);
+    public static IEnumerable<EndPoint> FindUnused(IEnumerable<EndPoint> used) =>
+        ReadAll().Select(socket => socket.LocalEndPoint!).Except(used);
 
     private static IEnumerable<Socket> ReadAll()
     {
-        if (Environment.GetEnvironmentVariable("LISTEN_PID") != Environment.ProcessId.ToString(CultureInfo.InvariantCulture)
-            || !int.TryParse(Environment.GetEnvironmentVariable("LISTEN_FDS"), NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+        if (
+            Environment.GetEnvironmentVariable("LISTEN_PID") != Environment.ProcessId.ToString(CultureInfo.InvariantCulture)
+            || !int.TryParse(
+                Environment.GetEnvironmentVariable("LISTEN_FDS"),
+                NumberStyles.None,
+                CultureInfo.InvariantCulture,
+                out var count
+            )
+        )
         {
             yield break;
         }

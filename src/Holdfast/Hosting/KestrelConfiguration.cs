@@ -29,6 +29,7 @@ internal sealed class KestrelConfiguration
     private static readonly LimitsOptions s_adminLimits = new() { MaxConnections = 100, MaxConnectionsPerClient = 100 };
 
     private readonly HoldfastOptions _options;
+    private readonly bool _runsInline;
     private readonly ConnectionLimits _mainConnections;
     private readonly ConnectionLimits _adminConnections;
     private readonly TaskCompletionSource<ConnectionDelegate> _serveRedis = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -37,9 +38,11 @@ internal sealed class KestrelConfiguration
     private ListenOptions? _admin;
     private ListenOptions? _redis;
 
-    public KestrelConfiguration(HoldfastOptions options, TimeProvider time)
+    /// <param name="runsInline">Whether a request is handled on the thread that received it.</param>
+    public KestrelConfiguration(HoldfastOptions options, bool runsInline, TimeProvider time)
     {
         _options = options;
+        _runsInline = runsInline;
         _adminConnections = new ConnectionLimits(s_adminLimits, time, () => null);
         _mainConnections = new ConnectionLimits(options.Limits, time, () => Limits);
 
@@ -151,7 +154,7 @@ internal sealed class KestrelConfiguration
             socket.SendBufferSize = SendBufferBytes;
             return socket;
         };
-        sockets.UnsafePreferInlineScheduling = SocketThreading.Handle(_options);
+        sockets.UnsafePreferInlineScheduling = _runsInline;
     }
 
     /// <summary>The sockets that Kestrel listens on.</summary>

@@ -9,15 +9,21 @@ internal static class ListenAddress
     /// <summary>One address, IPv4 where a name has both, as Kask's runtime chooses; an empty name means all of them.</summary>
     public static IPEndPoint Resolve(string host, int port)
     {
-        IPAddress[] addresses = host.Length == 0 ? [Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any]
-            : IPAddress.TryParse(host, out var address) ? [address] : Dns.GetHostAddresses(host);
-        return new(Array.Find(addresses, candidate => candidate.AddressFamily == AddressFamily.InterNetwork) ?? addresses[0], port);
+        IPAddress[] addresses =
+            host.Length == 0 ? [Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any]
+            : IPAddress.TryParse(host, out var address) ? [address]
+            : Dns.GetHostAddresses(host);
+        return new(
+            Array.Find(addresses, candidate => candidate.AddressFamily == AddressFamily.InterNetwork) ?? addresses[0],
+            port
+        );
     }
 
     /// <summary>The address for users and clients. They cannot connect to a wildcard address, so loopback replaces it.</summary>
     public static Uri ToUri(IPEndPoint endPoint, bool secure)
     {
-        var address = endPoint.Address.Equals(IPAddress.Any) ? IPAddress.Loopback
+        var address =
+            endPoint.Address.Equals(IPAddress.Any) ? IPAddress.Loopback
             : endPoint.Address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback
             : endPoint.Address;
         return new($"{(secure ? "https" : "http")}://{new IPEndPoint(address, endPoint.Port)}");

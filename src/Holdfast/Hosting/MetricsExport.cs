@@ -10,9 +10,7 @@ internal static class MetricsExport
     private static readonly string[] s_meters =
     [
         RequestMetrics.MeterName,
-        "Holdfast.Embedded",
-        "Holdfast.Cql",
-        "Holdfast.Cassandra",
+        "Holdfast.*", // the stores and their clients
         "Microsoft.AspNetCore.Server.Kestrel",
         "System.Runtime",
     ];
@@ -26,27 +24,43 @@ internal static class MetricsExport
 
     private static readonly string[] s_perCoordinator =
     [
-        "holdfast_coordinator_attempts", "holdfast_coordinator_contradictions", "holdfast_coordinator_state", "holdfast_coordinator_transitions",
+        "holdfast_coordinator_attempts",
+        "holdfast_coordinator_contradictions",
+        "holdfast_coordinator_state",
+        "holdfast_coordinator_transitions",
         "holdfast_canary_runs",
     ];
 
-    public static void AddMetricsExport(this IServiceCollection services) => services
-        .AddOpenTelemetry()
-        .WithMetrics(metrics => metrics
-            .AddMeter(s_meters)
-            .OfThisServer()
-            .AddView(instrument => s_perCoordinator.Contains(instrument.Name) ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax } : null)
-            .AddPrometheusExporter(exporter =>
-            {
-                exporter.ScopeInfoEnabled = false;
-                exporter.TargetInfoEnabled = false;
-            }));
+    public static void AddMetricsExport(this IServiceCollection services) =>
+        services
+            .AddOpenTelemetry()
+            .WithMetrics(metrics =>
+                metrics
+                    .AddMeter(s_meters)
+                    .OfThisServer()
+                    .AddView(instrument =>
+                        s_perCoordinator.Contains(instrument.Name)
+                            ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax }
+                            : null
+                    )
+                    .AddPrometheusExporter(exporter =>
+                    {
+                        exporter.ScopeInfoEnabled = false;
+                        exporter.TargetInfoEnabled = false;
+                    })
+            );
 
     /// <summary>OpenTelemetry selects meters by name alone. A second server in the same process, as in tests, has the same names.</summary>
-    private static MeterProviderBuilder OfThisServer(this MeterProviderBuilder metrics) => ((IDeferredMeterProviderBuilder)metrics).Configure(
-        (services, builder) =>
-        {
-            var own = services.GetService<IMeterFactory>();
-            builder.AddView(instrument => own is null || instrument.Meter.Scope is null || instrument.Meter.Scope == own ? null : MetricStreamConfiguration.Drop);
-        });
+    private static MeterProviderBuilder OfThisServer(this MeterProviderBuilder metrics) =>
+        ((IDeferredMeterProviderBuilder)metrics).Configure(
+            (services, builder) =>
+            {
+                var own = services.GetService<IMeterFactory>();
+                builder.AddView(instrument =>
+                    own is null || instrument.Meter.Scope is null || instrument.Meter.Scope == own
+                        ? null
+                        : MetricStreamConfiguration.Drop
+                );
+            }
+        );
 }

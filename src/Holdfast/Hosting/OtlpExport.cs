@@ -30,24 +30,37 @@ internal static class OtlpExport
             return;
         }
 
-        services.AddOpenTelemetry()
+        services
+            .AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService(options.Service.ServiceName, serviceVersion: BuildInfo.Version))
-            .WithMetrics(metrics => metrics.AddOtlpExporter((exporter, reader) =>
-            {
-                Configure(exporter, telemetry, "metrics", logger);
-                if (int.TryParse(Environment.GetEnvironmentVariable(IntervalVariable), CultureInfo.InvariantCulture, out var milliseconds))
-                {
-                    reader.PeriodicExportingMetricReaderOptions.ExportIntervalMilliseconds = milliseconds;
-                }
-            }))
-            .WithTracing(traces => traces
-                .SetSampler(new ParentBasedSampler(new TraceIdRatioBasedSampler(telemetry.TraceSampleRatio)))
-                .AddSource(RequestTracing.SourceName, Cql.CqlCluster.ActivitySourceName)
-                .AddOtlpExporter(exporter =>
-                {
-                    Configure(exporter, telemetry, "traces", logger);
-                    exporter.BatchExportProcessorOptions = new() { MaxQueueSize = 2048, ScheduledDelayMilliseconds = 1000 };
-                }));
+            .WithMetrics(metrics =>
+                metrics.AddOtlpExporter(
+                    (exporter, reader) =>
+                    {
+                        Configure(exporter, telemetry, "metrics", logger);
+                        if (
+                            int.TryParse(
+                                Environment.GetEnvironmentVariable(IntervalVariable),
+                                CultureInfo.InvariantCulture,
+                                out var milliseconds
+                            )
+                        )
+                        {
+                            reader.PeriodicExportingMetricReaderOptions.ExportIntervalMilliseconds = milliseconds;
+                        }
+                    }
+                )
+            )
+            .WithTracing(traces =>
+                traces
+                    .SetSampler(new ParentBasedSampler(new TraceIdRatioBasedSampler(telemetry.TraceSampleRatio)))
+                    .AddSource(RequestTracing.SourceName, "Holdfast.*") // the doors, and the stores with their clients
+                    .AddOtlpExporter(exporter =>
+                    {
+                        Configure(exporter, telemetry, "traces", logger);
+                        exporter.BatchExportProcessorOptions = new() { MaxQueueSize = 2048, ScheduledDelayMilliseconds = 1000 };
+                    })
+            );
     }
 
     /// <summary>Sends the remaining data, for at most two seconds. Does nothing without a collector.</summary>
@@ -56,16 +69,22 @@ internal static class OtlpExport
         var most = (int)s_shutdownTimeout.TotalMilliseconds;
 
         // Shutdown blocks its thread, so both calls run on the thread pool at the same time.
-        return services.GetService<TracerProvider>() is not { } traces ? Task.CompletedTask : Task.WhenAll(
-            Task.Run(() => traces.Shutdown(most)),
-            Task.Run(() => services.GetRequiredService<MeterProvider>().Shutdown(most)));
+        return services.GetService<TracerProvider>() is not { } traces
+            ? Task.CompletedTask
+            : Task.WhenAll(
+                Task.Run(() => traces.Shutdown(most)),
+                Task.Run(() => services.GetRequiredService<MeterProvider>().Shutdown(most))
+            );
     }
 
     private static void Configure(OtlpExporterOptions exporter, TelemetryOptions options, string signal, Func<ILogger> logger)
     {
         var endpoint = options.OtlpEndpoint!;
         exporter.Protocol = options.OtlpProtocol;
-        exporter.Endpoint = options.OtlpProtocol == OtlpExportProtocol.Grpc ? endpoint : new Uri($"{endpoint.AbsoluteUri.TrimEnd('/')}/v1/{signal}");
+        exporter.Endpoint =
+            options.OtlpProtocol == OtlpExportProtocol.Grpc
+                ? endpoint
+                : new Uri($"{endpoint.AbsoluteUri.TrimEnd('/')}/v1/{signal}");
         exporter.TimeoutMilliseconds = (int)s_exportTimeout.TotalMilliseconds;
         exporter.Headers = options.OtlpHeaders ?? exporter.Headers;
         exporter.HttpClientFactory = () =>

@@ -3,7 +3,8 @@ using Holdfast.Telemetry;
 namespace Holdfast.Hosting;
 
 /// <summary>Logs when the collector stops accepting one signal, and when it accepts the signal again.</summary>
-internal sealed class OtlpExportMonitor(HttpMessageHandler inner, string signal, Uri collector, Func<ILogger> logger) : DelegatingHandler(inner)
+internal sealed class OtlpExportMonitor(HttpMessageHandler inner, string signal, Uri collector, Func<ILogger> logger)
+    : DelegatingHandler(inner)
 {
     private bool _isFailing;
 
@@ -37,8 +38,11 @@ internal sealed class OtlpExportMonitor(HttpMessageHandler inner, string signal,
     {
         // A gRPC error has the HTTP status 200 and a separate gRPC status.
         var status = response.Headers.TryGetValues("grpc-status", out var values) ? values.FirstOrDefault() : null;
-        Note(response.IsSuccessStatusCode && status is null or "0" ? null
-            : status is null ? $"HTTP {(int)response.StatusCode}" : $"gRPC status {status}");
+        Note(
+            response.IsSuccessStatusCode && status is null or "0" ? null
+            : status is null ? $"HTTP {(int)response.StatusCode}"
+            : $"gRPC status {status}"
+        );
         return response;
     }
 

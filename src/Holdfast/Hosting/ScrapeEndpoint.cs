@@ -19,7 +19,12 @@ internal static class ScrapeEndpoint
         BufferBudget unsent = new(UnsentBytesMax);
         var pipeline = new ApplicationBuilder(services);
         pipeline.UseOpenTelemetryPrometheusScrapingEndpoint(
-            services.GetRequiredService<MeterProvider>(), _ => true, path: null, configureBranchedPipeline: null, optionsName: null);
+            services.GetRequiredService<MeterProvider>(),
+            _ => true,
+            path: null,
+            configureBranchedPipeline: null,
+            optionsName: null
+        );
         var scrape = pipeline.Build();
         return async context =>
         {

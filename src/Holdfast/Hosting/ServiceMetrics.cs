@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
-using System.Security.Cryptography.X509Certificates;
-using Holdfast.Configuration;
+using Holdfast.Engines.Features;
 using Holdfast.Health;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;
@@ -15,7 +14,8 @@ internal static class ServiceMetrics
         ServiceHealth health,
         ConsoleLoggerProvider log,
         ServerCertificate? certificate,
-        CassandraOptions? cassandra)
+        ICertificates? ofEngine
+    )
     {
         var meter = meters.Create(RequestMetrics.MeterName);
         KeyValuePair<string, object?>[] build =
@@ -26,35 +26,45 @@ internal static class ServiceMetrics
             new("go_version", BuildInfo.Runtime),
         ];
         _ = meter.CreateObservableGauge("kask_build_info", () => new Measurement<int>(1, build), null, "Build information");
-        _ = meter.CreateObservableGauge("holdfast_ready", () => health.IsInUse ? 1 : 0, null, "1 while the service asks for requests.");
         _ = meter.CreateObservableGauge(
-            "holdfast_depooled", () => new Measurement<int>(health.DepoolReason is null ? 0 : 1, [new("reason", health.DepoolReason ?? "")]), null,
-            "1 while an operator keeps the instance out of use.");
-        _ = meter.CreateObservableGauge("holdfast_storage_ready", () => health.IsStorageReady ? 1 : 0, null, "1 when the storage answered when last asked.");
+            "holdfast_ready",
+            () => health.IsInUse ? 1 : 0,
+            null,
+            "1 while the service asks for requests."
+        );
+        _ = meter.CreateObservableGauge(
+            "holdfast_depooled",
+            () => new Measurement<int>(health.DepoolReason is null ? 0 : 1, [new("reason", health.DepoolReason ?? "")]),
+            null,
+            "1 while an operator keeps the instance out of use."
+        );
+        _ = meter.CreateObservableGauge(
+            "holdfast_storage_ready",
+            () => health.IsStorageReady ? 1 : 0,
+            null,
+            "1 when the storage answered when last asked."
+        );
         LogLevel[] levels = [LogLevel.Debug, LogLevel.Information, LogLevel.Warning, LogLevel.Error, LogLevel.Critical];
         _ = meter.CreateObservableCounter(
             "holdfast_log_messages_total",
             () => levels.Select(level => new Measurement<long>(log.Count(level), [new("level", JsonLogFormatter.Name(level))])),
-            null, "Log messages by level, including those that repetition kept from being written.");
+            null,
+            "Log messages by level, including those that repetition kept from being written."
+        );
 
-        // The Cassandra client reads its certificates only at the start.
-        (string Setting, DateTime Expiry)[] fixedExpiries =
-            [.. ReadExpiry("cassandra.tls.ca", cassandra?.TlsCaPath), .. ReadExpiry("cassandra.tls.cert", cassandra?.TlsCertificatePath)];
+        // An engine reads its certificates only at the start.
+        var fixedExpiries = ofEngine?.ReadExpiries() ?? [];
         _ = meter.CreateObservableGauge(
             "holdfast_certificate_expiry_timestamp_seconds",
-            () => fixedExpiries.Concat(certificate?.Expiries ?? []).Select(one =>
-                new Measurement<double>(new DateTimeOffset(one.Expiry).ToUnixTimeSeconds(), [new("setting", one.Setting)])),
-            null, "When the certificate in use expires, as a Unix time.");
-    }
-
-    private static IEnumerable<(string Setting, DateTime Expiry)> ReadExpiry(string setting, string? path)
-    {
-        X509Certificate2Collection certificates = [];
-        if (path is not null)
-        {
-            certificates.ImportFromPemFile(path);
-        }
-
-        return certificates.Count == 0 ? [] : [(setting, certificates.Min(one => one.NotAfter))];
+            () =>
+                fixedExpiries
+                    .Concat(certificate?.Expiries ?? [])
+                    .Select(one => new Measurement<double>(
+                        new DateTimeOffset(one.Expiry).ToUnixTimeSeconds(),
+                        [new("setting", one.Setting)]
+                    )),
+            null,
+            "When the certificate in use expires, as a Unix time."
+        );
     }
 }

@@ -1,25 +1,22 @@
 using System.Globalization;
-using Holdfast.Configuration;
+using Holdfast.Engines;
 
 namespace Holdfast.Hosting;
 
 /// <summary>
-/// Selects the threads that handle requests. With Cassandra, requests run on the threads that read the sockets. Each step takes
-/// microseconds and never blocks, so waking another thread would cost more. The embedded store reads from disk, so its requests run on the
-/// thread pool. docs/internals/decisions/threads.md.
+/// Selects the threads that handle requests. If the engine never blocks, requests run on the threads that read the sockets. Each
+/// step takes microseconds, so waking another thread would cost more. Otherwise they run on the thread pool.
+/// docs/internals/decisions/threads.md.
 /// </summary>
 internal static class SocketThreading
 {
-    /// <summary>Whether a request is handled on the thread that received it.</summary>
-    public static bool Handle(HoldfastOptions options) => options.Storage.Engine == StorageEngine.Cassandra;
-
     /// <summary>
-    /// Sets options that the runtime reads only once. Call this before the first socket and the first thread of the pool are created. A
-    /// later call does not change the threads, and requests are only slower.
+    /// Sets options that the runtime reads only once. Call this before the first socket and the first thread of the pool are
+    /// created. A later call does not change the threads, and requests are only slower.
     /// </summary>
-    public static void Choose(HoldfastOptions options)
+    public static void Choose(IEngine engine)
     {
-        if (!Handle(options))
+        if (!engine.NeverBlocks)
         {
             return;
         }

@@ -15,5 +15,8 @@ internal sealed class StrictContentLength : ASCIIEncoding
     public static Encoding? Select(string header) => header == HeaderNames.ContentLength ? s_instance : null;
 
     public override int GetChars(ReadOnlySpan<byte> bytes, Span<char> chars) =>
-        base.GetChars(bytes.Length > chars.Length || bytes.ContainsAnyExceptInRange((byte)'0', (byte)'9') ? "invalid"u8 : bytes, chars);
+        base.GetChars(
+            bytes.Length > chars.Length || bytes.ContainsAnyExceptInRange((byte)'0', (byte)'9') ? "invalid"u8 : bytes,
+            chars
+        );
 }

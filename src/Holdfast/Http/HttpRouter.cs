@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text;
 using Holdfast.Configuration;
-using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -10,7 +9,7 @@ namespace Holdfast.Http;
 /// <summary>An endpoint for operators. The listener for sessions does not have it.</summary>
 /// <param name="Method">The HTTP method, in capitals.</param>
 /// <param name="Path">The exact path, such as <c>/admin/backup</c>.</param>
-internal sealed record AdminEndpoint(string Method, string Path, Func<HttpContext, ISessionStore, Task> HandleAsync);
+internal sealed record AdminEndpoint(string Method, string Path, RequestDelegate HandleAsync);
 
 /// <summary>Sends each request to the sessions, to an endpoint for operators, or to an admin action, by its listener and path.</summary>
 /// <param name="sessions">Everything under the base URI.</param>
@@ -21,7 +20,6 @@ internal sealed class HttpRouter(
     SessionEndpoint sessions,
     IReadOnlyDictionary<string, RequestDelegate> operators,
     IEnumerable<AdminEndpoint> actions,
-    ISessionStore store,
     Func<HttpContext, bool> isAdmin,
     ILogger logger)
 {
@@ -95,7 +93,7 @@ internal sealed class HttpRouter(
         var status = StatusCodes.Status500InternalServerError;
         try
         {
-            await action.HandleAsync(context, store);
+            await action.HandleAsync(context);
             status = context.Response.StatusCode;
         }
         catch (BadHttpRequestException refused)

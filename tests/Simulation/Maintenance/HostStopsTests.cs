@@ -1,7 +1,8 @@
 using System.Text;
 using Holdfast.Cql;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Features;
 using Holdfast.Health;
-using Holdfast.Maintenance;
 using Holdfast.Sessions;
 using Holdfast.Simulation.Tests.Health;
 using Holdfast.Simulation.Tests.Requests;

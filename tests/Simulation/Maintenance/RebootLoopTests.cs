@@ -1,8 +1,9 @@
 using Holdfast.Cassandra;
 using Holdfast.Cql;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Features;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Cluster.Judging;
-using Holdfast.Maintenance;
 using Holdfast.Simulation.Tests.Client;
 using Holdfast.Simulation.Tests.Sites;
 using Holdfast.Testing.Incidents.Judging;

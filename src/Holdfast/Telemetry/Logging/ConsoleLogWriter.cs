@@ -27,7 +27,8 @@ internal sealed class ConsoleLogWriter : IAsyncDisposable
         _time = time;
         _lines = Channel.CreateBounded<byte[]>(
             new BoundedChannelOptions(Capacity) { SingleReader = true, FullMode = BoundedChannelFullMode.DropWrite },
-            _ => Interlocked.Increment(ref _dropped));
+            _ => Interlocked.Increment(ref _dropped)
+        );
         _writing = Task.Run(WriteAsync);
     }
 

@@ -44,8 +44,12 @@ internal sealed class LogRateLimiter
                 return [];
             }
 
-            List<(string, LogLevel, long)> heldBack = [.. _lines.Where(line => line.Value.Count > LinesASecond)
-                .Select(line => (line.Key, line.Value.Level, line.Value.Count - LinesASecond))];
+            List<(string, LogLevel, long)> heldBack =
+            [
+                .. _lines
+                    .Where(line => line.Value.Count > LinesASecond)
+                    .Select(line => (line.Key, line.Value.Level, line.Value.Count - LinesASecond)),
+            ];
             if (_others > 0)
             {
                 heldBack.Add(("Other texts", LogLevel.Warning, _others));

@@ -4,10 +4,8 @@ using System.Text.Json.Nodes;
 using Holdfast.Admin;
 using Holdfast.Commands;
 using Holdfast.Configuration;
-using Holdfast.Embedded;
+using Holdfast.Engines;
 using Holdfast.Hosting;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace Holdfast.Tests.Admin;
@@ -27,13 +25,8 @@ public sealed class BackupEndpointTests : IAsyncLifetime
         _client.BaseAddress = new Uri("http://localhost");
         options.Storage.Embedded.Path = _folder.Combine("data");
         options.Storage.Embedded.MinFreeBytes = 0;
-        _server = new HoldfastServer(
-            options,
-            services => EmbeddedSessionStore.Open(
-                options.Storage.Embedded, TimeProvider.System, services.GetRequiredService<ILoggerFactory>().CreateLogger<EmbeddedSessionStore>()),
-            TimeProvider.System,
-            [BackupEndpoint.Create(TimeProvider.System)],
-            Stream.Null);
+        var engine = EngineChoice.For(options, TimeProvider.System);
+        _server = new HoldfastServer(options, engine, TimeProvider.System, [BackupEndpoint.Create(engine)], Stream.Null);
         await _server.StartAsync(CancellationToken.None);
     }
 

@@ -1,4 +1,5 @@
 using Holdfast.Admin;
+using Holdfast.Engines;
 using Holdfast.Health;
 using Xunit;
 

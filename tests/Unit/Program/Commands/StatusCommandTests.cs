@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Admin;
 using Holdfast.Commands;
+using Holdfast.Engines;
 using Spectre.Console;
 using Xunit;
 

@@ -1,6 +1,7 @@
 using Holdfast.Embedded;
 using Holdfast.Health;
 using Holdfast.Hosting;
+using Holdfast.Tests.Engines;
 using Holdfast.Tests.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
@@ -48,7 +49,8 @@ public sealed class ReadinessTests
         EmbeddedSessionStore Open() =>
             EmbeddedSessionStore.Open(options.Storage.Embedded, TimeProvider.System, NullLogger<EmbeddedSessionStore>.Instance);
 
-        HoldfastServer Server(EmbeddedSessionStore store) => new(options, _ => store, TimeProvider.System, logOutput: new LogCapture());
+        HoldfastServer Server(EmbeddedSessionStore store) =>
+            new(options, new TestEngine(() => store), TimeProvider.System, logOutput: new LogCapture());
     }
 
     [Fact]
@@ -79,12 +81,12 @@ public sealed class ReadinessTests
         options.Redis.ListenPort = 0;
         await using var server = new HoldfastServer(
             options,
-            _ =>
+            new TestEngine(() =>
             {
                 bound.SetResult();
                 opened.Wait();
                 return new MemoryStore(TimeProvider.System);
-            },
+            }),
             TimeProvider.System,
             logOutput: new LogCapture());
         var starting = Task.Run(() => server.StartAsync(CancellationToken.None), CancellationToken.None);

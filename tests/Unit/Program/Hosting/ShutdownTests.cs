@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Holdfast.Sessions;
+using Holdfast.Tests.Engines;
 using Holdfast.Tests.Http;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -140,7 +141,8 @@ public sealed class ShutdownTests
     public async Task A_store_that_does_not_open_leaves_nothing_behind()
     {
         await using var server = new Holdfast.Hosting.HoldfastServer(
-            TestServer.Options(), _ => throw new InvalidDataException("foreign folder"), TimeProvider.System, logOutput: new LogCapture());
+            TestServer.Options(), new TestEngine(() => throw new InvalidDataException("foreign folder")),
+            TimeProvider.System, logOutput: new LogCapture());
 
         await Assert.ThrowsAsync<InvalidDataException>(() => server.StartAsync(CancellationToken.None));
     }

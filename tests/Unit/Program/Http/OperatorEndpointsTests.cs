@@ -84,11 +84,7 @@ public sealed class OperatorEndpointsTests
         using TemporaryFolder folder = new();
         var options = TestServer.Options();
         options.Admin.Socket = folder.Combine("admin.sock");
-        var action = new AdminEndpoint("POST", "/admin/backup", async (context, store) =>
-        {
-            Assert.IsType<MemoryStore>(store);
-            await context.Response.WriteAsync("done");
-        });
+        var action = new AdminEndpoint("POST", "/admin/backup", context => context.Response.WriteAsync("done"));
         await using var server = await TestServer.StartAsync(options, adminEndpoints: action);
         using var client = AdminClient.Connect(new AdminListener(server.AdminAddress, options.Admin.Socket));
 

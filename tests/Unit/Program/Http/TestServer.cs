@@ -3,6 +3,7 @@ using Holdfast.Configuration;
 using Holdfast.Hosting;
 using Holdfast.Http;
 using Holdfast.Sessions;
+using Holdfast.Tests.Engines;
 
 namespace Holdfast.Tests.Http;
 
@@ -59,7 +60,7 @@ internal sealed class TestServer : IAsyncDisposable
         var store = new MemoryStore(clock);
         store.Readiness = storageReady ? StoreHealth.Healthy : StoreHealth.Unhealthy("starting");
         var log = new LogCapture();
-        var server = new HoldfastServer(options ?? Options(), _ => store, clock, adminEndpoints, log);
+        var server = new HoldfastServer(options ?? Options(), new TestEngine(() => store), clock, adminEndpoints, log);
         await server.StartAsync(CancellationToken.None);
         return new TestServer(server, store, log);
     }

@@ -52,7 +52,7 @@ public sealed class RecentEventsTests : IDisposable
     {
         var options = TestServer.Options();
         options.Service.LogLevel = LogLevel.Error;
-        AdminEndpoint action = new("POST", "/admin/action", (context, _) => Task.CompletedTask);
+        AdminEndpoint action = new("POST", "/admin/action", _ => Task.CompletedTask);
         await using var server = await TestServer.StartAsync(options, adminEndpoints: [action]);
         Assert.Equal(403, (await RawClient.SendOnceAsync(server.AdminAddress, "POST", "/admin/action", [])).Status);
 

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Holdfast.Http;
 using Holdfast.Sessions;
 using Holdfast.Tests.Http;
-using Microsoft.AspNetCore.Http;
 using Xunit;
 
 namespace Holdfast.Tests.Telemetry;
@@ -59,7 +58,7 @@ public sealed class RequestLinesTests
     [Fact]
     public async Task What_the_server_says_of_a_failure_that_nobody_expected_has_the_id_too()
     {
-        AdminEndpoint broken = new("GET", "/admin/broken", (HttpContext _, ISessionStore _) => throw new InvalidOperationException());
+        AdminEndpoint broken = new("GET", "/admin/broken", _ => throw new InvalidOperationException());
         await using var server = await TestServer.StartAsync(null, null, true, broken);
 
         using HttpClient client = new();

@@ -1,12 +1,17 @@
 using Holdfast.Cql;
 
-namespace Holdfast.Maintenance;
+namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Finds out whether the token map of the client shows which hosts have the copies of a key.</summary>
 internal static class ReplicaPlacement
 {
     /// <summary>Why the token map may be wrong, as a clause for the operator; null if it is right.</summary>
-    public static async Task<string?> FindDoubtAsync(CqlCluster cluster, TimeProvider time, TimeSpan within, CancellationToken cancellationToken)
+    public static async Task<string?> FindDoubtAsync(
+        CqlCluster cluster,
+        TimeProvider time,
+        TimeSpan within,
+        CancellationToken cancellationToken
+    )
     {
         if (cluster.Topology is { UnknownPartitioner: { } partitioner })
         {
@@ -24,7 +29,10 @@ internal static class ReplicaPlacement
         {
             var keyspace = cluster.Keyspace.Replace("'", "''", StringComparison.Ordinal);
             var answer = await cluster.QueryAsync(
-                $"SELECT initial_tablets FROM system_schema.scylla_keyspaces WHERE keyspace_name = '{keyspace}'", ConsistencyLevel.One, either.Token);
+                $"SELECT initial_tablets FROM system_schema.scylla_keyspaces WHERE keyspace_name = '{keyspace}'",
+                ConsistencyLevel.One,
+                either.Token
+            );
             using var rows = answer.Rows;
 
             // Only ScyllaDB has this table. Other servers refuse the question.

@@ -1,8 +1,9 @@
 using Holdfast.Cql.Health;
-using Holdfast.Maintenance;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Features;
 using Xunit;
 
-namespace Holdfast.Tests.Maintenance;
+namespace Holdfast.Tests.Engines;
 
 public sealed class StopCheckTests
 {
@@ -12,7 +13,14 @@ public sealed class StopCheckTests
 
     private static readonly DateTimeOffset s_eleven = new(2026, 12, 1, 11, 0, 2, TimeSpan.Zero);
 
-    private ClusterSnapshot _cluster = new("eqiad", [Up(A), Up(B), Up(C)], Replicas: 3, Claim: null, ClaimedGeneration: null, Now: s_eleven.AddHours(1));
+    private ClusterSnapshot _cluster = new(
+        "eqiad",
+        [Up(A), Up(B), Up(C)],
+        Replicas: 3,
+        Claim: null,
+        ClaimedGeneration: null,
+        Now: s_eleven.AddHours(1)
+    );
 
     [Theory]
     [InlineData(A, "without 10.0.0.1 every session keeps its quorum.")]
@@ -30,7 +38,10 @@ public sealed class StopCheckTests
     {
         _cluster = _cluster with { Hosts = [Up(A), new(B, state, s_eleven, "cannot reach a quorum"), Up(C)] };
 
-        Assert.Equal((StopVerdict.NotNow, $"10.0.0.2 is out of service since 11:00:02Z ({state}: cannot reach a quorum)."), Ask(A));
+        Assert.Equal(
+            (StopVerdict.NotNow, $"10.0.0.2 is out of service since 11:00:02Z ({state}: cannot reach a quorum)."),
+            Ask(A)
+        );
         Assert.Equal(StopVerdict.NotNow, Ask(null).Verdict);
         Assert.Equal(StopVerdict.Yes, Ask(B).Verdict); // the sick host itself may restart
     }
@@ -54,7 +65,11 @@ public sealed class StopCheckTests
     [Fact]
     public void The_time_of_another_day_has_its_date()
     {
-        _cluster = _cluster with { Hosts = [Up(A), new(B, CoordinatorState.Down, s_eleven, "connection refused"), Up(C)], Now = s_eleven.AddDays(2) };
+        _cluster = _cluster with
+        {
+            Hosts = [Up(A), new(B, CoordinatorState.Down, s_eleven, "connection refused"), Up(C)],
+            Now = s_eleven.AddDays(2),
+        };
 
         Assert.Equal("10.0.0.2 is out of service since 2026-12-01 11:00Z (Down: connection refused).", Ask(A).Reason);
     }
@@ -77,7 +92,13 @@ public sealed class StopCheckTests
     {
         _cluster = _cluster with { Claim = new StopClaim("10.0.0.9:9042", Generation: 100, s_eleven) };
 
-        Assert.Equal((StopVerdict.NotNow, "10.0.0.9 was cleared at 11:00:02Z and has left the data centre. If that is right, use --withdraw."), Ask(A));
+        Assert.Equal(
+            (
+                StopVerdict.NotNow,
+                "10.0.0.9 was cleared at 11:00:02Z and has left the data centre. If that is right, use --withdraw."
+            ),
+            Ask(A)
+        );
     }
 
     [Theory]
@@ -106,7 +127,10 @@ public sealed class StopCheckTests
     {
         _cluster = _cluster with { Replicas = 0, UnknownStrategy = "EverywhereStrategy" };
 
-        Assert.Equal((StopVerdict.No, "Holdfast cannot tell how many copies each session has with the keyspace's EverywhereStrategy."), Ask(A));
+        Assert.Equal(
+            (StopVerdict.No, "Holdfast cannot tell how many copies each session has with the keyspace's EverywhereStrategy."),
+            Ask(A)
+        );
     }
 
     private static HostSnapshot Up(string address) => new(address, CoordinatorState.Up, null, null);

@@ -1,0 +1,154 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Diagnostics.Metrics;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Holdfast.Cassandra;
+using Holdfast.Configuration;
+using Holdfast.Engines.Features;
+using Holdfast.Sessions;
+
+namespace Holdfast.Engines.Cassandra;
+
+/// <summary>Sessions in a Cassandra cluster. Its larger features are the other classes of this folder.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The caller of Open disposes the store.")]
+internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time) : IEngine, IHosts, IFileCheck, ICertificates
+{
+    private readonly CassandraOptions _cassandra = options.Cassandra ?? new();
+    private CassandraSessionStore? _store;
+
+    public string Name => "Cassandra";
+
+    public bool NeverBlocks => true;
+
+    private CassandraSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
+
+    public string Describe() =>
+        $"Cassandra, {_cassandra.Keyspace}.{_cassandra.Table} by way of {string.Join(", ", _cassandra.Hosts)}";
+
+    public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
+    {
+        try
+        {
+            return _store = new CassandraSessionStore(
+                CassandraSettings.Sessions(options, _cassandra),
+                CassandraSettings.Cluster(options, _cassandra),
+                time,
+                loggers,
+                meters
+            );
+        }
+        catch (Exception failure)
+            when (_cassandra.TlsCaPath is not null
+                && failure
+                    is CryptographicException
+                        or FileNotFoundException
+                        or DirectoryNotFoundException
+                        or UnauthorizedAccessException
+            )
+        {
+            throw new IOException(
+                $"cassandra.tls.ca, cassandra.tls.cert or cassandra.tls.key cannot be used: {failure.Message}",
+                failure
+            );
+        }
+    }
+
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class
+    {
+        if (typeof(TFeature) == typeof(ISchema))
+        {
+            return new CassandraSchema(options, _cassandra, time) as TFeature;
+        }
+
+        if (typeof(TFeature) == typeof(IHostStops))
+        {
+            return new HostStops(Store, time) as TFeature;
+        }
+
+        if (typeof(TFeature) == typeof(ICoordinators))
+        {
+            return new CassandraCoordinators(Store, time) as TFeature;
+        }
+
+        return this as TFeature;
+    }
+
+    public async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken)
+    {
+        HostStops stops = new(Store, time);
+        var status = await JudgeAsync(stops, cancellationToken);
+        return status with
+        {
+            DataCenter = Store.Cluster.LocalDataCenter,
+            Hosts = [.. stops.Hosts().Select(host => new HostView(host.Address, host.State.ToString(), host.Since, host.Reason))],
+            WriteProblem = Store.Cluster.WriteProblem,
+            Warnings = [.. Store.Warnings.Select(warning => new EngineWarning(warning.Text, warning.LosesWrites))],
+        };
+    }
+
+    public IEnumerable<(string Address, string State)> ReadStates() =>
+        Store.Cluster.Coordinators().Select(host => (host.Address, host.State.ToString()));
+
+    public IReadOnlyList<(string Address, ISessionStore Sessions)> ThroughEach() => Store.ThroughEach();
+
+    public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
+    {
+        if (CassandraSettings.Cluster(options, _cassandra).Tls is not { } tls)
+        {
+            return [];
+        }
+
+        NamedFile[] files =
+        [
+            new("cassandra.tls.ca", tls.CertificateAuthorityPath),
+            new("cassandra.tls.cert", tls.CertificatePath),
+            new("cassandra.tls.key", tls.KeyPath),
+        ];
+        return FileGroup.Check(configuration, files, tls.CheckFiles);
+    }
+
+    public IReadOnlyList<(string Setting, DateTime Expiry)> ReadExpiries() =>
+        [
+            .. ReadExpiry("cassandra.tls.ca", _cassandra.TlsCaPath),
+            .. ReadExpiry("cassandra.tls.cert", _cassandra.TlsCertificatePath),
+        ];
+
+    private static IEnumerable<(string Setting, DateTime Expiry)> ReadExpiry(string setting, string? path)
+    {
+        X509Certificate2Collection certificates = [];
+        if (path is not null)
+        {
+            certificates.ImportFromPemFile(path);
+        }
+
+        return certificates.Count == 0 ? [] : [(setting, certificates.Min(one => one.NotAfter))];
+    }
+
+    private async Task<EngineStatus> JudgeAsync(HostStops stops, CancellationToken cancellationToken)
+    {
+        var cluster = Store.Cluster;
+        if (await Store.CheckHealthAsync(cancellationToken) is { IsHealthy: false } storage)
+        {
+            return new(StatusHealth.Unavailable, $"No session is served: {storage.Reason}.");
+        }
+
+        if (cluster.ReplicaSetsWithoutQuorum is > 0 and var lost)
+        {
+            return new(StatusHealth.Unavailable, $"Some sessions are not served: {lost} replica sets have no quorum.");
+        }
+
+        if (cluster.DataCenterInUse != cluster.LocalDataCenter)
+        {
+            return new(
+                StatusHealth.Degraded,
+                $"All sessions are served, but by data centre {cluster.DataCenterInUse}: {cluster.LocalDataCenter} is lost."
+            );
+        }
+
+        var answer = await stops.AskAsync(host: null, claim: false, cancellationToken);
+        return answer.Verdict == StopVerdict.Yes
+            ? new(StatusHealth.Healthy, "All sessions are served, and one host may go down.") { MayHostStop = true }
+            : new(StatusHealth.Degraded, $"All sessions are served, but no host may go down: {answer.Reason}");
+    }
+}

@@ -1,0 +1,76 @@
+using Holdfast.Cassandra;
+using Holdfast.Configuration;
+using Holdfast.Cql;
+using Holdfast.Engines.Features;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Holdfast.Engines.Cassandra;
+
+/// <summary>Kask's keyspace and table.</summary>
+internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions cassandra, TimeProvider time) : ISchema
+{
+    private static readonly TimeSpan s_reachMin = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_applyMax = TimeSpan.FromMinutes(2);
+
+    public IReadOnlyList<string> Statements(IReadOnlyList<KeyValuePair<string, int>> replicas) =>
+        [
+            SchemaText.Keyspace(
+                cassandra.Keyspace,
+                replicas.Count > 0 ? replicas : [new(cassandra.LocalDataCenter ?? "datacenter1", 3)]
+            ),
+            SchemaText.Table(cassandra.Keyspace, cassandra.Table),
+        ];
+
+    public async Task<SchemaAnswer> ApplyAsync(
+        IReadOnlyList<KeyValuePair<string, int>> replicas,
+        CancellationToken cancellationToken
+    )
+    {
+        await using CqlCluster cluster = new(
+            CassandraSettings.Cluster(options, cassandra),
+            [],
+            time,
+            NullLoggerFactory.Instance,
+            null
+        );
+        cluster.Start();
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+
+        // Connecting, the login and reading the topology may each take the time to connect.
+        var patience = cassandra.ConnectTimeout * 3 > s_reachMin ? cassandra.ConnectTimeout * 3 : s_reachMin;
+        either.CancelAfter(patience);
+        SchemaResult result;
+        try
+        {
+            // A keyspace would store nothing in a data centre that the cluster does not have, so this check comes first.
+            await SchemaInstaller.ReachAsync(cluster, time, either.Token);
+            var known = cluster.Topology!.DataCenters;
+            if (replicas.Select(pair => pair.Key).Except(known).ToList() is { Count: > 0 } unknown)
+            {
+                return new(
+                    false,
+                    $"the cluster has no data centre {string.Join(", ", unknown)}; it has {string.Join(", ", known)}."
+                );
+            }
+
+            patience += s_applyMax;
+            either.CancelAfter(patience);
+            result = await SchemaInstaller.InstallAsync(cluster, Statements(replicas), time, either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return new(false, $"not done within {patience.TotalSeconds:0} s: {cluster.DescribeUnreachable()}");
+        }
+
+        if (result.Problem is { } problem)
+        {
+            return new(false, problem);
+        }
+
+        var agreement =
+            result.HostsBehind.Count == 0
+                ? "and every node agrees on the schema"
+                : $"but not yet on {string.Join(", ", result.HostsBehind)}. A host that is down gets the schema when it starts";
+        return new(true, $"{cassandra.Keyspace}.{cassandra.Table} is there, {agreement}");
+    }
+}

@@ -1,0 +1,26 @@
+using System.Diagnostics;
+using Holdfast.Configuration;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Embedded;
+using Holdfast.Engines.Features;
+
+namespace Holdfast.Engines;
+
+/// <summary>The one place that turns the setting <c>storage.engine</c> into a class.</summary>
+internal static class EngineChoice
+{
+    public static IEngine For(HoldfastOptions options, TimeProvider time) =>
+        options.Storage.Engine switch
+        {
+            StorageEngine.Embedded => new EmbeddedEngine(options.Storage.Embedded, time),
+            StorageEngine.Cassandra => new CassandraEngine(options, time),
+            _ => throw new UnreachableException($"The engine {options.Storage.Engine} has no class."),
+        };
+
+    /// <summary>
+    /// For an engine without a schema, this is Cassandra's: operators prepare a cluster before they switch to it.
+    /// </summary>
+    public static ISchema SchemaFor(HoldfastOptions options, TimeProvider time) =>
+        For(options, time).GetFeature<ISchema>()
+        ?? new CassandraSchema(options, options.Cassandra ?? new CassandraOptions(), time);
+}

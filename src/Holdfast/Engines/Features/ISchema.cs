@@ -1,0 +1,12 @@
+namespace Holdfast.Engines.Features;
+
+/// <summary>The engine needs tables that an operator creates: <c>holdfast schema</c>. The store is not open.</summary>
+internal interface ISchema
+{
+    /// <summary>The statements that create the tables, without semicolons.</summary>
+    /// <param name="replicas">The copies of a session in each data centre; empty for the engine's default.</param>
+    IReadOnlyList<string> Statements(IReadOnlyList<KeyValuePair<string, int>> replicas);
+
+    /// <summary>Creates what is missing, and changes nothing that is there.</summary>
+    Task<SchemaAnswer> ApplyAsync(IReadOnlyList<KeyValuePair<string, int>> replicas, CancellationToken cancellationToken);
+}

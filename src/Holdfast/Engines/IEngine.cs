@@ -1,0 +1,34 @@
+using System.Diagnostics.Metrics;
+using Holdfast.Sessions;
+
+namespace Holdfast.Engines;
+
+/// <summary>
+/// One kind of storage. This folder has a class for each, and is the only one that knows their stores. The rest of the program
+/// asks an engine for the interfaces in <c>Features</c>.
+/// </summary>
+/// <remarks>Creating an engine opens nothing, so commands can use it beside a running server.</remarks>
+internal interface IEngine
+{
+    /// <summary>The name inside a sentence, such as "the embedded store".</summary>
+    string Name { get; }
+
+    /// <summary>True if no call of the store blocks its thread. Requests then run on the threads that read the sockets.</summary>
+    bool NeverBlocks { get; }
+
+    /// <summary>Where the sessions are, in one line for the welcome text.</summary>
+    string Describe();
+
+    /// <summary>Opens the store, or begins to connect to it. Called at most once. The caller disposes the store.</summary>
+    /// <exception cref="IOException">An operator can fix the cause, which the message explains.</exception>
+    ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters);
+
+    /// <summary>The state for <c>holdfast status</c> and the status page. The store must be open.</summary>
+    Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Returns null if the engine lacks the feature. By default, its features are the interfaces that it implements.
+    /// </summary>
+    TFeature? GetFeature<TFeature>()
+        where TFeature : class => this as TFeature;
+}

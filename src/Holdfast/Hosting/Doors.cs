@@ -1,0 +1,45 @@
+using System.Diagnostics.Metrics;
+using Holdfast.Access;
+using Holdfast.Configuration;
+using Holdfast.Health;
+using Holdfast.Http;
+using Holdfast.Operations;
+using Holdfast.Redis;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+using Microsoft.AspNetCore.Connections;
+
+namespace Holdfast.Hosting;
+
+/// <summary>
+/// Connects HTTP and Redis to one <see cref="SessionService"/>, so that both have the same rules, limits and metrics.
+/// </summary>
+internal sealed class Doors
+{
+    /// <param name="access">Null to let everybody do everything.</param>
+    public Doors(
+        HoldfastOptions options,
+        ISessionStore store,
+        AccessControl? access,
+        ServiceHealth health,
+        IMeterFactory meters,
+        TimeProvider time,
+        ILogger logger
+    )
+    {
+        Metrics = new RequestMetrics(meters);
+        Limits = new Limits(options.Limits, meters);
+        SessionService service = new(store, Limits, new StorageFailures(meters, logger), options.Service.DefaultTtl);
+        Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
+        CommandRunner commands = new(service, new CommandMetrics(meters), new EquivalentRequests(Metrics), time, logger);
+        Redis = connection => RedisConnection.ServeAsync(commands, access, time, connection);
+    }
+
+    public RequestMetrics Metrics { get; }
+
+    public Limits Limits { get; }
+
+    public SessionEndpoint Http { get; }
+
+    public ConnectionDelegate Redis { get; }
+}

@@ -1,0 +1,74 @@
+using Holdfast.Configuration;
+using Holdfast.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Holdfast.Hosting;
+
+/// <summary>
+/// The first stop of every HTTP request. It holds requests until the store is open, and closes connections in the drain.
+/// </summary>
+/// <param name="isOnAdmin">Whether a request came through the admin port or the Unix socket.</param>
+internal sealed class RequestGate(
+    AdminOptions admin,
+    ServiceEndpoints endpoints,
+    Func<HttpContext, bool> isOnAdmin,
+    TimeProvider time
+)
+{
+    /// <summary>MediaWiki gives up after three seconds.</summary>
+    private static readonly TimeSpan s_openingPatience = TestDeadline.Value ?? TimeSpan.FromSeconds(2.5);
+
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private RequestDelegate? _handler;
+    private volatile bool _isDraining;
+
+    public Task HandleAsync(HttpContext context)
+    {
+        if (_isDraining)
+        {
+            context.Response.Headers.Connection = "close";
+        }
+
+        return Volatile.Read(ref _handler) is { } handler ? handler(context) : AnswerStartingAsync(context);
+    }
+
+    /// <summary>Passes all requests to the handler, also those that wait.</summary>
+    public void Open(RequestDelegate handler)
+    {
+        Volatile.Write(ref _handler, handler);
+        _opened.SetResult();
+    }
+
+    /// <summary>
+    /// Clients that keep connections open must leave too, or the end of the drain would cut their next request.
+    /// </summary>
+    public void BeginDraining() => _isDraining = true;
+
+    /// <summary>
+    /// Answers while the store opens, which may take minutes. <c>/healthz</c> returns 200, so that the process is not restarted.
+    /// <c>/readyz</c> returns 503. Requests for sessions wait instead of failing, because most stores open within a second.
+    /// </summary>
+    private async Task AnswerStartingAsync(HttpContext context)
+    {
+        var isAdmin = isOnAdmin(context);
+        var target = RequestPath.Decode(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+        RequestDelegate? answer =
+            admin.Only && !isAdmin ? null
+            : target.Path.Span.SequenceEqual("/healthz"u8) ? endpoints.HealthAsync
+            : target.Path.Span.SequenceEqual("/readyz"u8) ? endpoints.ReadyAsync
+            : null;
+        if (answer is null && !isAdmin)
+        {
+            await _opened.Task.WaitAsync(s_openingPatience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        answer ??= Volatile.Read(ref _handler);
+        if (answer is null)
+        {
+            ProblemDetails.Unavailable.Write(context, target.Path.Span);
+        }
+
+        target.Return();
+        await (answer?.Invoke(context) ?? Task.CompletedTask);
+    }
+}
