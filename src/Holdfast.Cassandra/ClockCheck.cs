@@ -17,12 +17,14 @@ internal static class ClockCheck
     public static IEnumerable<Finding> Judge(IReadOnlyList<HostClock> clocks)
     {
         List<HostClock> apart = [.. clocks.Where(clock => clock.Offset.Duration() - clock.Uncertainty >= s_offsetLimit)];
-        IEnumerable<HostClock>? majority = apart.GroupBy(clock => clock.Offset > TimeSpan.Zero)
+        IEnumerable<HostClock>? majority = apart
+            .GroupBy(clock => clock.Offset > TimeSpan.Zero)
             .FirstOrDefault(side => side.Count() * 2 > clocks.Count);
         if (majority?.MinBy(clock => clock.Uncertainty) is { } best)
         {
             string side = best.Offset > TimeSpan.Zero ? "behind" : "ahead of";
-            string text = $"this machine's clock is {Size(best)} {side} the coordinators'; "
+            string text =
+                $"this machine's clock is {Size(best)} {side} the coordinators'; "
                 + "newer changes to sessions can be lost. Synchronize it";
             return [new Finding(Check.Clock, text, ThisMachine)];
         }
@@ -30,7 +32,8 @@ internal static class ClockCheck
         return apart.Select(clock => new Finding(
             Check.Clock,
             $"the clocks of {clock.Address} and this machine differ by {Size(clock)}; synchronize them",
-            clock.Address));
+            clock.Address
+        ));
     }
 
     private static string Size(HostClock clock) => Invariant($"{clock.Offset.Duration().TotalMilliseconds:0} ms");

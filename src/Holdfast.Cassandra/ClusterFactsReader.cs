@@ -16,10 +16,10 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
     {
         (bool isKnown, byte[]? grace) = await QueryAsync(
             "gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = "
-            + $"{SchemaText.Literal(options.Keyspace)} AND table_name = {SchemaText.Literal(options.Table)}");
+                + $"{SchemaText.Literal(options.Keyspace)} AND table_name = {SchemaText.Literal(options.Table)}"
+        );
         string? mode = await ReadSettingAsync("storage_compatibility_mode");
-        string? window = await ReadSettingAsync("max_hint_window")
-            ?? await ReadSettingAsync("max_hint_window_in_ms"); // the name before 4.1
+        string? window = await ReadSettingAsync("max_hint_window") ?? await ReadSettingAsync("max_hint_window_in_ms"); // the name before 4.1
 
         long began = time.GetTimestamp();
         while ((cluster.ClockOffset is null || cluster.Topology is null) && time.GetElapsedTime(began) < s_clockPatience)
@@ -32,11 +32,15 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
             cluster.Topology?.Replication,
             grace is { Length: 4 } ? BinaryPrimitives.ReadInt32BigEndian(grace) : earlier?.GraceSeconds,
             isKnown ? grace is not null : null,
-            cluster.Coordinators().Select(coordinator => coordinator.ReleaseVersion).Where(version => version.Length > 0)
+            cluster
+                .Coordinators()
+                .Select(coordinator => coordinator.ReleaseVersion)
+                .Where(version => version.Length > 0)
                 .MinBy(StartupChecks.ParseVersion),
             window is null ? earlier?.HintWindow : StartupChecks.ParseDuration(window),
             mode ?? earlier?.CompatibilityMode,
-            Clocks: [])
+            Clocks: []
+        )
         {
             UnknownStrategy = cluster.Topology?.UnknownStrategy,
         };

@@ -32,7 +32,12 @@ internal sealed class ClusterWatch : IAsyncDisposable
     private Task _round;
 
     public ClusterWatch(
-        CqlCluster cluster, CassandraStoreOptions options, DeleteReach? deletes, TimeProvider time, ILogger logger)
+        CqlCluster cluster,
+        CassandraStoreOptions options,
+        DeleteReach? deletes,
+        TimeProvider time,
+        ILogger logger
+    )
     {
         _cluster = cluster;
         _options = options;
@@ -52,8 +57,10 @@ internal sealed class ClusterWatch : IAsyncDisposable
     {
         List<ClusterWarning> warnings =
         [
-            .. _findings.Select(finding =>
-                new ClusterWarning($"{finding.Check}: {finding.Text}", LosesWrites: finding.Subject == ClockCheck.ThisMachine)),
+            .. _findings.Select(finding => new ClusterWarning(
+                $"{finding.Check}: {finding.Text}",
+                LosesWrites: finding.Subject == ClockCheck.ThisMachine
+            )),
         ];
         if (_deletes?.Refusal is { } refusal)
         {
@@ -126,8 +133,8 @@ internal sealed class ClusterWatch : IAsyncDisposable
             Clocks =
             [
                 .. from host in hosts
-                   where host is { ClockOffset: not null, Trouble: null } // the reading of a host without a connection is old
-                   select new HostClock(host.Address, host.ClockOffset.GetValueOrDefault(), host.ClockUncertainty),
+                where host is { ClockOffset: not null, Trouble: null } // the reading of a host without a connection is old
+                select new HostClock(host.Address, host.ClockOffset.GetValueOrDefault(), host.ClockUncertainty),
             ],
             LongestTtl = LongestTtl.Value,
             Absences = _absences.Observe(presences, HostAbsences.Limit(facts.HintWindow, facts.GraceSeconds), Now),

@@ -11,12 +11,13 @@ internal sealed class LongestTtl
     private long _rank;
 
     /// <summary>Null before the first write.</summary>
-    public SessionTtl? Value => Volatile.Read(ref _rank) switch
-    {
-        0 => null,
-        Never => SessionTtl.Never,
-        long seconds => new SessionTtl((int)seconds),
-    };
+    public SessionTtl? Value =>
+        Volatile.Read(ref _rank) switch
+        {
+            0 => null,
+            Never => SessionTtl.Never,
+            long seconds => new SessionTtl((int)seconds),
+        };
 
     /// <summary>The seconds of a life, for comparisons.</summary>
     public static long Rank(SessionTtl ttl) => ttl.IsNever ? Never : ttl.Seconds;

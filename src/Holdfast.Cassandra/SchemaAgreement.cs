@@ -74,7 +74,9 @@ internal sealed class SchemaAgreement(CqlCluster cluster, TimeProvider time)
             bool isHost = peers.Column(1).Length == 16 && peers.Column(2).Length is 4 or 16 && !peers.IsNull(3);
             if (isHost && !peers.IsNull(0) && !peers.Column(0).SequenceEqual(local.Column(0)))
             {
-                behind.Add(new Peer(new HostId(new Guid(peers.Column(1), bigEndian: true)), new IPAddress(peers.Column(2)).ToString()));
+                behind.Add(
+                    new Peer(new HostId(new Guid(peers.Column(1), bigEndian: true)), new IPAddress(peers.Column(2)).ToString())
+                );
             }
         }
 

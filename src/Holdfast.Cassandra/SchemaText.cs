@@ -15,7 +15,9 @@ public static class SchemaText
             throw new ArgumentException("A keyspace is replicated in at least one data centre.", nameof(replication));
         }
 
-        StringBuilder text = new($"CREATE KEYSPACE IF NOT EXISTS {Quote(keyspace)} WITH replication = {{'class': 'NetworkTopologyStrategy'");
+        StringBuilder text = new(
+            $"CREATE KEYSPACE IF NOT EXISTS {Quote(keyspace)} WITH replication = {{'class': 'NetworkTopologyStrategy'"
+        );
         foreach ((string dataCenter, int factor) in replication)
         {
             text.Append(CultureInfo.InvariantCulture, $", {Literal(dataCenter)}: {factor}");

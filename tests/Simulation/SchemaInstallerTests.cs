@@ -55,8 +55,21 @@ public sealed class SchemaInstallerTests
 
     private SchemaResult Install(int withinSeconds, Action? whenConnected = null)
     {
-        CqlClusterOptions options = new() { ContactPoints = [_lab.Cluster.Nodes[0].Address.ToString()], Keyspace = "ks", CompleteInline = true };
-        CqlCluster cluster = new(options, [], _lab.Time, NullLoggerFactory.Instance, null, new LabTransport(_lab.Clients), new Random(1));
+        CqlClusterOptions options = new()
+        {
+            ContactPoints = [_lab.Cluster.Nodes[0].Address.ToString()],
+            Keyspace = "ks",
+            CompleteInline = true,
+        };
+        CqlCluster cluster = new(
+            options,
+            [],
+            _lab.Time,
+            NullLoggerFactory.Instance,
+            null,
+            new LabTransport(_lab.Clients),
+            new Random(1)
+        );
         cluster.Start();
         Assert.True(_lab.Scheduler.RunUntil(() => cluster.Topology is not null, TimeSpan.FromSeconds(10)));
         whenConnected?.Invoke();

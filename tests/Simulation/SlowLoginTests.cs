@@ -13,7 +13,9 @@ namespace Holdfast.Simulation.Tests;
 public sealed class SlowLoginTests : IDisposable
 {
     private readonly SimulatedLab _lab = new(
-        3, new ClusterOptions { Datacenters = [new("eqiad", 3), new("codfw", 3)], Credentials = new("lab", "lab") });
+        3,
+        new ClusterOptions { Datacenters = [new("eqiad", 3), new("codfw", 3)], Credentials = new("lab", "lab") }
+    );
 
     private readonly SimulationLog _log;
     private readonly SlowSetupTransport _transport;
@@ -33,7 +35,11 @@ public sealed class SlowLoginTests : IDisposable
     [InlineData(0.6, 2, 5)]
     [InlineData(1.5, 4, 5)] // all steps together take longer than the time limit
     [InlineData(0, 9, 10)]
-    public void A_start_logs_in_once_at_each_local_host_and_stays_in_its_data_centre(double step, double login, int connectTimeout)
+    public void A_start_logs_in_once_at_each_local_host_and_stays_in_its_data_centre(
+        double step,
+        double login,
+        int connectTimeout
+    )
     {
         SlowDown(step, login);
         CqlCluster cluster = Start(contact: _lab.Cluster.Nodes[^1].Address, connectTimeout);
@@ -105,13 +111,15 @@ public sealed class SlowLoginTests : IDisposable
         Assert.Contains("cassandra.connect_timeout_ms", cluster.DescribeUnreachable(), StringComparison.Ordinal);
     }
 
-    private void SlowDown(double step, double login) => _transport.Delay = (node, opcode) => opcode switch
-    {
-        _ when !_local.Contains(node) => 0,
-        Opcode.AuthResponse => login,
-        Opcode.Execute or Opcode.Options => 0,
-        _ => step,
-    };
+    private void SlowDown(double step, double login) =>
+        _transport.Delay = (node, opcode) =>
+            opcode switch
+            {
+                _ when !_local.Contains(node) => 0,
+                Opcode.AuthResponse => login,
+                Opcode.Execute or Opcode.Options => 0,
+                _ => step,
+            };
 
     /// <summary>Without a contact point, all local hosts are contact points.</summary>
     private CqlCluster Start(IPEndPoint? contact, int connectTimeout = 5, bool remoteFallback = true)

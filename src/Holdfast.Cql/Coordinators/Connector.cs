@@ -42,7 +42,8 @@ internal sealed class Connector(CqlClusterOptions options)
     public TimeSpan? FirstReady { get; private set; }
 
     /// <summary>True while the host accepts connections, but none is ready yet.</summary>
-    public bool IsConnecting => _silentAttempts > 0 || Connection is { IsOpen: true, IsReady: false } || _spare is { IsOpen: true };
+    public bool IsConnecting =>
+        _silentAttempts > 0 || Connection is { IsOpen: true, IsReady: false } || _spare is { IsOpen: true };
 
     /// <summary>True if there is no connection, and the next attempt is due.</summary>
     public bool IsDue(bool need, TimeSpan now) => Connection is null && (now >= ConnectAt || (need && now >= _connectInNeedAt));
@@ -116,7 +117,8 @@ internal sealed class Connector(CqlClusterOptions options)
         _takesDetour ^= !handshake.IsAnswered;
         _silentAttempts = connection.IsOpen ? _silentAttempts : 0;
         IsStarting &= handshake.VersionRefused || handshake is { IsAnswered: true, IsTimedOut: true };
-        _connectInNeedAt = now + (handshake is { HasSentPassword: true, IsDone: false } ? s_afterLoginInNeed : options.Health.ReconnectInNeed);
+        _connectInNeedAt =
+            now + (handshake is { HasSentPassword: true, IsDone: false } ? s_afterLoginInNeed : options.Health.ReconnectInNeed);
         return true;
     }
 

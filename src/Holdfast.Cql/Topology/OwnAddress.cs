@@ -21,8 +21,13 @@ internal sealed record OwnAddress(IPAddress? Rpc, IPAddress? Broadcast)
             own = isOneNetwork ? Broadcast : null;
         }
 
-        if (peers.Count == 0 || own is null || !IsSpecific(own) || own.Equals(dialled.Address)
-            || (IPAddress.IsLoopback(own) && !IPAddress.IsLoopback(dialled.Address)))
+        if (
+            peers.Count == 0
+            || own is null
+            || !IsSpecific(own)
+            || own.Equals(dialled.Address)
+            || (IPAddress.IsLoopback(own) && !IPAddress.IsLoopback(dialled.Address))
+        )
         {
             return dialled;
         }

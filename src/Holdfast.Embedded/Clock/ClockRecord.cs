@@ -13,8 +13,10 @@ internal sealed record ClockRecord(ConfirmedTime Time, Guid Boot, long Timestamp
     /// <summary>Returns null if the bytes are damaged.</summary>
     public static ClockRecord? Parse(byte[] bytes)
     {
-        if (bytes.Length < ContentBytes
-            || !bytes.AsSpan(ContentBytes).SequenceEqual(SHA256.HashData(bytes.AsSpan(0, ContentBytes))))
+        if (
+            bytes.Length < ContentBytes
+            || !bytes.AsSpan(ContentBytes).SequenceEqual(SHA256.HashData(bytes.AsSpan(0, ContentBytes)))
+        )
         {
             return null;
         }
@@ -24,7 +26,8 @@ internal sealed record ClockRecord(ConfirmedTime Time, Guid Boot, long Timestamp
         ConfirmedTime time = new(
             confirmed == 0 ? null : new DateTimeOffset(confirmed, TimeSpan.Zero),
             new DateTimeOffset(reader.ReadInt64(), TimeSpan.Zero),
-            new TimeSpan(reader.ReadInt64()));
+            new TimeSpan(reader.ReadInt64())
+        );
         return new ClockRecord(time, new Guid(reader.ReadBytes(GuidBytes)), reader.ReadInt64());
     }
 

@@ -43,12 +43,15 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void Save()
     {
-        using FileStream file = new(Path, new FileStreamOptions
-        {
-            Mode = FileMode.OpenOrCreate,
-            Access = FileAccess.Write,
-            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-        });
+        using FileStream file = new(
+            Path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.OpenOrCreate,
+                Access = FileAccess.Write,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            }
+        );
         file.Write(_last.ToBytes());
         file.SetLength(file.Position);
     }

@@ -30,7 +30,12 @@ internal sealed record ExpirySample(long FileBytes, double LiveBytes, double Unc
     /// <param name="position">Chooses the range: from 0 to 1.</param>
     /// <exception cref="RocksDbException">The database cannot be read.</exception>
     public static ExpirySample Take(
-        RocksDatabase database, IReadOnlyList<TableFile> files, double position, long wallMs, long certainMs)
+        RocksDatabase database,
+        IReadOnlyList<TableFile> files,
+        double position,
+        long wallMs,
+        long certainMs
+    )
     {
         long fileBytes = files.Sum(file => file.Bytes);
         double share = Math.Min(1, Math.Min(EntriesMax / files.Sum(file => file.Entries), BytesMax / fileBytes));

@@ -26,7 +26,11 @@ internal sealed class ExpiryThread(ExpiryClock clock, SpaceReclaimer reclaimer, 
     {
         await _stop.CancelAsync();
         await Task.Factory.StartNew(
-            _thread!.Join, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            _thread!.Join,
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
     }
 
     public void Dispose() => _stop.Dispose();

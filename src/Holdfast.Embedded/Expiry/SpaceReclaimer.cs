@@ -12,8 +12,15 @@ namespace Holdfast.Embedded.Expiry;
 /// Not thread-safe.
 /// </summary>
 internal sealed class SpaceReclaimer(
-    CurrentDatabase current, DatabaseRecovery recovery, DiskSpaceMonitor space, DiskReserve reserve, ExpiryClock clock,
-    Func<long> freeBytes, TimeProvider time, ILogger logger)
+    CurrentDatabase current,
+    DatabaseRecovery recovery,
+    DiskSpaceMonitor space,
+    DiskReserve reserve,
+    ExpiryClock clock,
+    Func<long> freeBytes,
+    TimeProvider time,
+    ILogger logger
+)
 {
     private const long SpareBytes = 256 * 1024; // for the manifest, and for the index of the new file
     private const int PauseFactor = 4; // passes take at most a fifth of the time

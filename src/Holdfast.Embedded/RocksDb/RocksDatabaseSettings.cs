@@ -37,7 +37,6 @@ internal static class RocksDatabaseSettings
             "info_log_level=WARN_LEVEL",
             "stats_dump_period_sec=0",
             "periodic_compaction_seconds=43200", // twice a day: otherwise expired entries would stay on disk while there are no writes
-
             // A filter of 10 bits a key has 1 % false positives. 85 % of a production store's reads miss.
             "block_based_table_factory={filter_policy=bloomfilter:10:false;block_cache=32M;block_size=4K}",
         ];

@@ -51,13 +51,18 @@ internal static class AccessLine
     }
 
     /// <summary>Whether a prefix looks like half of a quotation, or like a comment.</summary>
-    public static bool IsDoubtful(string prefix) => prefix.Length > 0
-        && (prefix[0] == '#' || OpeningQuotes.Contains(prefix[0], StringComparison.Ordinal)
-            || ClosingQuotes.Contains(prefix[^1], StringComparison.Ordinal));
+    public static bool IsDoubtful(string prefix) =>
+        prefix.Length > 0
+        && (
+            prefix[0] == '#'
+            || OpeningQuotes.Contains(prefix[0], StringComparison.Ordinal)
+            || ClosingQuotes.Contains(prefix[^1], StringComparison.Ordinal)
+        );
 
     private static string Unquote(string text) =>
-        text.Length >= 2 && OpeningQuotes.IndexOf(text[0], StringComparison.Ordinal) is >= 0 and var kind
-            && text[^1] == ClosingQuotes[kind]
+        text.Length >= 2
+        && OpeningQuotes.IndexOf(text[0], StringComparison.Ordinal) is >= 0 and var kind
+        && text[^1] == ClosingQuotes[kind]
             ? text[1..^1]
             : text;
 }

@@ -55,9 +55,13 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
 
             if (fields.Take(2).Any(IsSecret))
             {
-                errors.Add((number,
-                    "this is a secret token, as 'holdfast token … >> FILE' writes it, and every reader of the file knows it: "
-                    + "remove it and the line with its hash, and make a new one with 'holdfast token … --add-to FILE'"));
+                errors.Add(
+                    (
+                        number,
+                        "this is a secret token, as 'holdfast token … >> FILE' writes it, and every reader of the file knows it: "
+                            + "remove it and the line with its hash, and make a new one with 'holdfast token … --add-to FILE'"
+                    )
+                );
                 continue;
             }
 
@@ -69,7 +73,10 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
                 continue;
             }
 
-            if (fields[0].Length > MaxNameLength || !fields[0].All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
+            if (
+                fields[0].Length > MaxNameLength
+                || !fields[0].All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.')
+            )
             {
                 errors.Add((number, $"the name must have at most {MaxNameLength} letters, digits, dots, dashes and underscores"));
             }
@@ -84,32 +91,60 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
             var hasAllKeys = prefixes is [AllKeys];
             if (!hasAllKeys && prefixes.Any(prefix => prefix.Length == 0 || prefix.Contains('*', StringComparison.Ordinal)))
             {
-                errors.Add((number, $"the key prefixes must have commas between and no wildcard; a single {AllKeys} stands for all keys"));
+                errors.Add(
+                    (number, $"the key prefixes must have commas between and no wildcard; a single {AllKeys} stands for all keys")
+                );
             }
 
             if (warnings.Count < MaxErrors && prefixes.Any(AccessLine.IsDoubtful))
             {
-                warnings.Add((number,
-                    "a key prefix has an unpaired quotation mark or starts with #, and keys must have this character too: "
-                    + "remove it if they do not"));
+                warnings.Add(
+                    (
+                        number,
+                        "a key prefix has an unpaired quotation mark or starts with #, and keys must have this character too: "
+                            + "remove it if they do not"
+                    )
+                );
             }
 
-            Caller caller = new(fields[0], rights, hasAllKeys ? [[]] : [.. prefixes.Select(Encoding.UTF8.GetBytes)]);
-            var isCertificate = fields[1].StartsWith(CertificateMarker, StringComparison.Ordinal) && fields[1].Length > CertificateMarker.Length;
+            Caller caller = new(
+                fields[0],
+                rights,
+                hasAllKeys
+                    ?
+                    [
+                        [],
+                    ]
+                    : [.. prefixes.Select(Encoding.UTF8.GetBytes)]
+            );
+            var isCertificate =
+                fields[1].StartsWith(CertificateMarker, StringComparison.Ordinal) && fields[1].Length > CertificateMarker.Length;
             if (!isCertificate && !IsToken(fields[1]))
             {
-                errors.Add((number, $"the credential must be {TokenMarker} and 64 hexadecimal digits, or {CertificateMarker} and a name; 'holdfast token' prints a line"));
+                errors.Add(
+                    (
+                        number,
+                        $"the credential must be {TokenMarker} and 64 hexadecimal digits, or {CertificateMarker} and a name; 'holdfast token' prints a line"
+                    )
+                );
             }
             else if (!callers.TryAdd(isCertificate ? fields[1] : fields[1].ToLowerInvariant(), caller))
             {
-                errors.Add((number, isCertificate ? "another line has the same certificate name" : "another line has the same token"));
+                errors.Add(
+                    (number, isCertificate ? "another line has the same certificate name" : "another line has the same token")
+                );
             }
         }
 
         // An editor may have emptied the file to write it again.
         if (callers.Count + errors.Count == 0)
         {
-            errors.Add((Math.Max(number, 1), "the file lists no caller, so nobody could use the sessions; to revoke the last token, replace its line with a new one"));
+            errors.Add(
+                (
+                    Math.Max(number, 1),
+                    "the file lists no caller, so nobody could use the sessions; to revoke the last token, replace its line with a new one"
+                )
+            );
         }
 
         return new(callers) { Warnings = warnings };
@@ -121,26 +156,45 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
     public static string CredentialOf(ReadOnlySpan<byte> token) => TokenMarker + Convert.ToHexStringLower(SHA256.HashData(token));
 
     /// <summary>Returns the credential of a client certificate by its common name, or null without a certificate.</summary>
-    public static string? CredentialOf(X509Certificate2? certificate) => certificate is null ? null
-        : CertificateMarker + certificate.SubjectName.EnumerateRelativeDistinguishedNames()
-            .FirstOrDefault(part => !part.HasMultipleElements && part.GetSingleElementType().Value == "2.5.4.3")?.GetSingleElementValue();
+    public static string? CredentialOf(X509Certificate2? certificate) =>
+        certificate is null
+            ? null
+            : CertificateMarker
+                + certificate
+                    .SubjectName.EnumerateRelativeDistinguishedNames()
+                    .FirstOrDefault(part => !part.HasMultipleElements && part.GetSingleElementType().Value == "2.5.4.3")
+                    ?.GetSingleElementValue();
 
     /// <summary>Returns <see cref="Rights.None"/> for anything but names of rights.</summary>
     public static Rights ParseRights(string text)
     {
         var rights = text.Split(',')
-            .Select(word => word switch { "read" => Rights.Read, "write" => Rights.Write, "delete" => Rights.Delete, _ => Rights.None }).ToList();
+            .Select(word =>
+                word switch
+                {
+                    "read" => Rights.Read,
+                    "write" => Rights.Write,
+                    "delete" => Rights.Delete,
+                    _ => Rights.None,
+                }
+            )
+            .ToList();
         return rights.Contains(Rights.None) ? Rights.None : rights.Aggregate((all, right) => all | right);
     }
 
     /// <summary>For messages: <c>read and write</c>.</summary>
-    public static string ToText(Rights rights) => rights.ToString().ToLowerInvariant().Replace(", ", " and ", StringComparison.Ordinal);
+    public static string ToText(Rights rights) =>
+        rights.ToString().ToLowerInvariant().Replace(", ", " and ", StringComparison.Ordinal);
 
-    private static bool IsSecret(string word) => word.StartsWith(TokenStart, StringComparison.Ordinal)
-        && word.Length == TokenStart.Length + (2 * TokenBytes) && word[TokenStart.Length..].All(char.IsAsciiHexDigit);
+    private static bool IsSecret(string word) =>
+        word.StartsWith(TokenStart, StringComparison.Ordinal)
+        && word.Length == TokenStart.Length + (2 * TokenBytes)
+        && word[TokenStart.Length..].All(char.IsAsciiHexDigit);
 
-    private static bool IsToken(string credential) => credential.StartsWith(TokenMarker, StringComparison.Ordinal)
-        && credential.Length == TokenMarker.Length + (2 * SHA256.HashSizeInBytes) && credential[TokenMarker.Length..].All(char.IsAsciiHexDigit);
+    private static bool IsToken(string credential) =>
+        credential.StartsWith(TokenMarker, StringComparison.Ordinal)
+        && credential.Length == TokenMarker.Length + (2 * SHA256.HashSizeInBytes)
+        && credential[TokenMarker.Length..].All(char.IsAsciiHexDigit);
 
     /// <summary>Compares credentials in constant time. Attackers cannot predict hash codes, because .NET seeds them at random.</summary>
     private sealed class ConstantTimeComparer : IEqualityComparer<string>

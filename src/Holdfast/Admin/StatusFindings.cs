@@ -18,14 +18,19 @@ internal sealed record StatusFindings(string? WriteProblem, IReadOnlyList<Engine
             [
                 .. Warnings.Select(warning => warning.Text),
                 .. Canaries.Failures.Select(failure =>
-                    $"The canary through {failure.Coordinator} fails at its step '{failure.Step}': {failure.Reason}"),
+                    $"The canary through {failure.Coordinator} fails at its step '{failure.Step}': {failure.Reason}"
+                ),
             ],
         };
 
         // A full disk of the embedded store already has a summary that names the cause.
         var isExplained = status.Health == StatusHealth.Unavailable || status.Embedded is { TakesWrites: false };
         return !isExplained && FindHarm(status) is { } harm
-            ? status with { Health = StatusHealth.Degraded, Summary = harm }
+            ? status with
+            {
+                Health = StatusHealth.Degraded,
+                Summary = harm,
+            }
             : status;
     }
 

@@ -12,7 +12,12 @@ internal static class TokenCommand
     public static Command Create(Terminal terminal)
     {
         Argument<string> name = new("NAME") { Description = "The name of the caller, such as the application's." };
-        Option<string> rights = new("--rights") { Description = "read, write and delete, with commas between.", HelpName = "RIGHTS", Required = true };
+        Option<string> rights = new("--rights")
+        {
+            Description = "read, write and delete, with commas between.",
+            HelpName = "RIGHTS",
+            Required = true,
+        };
         Option<string[]> prefixes = new("--prefix")
         {
             Description = "The start of the keys that the caller may use; all keys without it. Can be given several times.",
@@ -30,8 +35,13 @@ internal static class TokenCommand
             Description = "Adds the line to this access file, and prints only the token. The file is created if it is absent.",
             HelpName = "FILE",
         };
-        Command command =
-            new("token", "Prints a new token for a client, and its line for access.file.") { name, rights, prefixes, file };
+        Command command = new("token", "Prints a new token for a client, and its line for access.file.")
+        {
+            name,
+            rights,
+            prefixes,
+            file,
+        };
         command.SetAction(parsed =>
         {
             // After a space, the rest could be read as a comment, and the caller would get more keys than were asked for.
@@ -39,12 +49,18 @@ internal static class TokenCommand
             if (words.Any(word => word.AsSpan().ContainsAny(" \t\r\n")))
             {
                 return terminal.Fail(
-                    "the name, the rights and the prefixes cannot contain a space or a line end", ExitCode.Failure);
+                    "the name, the rights and the prefixes cannot contain a space or a line end",
+                    ExitCode.Failure
+                );
             }
 
             var token = AccessList.TokenStart + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(AccessList.TokenBytes));
             var line = AccessList.Format(
-                parsed.GetRequiredValue(name), Encoding.ASCII.GetBytes(token), parsed.GetRequiredValue(rights), parsed.GetValue(prefixes) ?? []);
+                parsed.GetRequiredValue(name),
+                Encoding.ASCII.GetBytes(token),
+                parsed.GetRequiredValue(rights),
+                parsed.GetValue(prefixes) ?? []
+            );
             List<(int Line, string Message)> errors = [];
             AccessList.Parse([line], errors);
             if (errors.Count > 0)
@@ -68,7 +84,9 @@ internal static class TokenCommand
             else
             {
                 terminal.Error.WriteLine(
-                    $"Its hash is now in {path}. A running server reads it after 'systemctl reload holdfast'.", Style.Plain);
+                    $"Its hash is now in {path}. A running server reads it after 'systemctl reload holdfast'.",
+                    Style.Plain
+                );
             }
 
             return ExitCode.Success;

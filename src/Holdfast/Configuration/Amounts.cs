@@ -15,8 +15,7 @@ internal static partial class Amounts
     /// Accepts only numbers that have the same value in all YAML readers. For example, 010 can be eight or ten. <c>1_000</c> is 1000, as in
     /// YAML 1.1.
     /// </summary>
-    public static long? ParseWhole(string text) =>
-        text.Contains('.', StringComparison.Ordinal) ? null : (long?)Multiply(text, 1);
+    public static long? ParseWhole(string text) => text.Contains('.', StringComparison.Ordinal) ? null : (long?)Multiply(text, 1);
 
     /// <summary>A whole number, or a number with a unit. A part of a byte is dropped.</summary>
     public static long? ParseBytes(string text)
@@ -41,8 +40,11 @@ internal static partial class Amounts
         var (sum, previous) = (0m, long.MaxValue);
         foreach (var part in parts)
         {
-            if (MillisecondsOf(part.Unit) is not { } factor || factor >= previous
-                || Multiply(part.Number, factor) is not { } amount)
+            if (
+                MillisecondsOf(part.Unit) is not { } factor
+                || factor >= previous
+                || Multiply(part.Number, factor) is not { } amount
+            )
             {
                 return null;
             }
@@ -86,37 +88,40 @@ internal static partial class Amounts
             : ExplainNumber(text);
     }
 
-    private static long? BytesOf(string unit) => unit.ToUpperInvariant() switch
-    {
-        "B" => 1,
-        "KB" => 1_000,
-        "MB" => 1_000_000,
-        "GB" => 1_000_000_000,
-        "TB" => 1_000_000_000_000,
-        "KI" or "KIB" => 1L << 10,
-        "MI" or "MIB" => 1L << 20,
-        "GI" or "GIB" => 1L << 30,
-        "TI" or "TIB" => 1L << 40,
-        _ => null,
-    };
+    private static long? BytesOf(string unit) =>
+        unit.ToUpperInvariant() switch
+        {
+            "B" => 1,
+            "KB" => 1_000,
+            "MB" => 1_000_000,
+            "GB" => 1_000_000_000,
+            "TB" => 1_000_000_000_000,
+            "KI" or "KIB" => 1L << 10,
+            "MI" or "MIB" => 1L << 20,
+            "GI" or "GIB" => 1L << 30,
+            "TI" or "TIB" => 1L << 40,
+            _ => null,
+        };
 
-    private static long? MillisecondsOf(string unit) => unit.ToLowerInvariant() switch
-    {
-        "ms" => 1,
-        "s" or "sec" or "second" or "seconds" => Second,
-        "m" when unit == "M" => null,
-        "m" or "min" or "minute" or "minutes" => Minute,
-        "h" or "hour" or "hours" => Hour,
-        "d" or "day" or "days" => Day,
-        "w" or "week" or "weeks" => 7 * Day,
-        _ => null,
-    };
+    private static long? MillisecondsOf(string unit) =>
+        unit.ToLowerInvariant() switch
+        {
+            "ms" => 1,
+            "s" or "sec" or "second" or "seconds" => Second,
+            "m" when unit == "M" => null,
+            "m" or "min" or "minute" or "minutes" => Minute,
+            "h" or "hour" or "hours" => Hour,
+            "d" or "day" or "days" => Day,
+            "w" or "week" or "weeks" => 7 * Day,
+            _ => null,
+        };
 
     /// <summary>Returns null if the text is no number, or if the product does not fit into a <see cref="long"/>.</summary>
     private static decimal? Multiply(string number, long factor)
     {
         var digits = number.Replace("_", "", StringComparison.Ordinal);
-        return Number().IsMatch(number)
+        return
+            Number().IsMatch(number)
             && decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var amount)
             && amount <= long.MaxValue / factor
             ? amount * factor

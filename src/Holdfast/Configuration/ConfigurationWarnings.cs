@@ -12,8 +12,12 @@ internal static class ConfigurationWarnings
         List<(string Path, string Reason)> unused = [];
         if (options.Storage.Engine == StorageEngine.Embedded)
         {
-            unused.Add(("cassandra",
-                "storage.engine is embedded, so sessions stay on this machine: remove storage.engine to use the cluster"));
+            unused.Add(
+                (
+                    "cassandra",
+                    "storage.engine is embedded, so sessions stay on this machine: remove storage.engine to use the cluster"
+                )
+            );
             unused.Add(("health", "sessions are not in Cassandra: remove it"));
         }
         else
@@ -57,8 +61,11 @@ internal static class ConfigurationWarnings
                 + "name the file, or remove the key";
         }
 
-        if (options.Service.TlsCertificatePath is null && Find("tls") is { } tls
-            && !written.Any(one => one.IsWithin("tls") && !one.IsBlank))
+        if (
+            options.Service.TlsCertificatePath is null
+            && Find("tls") is { } tls
+            && !written.Any(one => one.IsWithin("tls") && !one.IsBlank)
+        )
         {
             yield return $"{tls.Source.Place}: tls: has no effect, because tls.cert and tls.key are not set: "
                 + "set them to serve HTTPS";

@@ -9,8 +9,11 @@ namespace Holdfast.Configuration;
 internal sealed record TextFile(string Text, Encoding Encoding, bool IsValid)
 {
     private static readonly UTF8Encoding s_utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-    private static readonly UnicodeEncoding s_littleEndian =
-        new(bigEndian: false, byteOrderMark: false, throwOnInvalidBytes: true);
+    private static readonly UnicodeEncoding s_littleEndian = new(
+        bigEndian: false,
+        byteOrderMark: false,
+        throwOnInvalidBytes: true
+    );
     private static readonly UnicodeEncoding s_bigEndian = new(bigEndian: true, byteOrderMark: false, throwOnInvalidBytes: true);
 
     /// <summary>The error of a file that is not valid. It belongs to <see cref="LastLine"/>.</summary>

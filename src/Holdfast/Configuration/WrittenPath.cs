@@ -18,10 +18,14 @@ internal sealed record WrittenPath(string? Path, string? Warning = null)
         var isAtHome = text is "~" or ['~', '/', ..];
         if ((isAtHome || literal != text) && exists(literal))
         {
-            var oddity =
-                isAtHome ? "below a folder named '~' in the working directory" : "with a carriage return at the end of its name";
-            return new(literal, $"'{SettingFormat.Abbreviate(text)}' exists {oddity}, and stays in use: "
-                + "stop the server and move it to the place that you meant");
+            var oddity = isAtHome
+                ? "below a folder named '~' in the working directory"
+                : "with a carriage return at the end of its name";
+            return new(
+                literal,
+                $"'{SettingFormat.Abbreviate(text)}' exists {oddity}, and stays in use: "
+                    + "stop the server and move it to the place that you meant"
+            );
         }
 
         if (isAtHome)

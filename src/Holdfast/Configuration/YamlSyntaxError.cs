@@ -31,7 +31,8 @@ internal sealed record YamlSyntaxError(int Line, string Message)
 
         // Without a plain space after its colon, a key is text that goes on in the next line. The parser fails only there.
         var space = Array.FindLastIndex(lines, line - 1, one =>
-            one.Contains($":{NoBreakSpace}", StringComparison.Ordinal) && !one.TrimStart().StartsWith('#'));
+            one.Contains($":{NoBreakSpace}", StringComparison.Ordinal) && !one.TrimStart().StartsWith('#')
+        );
         return space >= 0 ? new(space + 1, HasNoBreakSpace) : new(line, $"not valid YAML: {SettingFormat.Abbreviate(message)}");
     }
 }

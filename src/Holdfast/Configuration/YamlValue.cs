@@ -26,7 +26,8 @@ internal sealed class YamlValue(EntryKind kind, string text = "")
 
     public SettingEntry ToEntry(string path, int line)
     {
-        var isTextList = kind == EntryKind.List
+        var isTextList =
+            kind == EntryKind.List
             && Items.All(item => item.Kind is EntryKind.Plain or EntryKind.Quoted && !item.ToEntry("", line).IsEmpty);
         return new SettingEntry(path, line, kind, text, isTextList ? [.. Items.Select(item => item.Text)] : null)
         {

@@ -16,10 +16,13 @@ internal static class StartFiles
         List<string> errors = [];
         if (options.Service is { TlsCertificatePath: { } certificate, TlsKeyPath: { } key, TlsClientCaPath: var clientCa })
         {
-            errors.AddRange(FileGroup.Check(
-                configuration,
-                [new("tls.cert", certificate), new("tls.key", key), new("tls.client_ca", clientCa)],
-                () => _ = new ServerCertificate(certificate, key, clientCa)));
+            errors.AddRange(
+                FileGroup.Check(
+                    configuration,
+                    [new("tls.cert", certificate), new("tls.key", key), new("tls.client_ca", clientCa)],
+                    () => _ = new ServerCertificate(certificate, key, clientCa)
+                )
+            );
         }
 
         errors.AddRange(engine.GetFeature<IFileCheck>()?.CheckFiles(configuration) ?? []);

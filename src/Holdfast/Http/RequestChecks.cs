@@ -69,7 +69,11 @@ internal sealed class RequestChecks(ServiceOptions options, Limits limits, Acces
         if (caller is not null)
         {
             var renews = operation == Operation.Read && headers.ContainsKey(HeaderValues.Ttl);
-            var missing = SessionService.FindMissingRights(caller, renews ? operation | Operation.Renew : operation, path.Key.Span);
+            var missing = SessionService.FindMissingRights(
+                caller,
+                renews ? operation | Operation.Renew : operation,
+                path.Key.Span
+            );
             if (missing != Rights.None)
             {
                 return ProblemDetails.MissingRight(missing);

@@ -28,7 +28,9 @@ internal static class TtlHeader
             return "Holdfast-TTL is not a whole number of seconds";
         }
 
-        var seconds = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : long.MaxValue;
+        var seconds = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : long.MaxValue;
         if (!limits.RefusesLife(seconds))
         {
             life = new SessionTtl((int)seconds);

@@ -13,7 +13,11 @@ internal sealed class Limits
     {
         var hits = meters
             .Create(RequestMetrics.MeterName)
-            .CreateCounter<long>("holdfast_limit_hits_total", null, "Requests and connections refused because of a configured limit.");
+            .CreateCounter<long>(
+                "holdfast_limit_hits_total",
+                null,
+                "Requests and connections refused because of a configured limit."
+            );
         AllowsEndlessLife = options.MaxTtl.IsNever;
         KeyBytes = new("max_key_bytes", options.MaxKeyBytes, hits);
         ValueBytes = new("max_value_bytes", options.MaxValueBytes, hits);

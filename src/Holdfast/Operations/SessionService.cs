@@ -47,7 +47,12 @@ internal sealed class SessionService(ISessionStore store, Limits limits, Storage
 
     /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if the condition does not hold.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Outcome> WriteAsync(SessionKey key, ReadOnlySequence<byte> value, SessionTtl life, Precondition condition)
+    public async ValueTask<Outcome> WriteAsync(
+        SessionKey key,
+        ReadOnlySequence<byte> value,
+        SessionTtl life,
+        Precondition condition
+    )
     {
         try
         {

@@ -20,7 +20,11 @@ internal sealed class StorageFailures
         _logger = logger;
         _failures = meters
             .Create(RequestMetrics.MeterName)
-            .CreateCounter<long>("holdfast_storage_failures_total", null, "Requests that the storage failed, by operation and reason.");
+            .CreateCounter<long>(
+                "holdfast_storage_failures_total",
+                null,
+                "Requests that the storage failed, by operation and reason."
+            );
 
         // Alerts need series that exist.
         foreach (var operation in Enum.GetValues<StoreOperation>())

@@ -27,7 +27,8 @@ internal sealed class CommandMetrics
             );
 
     /// <summary>Whether the cause lies in Holdfast or its storage.</summary>
-    public static bool IsFailure(Outcome outcome) => outcome is Outcome.Busy or Outcome.Unavailable or Outcome.OutOfSpace or Outcome.Fault;
+    public static bool IsFailure(Outcome outcome) =>
+        outcome is Outcome.Busy or Outcome.Unavailable or Outcome.OutOfSpace or Outcome.Fault;
 
     /// <param name="command">Null for one that the table does not have.</param>
     public void Count(Command? command, Outcome outcome)
@@ -49,7 +50,11 @@ internal sealed class CommandMetrics
             long[] counts = [.. s_results.Select((_, result) => _counts.Read((name * s_results.Length) + result))];
             for (var result = 0; result < counts.Length && (counts.Sum() > 0 || s_names[name] == UnknownName); result++)
             {
-                yield return new Measurement<long>(counts[result], new("command", s_names[name]), new("result", s_results[result]));
+                yield return new Measurement<long>(
+                    counts[result],
+                    new("command", s_names[name]),
+                    new("result", s_results[result])
+                );
             }
         }
     }

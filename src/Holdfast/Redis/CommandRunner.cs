@@ -10,7 +10,12 @@ namespace Holdfast.Redis;
 
 /// <summary>Does for every command what its row says: checks it, runs its method, and counts it.</summary>
 internal sealed class CommandRunner(
-    SessionService sessions, CommandMetrics metrics, IRequestCounter requests, TimeProvider time, ILogger logger)
+    SessionService sessions,
+    CommandMetrics metrics,
+    IRequestCounter requests,
+    TimeProvider time,
+    ILogger logger
+)
 {
     private long? _lockWarned;
 
@@ -36,7 +41,8 @@ internal sealed class CommandRunner(
         }
         catch (Exception failure)
         {
-            var error = failure as CommandException
+            var error =
+                failure as CommandException
                 ?? Errors.StorageFailed(sessions.Failures.Faulted(StoreOperation.Read, failure, null));
             (outcome, reply) = (error.Outcome, Reply.Error(error.Message));
             WarnOfLocks(error);
@@ -114,8 +120,10 @@ internal sealed class CommandRunner(
     /// <summary>Once a minute, because PHP asks dozens of times for each page.</summary>
     private void WarnOfLocks(CommandException error)
     {
-        if (error.Message == Errors.NoLocksMessage
-            && (_lockWarned is not { } warned || time.GetElapsedTime(warned) >= TimeSpan.FromMinutes(1)))
+        if (
+            error.Message == Errors.NoLocksMessage
+            && (_lockWarned is not { } warned || time.GetElapsedTime(warned) >= TimeSpan.FromMinutes(1))
+        )
         {
             _lockWarned = time.GetTimestamp();
             logger.RedisLockRefused();

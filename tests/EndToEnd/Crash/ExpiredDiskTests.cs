@@ -67,7 +67,8 @@ public sealed class ExpiredDiskTests : IDisposable
 
                     return logins == expired / 4;
                 },
-                "room for new sessions");
+                "room for new sessions"
+            );
             foreach (string key in live)
             {
                 ReadResult read = await store.GetAsync(Key(key), CancellationToken.None);
@@ -112,7 +113,8 @@ public sealed class ExpiredDiskTests : IDisposable
         for (int round = 0; ; round++)
         {
             bool[] stored = await Task.WhenAll(
-                Enumerable.Range(0, LiveOneIn).Select(i => SetAsync(store, $"{round}-{i}", ttlSeconds: i == 0 ? 0 : 60)));
+                Enumerable.Range(0, LiveOneIn).Select(i => SetAsync(store, $"{round}-{i}", ttlSeconds: i == 0 ? 0 : 60))
+            );
             if (stored.Contains(false))
             {
                 return live;

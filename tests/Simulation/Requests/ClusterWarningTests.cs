@@ -50,12 +50,14 @@ public sealed class ClusterWarningTests
             site.Await(store.SetAsync(s_key, value, s_short.DefaultTtl, CancellationToken.None).AsTask());
         }
 
-        site.Await(request switch
-        {
-            "set" => store.SetAsync(s_key, value, month, CancellationToken.None).AsTask(),
-            "create" => store.SetIfAbsentAsync(s_key, value, month, CancellationToken.None).AsTask(),
-            _ => store.TouchAsync(s_key, month, CancellationToken.None).AsTask(),
-        });
+        site.Await(
+            request switch
+            {
+                "set" => store.SetAsync(s_key, value, month, CancellationToken.None).AsTask(),
+                "create" => store.SetIfAbsentAsync(s_key, value, month, CancellationToken.None).AsTask(),
+                _ => store.TouchAsync(s_key, month, CancellationToken.None).AsTask(),
+            }
+        );
         site.Run(5);
 
         Assert.Equal((1, 1), (Count(site, "gc_grace_seconds"), Count(site, "max_hint_window")));
@@ -82,7 +84,8 @@ public sealed class ClusterWarningTests
     public void A_data_centre_that_misses_deletes_for_longer_than_the_hint_window_needs_a_repair()
     {
         using RequestSite site = new(store: s_short);
-        site.Transport.Script = asked => asked is { IsUsers: true, Level: ConsistencyLevel.EachQuorum } ? Reply.Unavailable : null;
+        site.Transport.Script = asked =>
+            asked is { IsUsers: true, Level: ConsistencyLevel.EachQuorum } ? Reply.Unavailable : null;
 
         for (int minutes = 0; minutes < 200; minutes += 5)
         {
@@ -94,5 +97,6 @@ public sealed class ClusterWarningTests
         Assert.Equal(1, Count(site, "another data centre has been away"));
     }
 
-    private static int Count(RequestSite site, string text) => site.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
+    private static int Count(RequestSite site, string text) =>
+        site.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
 }

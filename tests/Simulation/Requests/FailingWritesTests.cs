@@ -117,5 +117,8 @@ public sealed class FailingWritesTests
 
     /// <summary>The code, the message, LOCAL_QUORUM, 0 of 2 responses, what the code has besides, and the type of the write.</summary>
     private static Reply WriteError(byte code, string message, byte[] rest) =>
-        new(Opcode.Error, [0, 0, code, 0, .. Reply.Text(message), 0, 6, 0, 0, 0, 0, 0, 0, 0, 2, .. rest, .. Reply.Text("SIMPLE")]);
+        new(
+            Opcode.Error,
+            [0, 0, code, 0, .. Reply.Text(message), 0, 6, 0, 0, 0, 0, 0, 0, 0, 2, .. rest, .. Reply.Text("SIMPLE")]
+        );
 }

@@ -34,7 +34,9 @@ public sealed class ForbiddenLevelTests
         using RequestSite site = Forbidding(new CassandraStoreOptions());
 
         Assert.All(site.Store!.ThroughEach(), one => Assert.Equal(WriteResult.Ok, Delete(site, one.Sessions)));
-        Assert.Single(site.Store.Warnings, warning => warning.Text.Contains("EACH_QUORUM is forbidden", StringComparison.Ordinal));
+        Assert.Single(site.Store.Warnings, warning =>
+            warning.Text.Contains("EACH_QUORUM is forbidden", StringComparison.Ordinal)
+        );
     }
 
     [Fact]

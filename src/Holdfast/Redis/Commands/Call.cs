@@ -43,15 +43,21 @@ internal sealed class Call(Command? command, Arguments arguments, Client client,
     }
 
     /// <summary>Returns false if the condition does not hold.</summary>
-    public async ValueTask<bool> WriteAsync(SessionKey key, ReadOnlyMemory<byte> value, SessionTtl life, Precondition condition) =>
-        Succeeded(await sessions.WriteAsync(key, new ReadOnlySequence<byte>(value), life, condition));
+    public async ValueTask<bool> WriteAsync(
+        SessionKey key,
+        ReadOnlyMemory<byte> value,
+        SessionTtl life,
+        Precondition condition
+    ) => Succeeded(await sessions.WriteAsync(key, new ReadOnlySequence<byte>(value), life, condition));
 
     /// <summary>Returns false for a key that is missing or exists, as the operation has it.</summary>
     /// <exception cref="CommandException">The storage failed.</exception>
     public bool Succeeded(Outcome outcome)
     {
         StoreOutcome = outcome;
-        return outcome is Outcome.Done or Outcome.Missing or Outcome.Exists ? outcome == Outcome.Done : throw Errors.StorageFailed(outcome);
+        return outcome is Outcome.Done or Outcome.Missing or Outcome.Exists
+            ? outcome == Outcome.Done
+            : throw Errors.StorageFailed(outcome);
     }
 
     public void Dispose() => _read?.Dispose();

@@ -15,9 +15,9 @@ internal static class CommandTable
             .Select((command, index) => command with { Index = index }),
     ];
 
-    private static readonly FrozenDictionary<string, Command>.AlternateLookup<ReadOnlySpan<char>> s_byName = All
-        .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase)
-        .GetAlternateLookup<ReadOnlySpan<char>>();
+    private static readonly FrozenDictionary<string, Command>.AlternateLookup<ReadOnlySpan<char>> s_byName =
+        All.ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase)
+            .GetAlternateLookup<ReadOnlySpan<char>>();
 
     /// <summary>Returns null if no command has this name, in any case.</summary>
     public static Command? Find(ReadOnlySpan<byte> name)

@@ -31,7 +31,10 @@ internal static class ConnectionCommands
     private static Reply Hello(Call call)
     {
         var (arguments, client) = (call.Arguments, call.Client);
-        var version = arguments.Count > 1 ? Lives.NumberOf(arguments[1]) : client.IsResp3 ? 3 : 2;
+        var version =
+            arguments.Count > 1 ? Lives.NumberOf(arguments[1])
+            : client.IsResp3 ? 3
+            : 2;
         if (version is not (2 or 3))
         {
             throw new CommandException("NOPROTO unsupported protocol version");

@@ -23,7 +23,9 @@ internal static class HashCommands
         var arguments = call.Arguments;
         if (arguments.Count != 8 || !arguments.Is(2, "absexp"u8) || !arguments.Is(4, "sldexp"u8) || !arguments.Is(6, "data"u8))
         {
-            throw new CommandException("ERR HMSET needs the fields absexp, sldexp and data of .NET's distributed cache, in this order");
+            throw new CommandException(
+                "ERR HMSET needs the fields absexp, sldexp and data of .NET's distributed cache, in this order"
+            );
         }
 
         ArrayBufferWriter<byte> value = new(arguments[7].Length + 128);

@@ -12,8 +12,14 @@ internal static class KeyCommands
         new("TTL", 2, Keys.First, Operation.Read, TtlAsync),
         new("DEL", -2, Keys.All, Operation.Delete, DeleteAsync),
         new("UNLINK", -2, Keys.All, Operation.Delete, DeleteAsync),
-        new("EXPIRE", 3, Keys.First, Operation.Renew, call => ExpireAsync(call, isMilliseconds: false)) { OperationOf = RenewOrDelete },
-        new("PEXPIRE", 3, Keys.First, Operation.Renew, call => ExpireAsync(call, isMilliseconds: true)) { OperationOf = RenewOrDelete },
+        new("EXPIRE", 3, Keys.First, Operation.Renew, call => ExpireAsync(call, isMilliseconds: false))
+        {
+            OperationOf = RenewOrDelete,
+        },
+        new("PEXPIRE", 3, Keys.First, Operation.Renew, call => ExpireAsync(call, isMilliseconds: true))
+        {
+            OperationOf = RenewOrDelete,
+        },
     ];
 
     private static async ValueTask<Reply> ExistsAsync(Call call) => Reply.Integer(await call.ReadAsync(call.Key) is not null);
@@ -47,5 +53,6 @@ internal static class KeyCommands
             ? await DeleteAsync(call)
             : Reply.Integer(call.Succeeded(await call.Sessions.RenewAsync(call.Key, Lives.Parse(call, 2, isMilliseconds))));
 
-    private static Operation RenewOrDelete(Arguments arguments) => Lives.NumberOf(arguments[2]) <= 0 ? Operation.Delete : Operation.Renew;
+    private static Operation RenewOrDelete(Arguments arguments) =>
+        Lives.NumberOf(arguments[2]) <= 0 ? Operation.Delete : Operation.Renew;
 }

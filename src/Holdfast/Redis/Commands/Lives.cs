@@ -23,7 +23,8 @@ internal static class Lives
         {
             var limit = limits.LifeSeconds;
             throw new CommandException(
-                $"ERR the expire time is longer than {limit.Setting} ({limit.Most} seconds): raise that setting of Holdfast");
+                $"ERR the expire time is longer than {limit.Setting} ({limit.Most} seconds): raise that setting of Holdfast"
+            );
         }
 
         return new SessionTtl((int)seconds);

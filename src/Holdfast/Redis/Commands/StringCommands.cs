@@ -38,7 +38,9 @@ internal static class StringCommands
     {
         var (life, isNx) = ParseOptions(call, first: 3, takesNx: true);
         var condition = isNx ? IfAbsent(call) : Precondition.None;
-        return await call.WriteAsync(call.Key, call.Arguments[2], life ?? call.Sessions.DefaultLife, condition) ? Reply.Ok : Reply.Null;
+        return await call.WriteAsync(call.Key, call.Arguments[2], life ?? call.Sessions.DefaultLife, condition)
+            ? Reply.Ok
+            : Reply.Null;
     }
 
     private static async ValueTask<Reply> SetNxAsync(Call call) =>

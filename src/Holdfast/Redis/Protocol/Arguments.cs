@@ -10,5 +10,6 @@ internal readonly struct Arguments(ReadOnlyMemory<byte>[] strings)
     public ReadOnlyMemory<byte> this[int index] => strings[index];
 
     /// <summary>Whether there is an argument at the index, and it is this word in any case.</summary>
-    public bool Is(int index, ReadOnlySpan<byte> word) => index < strings.Length && Ascii.EqualsIgnoreCase(strings[index].Span, word);
+    public bool Is(int index, ReadOnlySpan<byte> word) =>
+        index < strings.Length && Ascii.EqualsIgnoreCase(strings[index].Span, word);
 }

@@ -18,7 +18,11 @@ public sealed class ClockReadingTests
     public void A_slow_response_does_not_replace_a_recent_exact_reading_that_agrees(int offset, int second, bool isKept) =>
         Assert.Equal(isKept, Read(offset, roundTrip: 40, second).OrBetter(s_exact) == s_exact);
 
-    private static ClockReading Read(int offset, int roundTrip, int second) => ClockReading.Of(
-        DateTimeOffset.UnixEpoch, TimeSpan.FromMilliseconds(roundTrip),
-        DateTimeOffset.UnixEpoch.AddMilliseconds(offset + (roundTrip / 2)), TimeSpan.FromSeconds(second));
+    private static ClockReading Read(int offset, int roundTrip, int second) =>
+        ClockReading.Of(
+            DateTimeOffset.UnixEpoch,
+            TimeSpan.FromMilliseconds(roundTrip),
+            DateTimeOffset.UnixEpoch.AddMilliseconds(offset + (roundTrip / 2)),
+            TimeSpan.FromSeconds(second)
+        );
 }

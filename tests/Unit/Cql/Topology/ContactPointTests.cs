@@ -17,9 +17,10 @@ public sealed class ContactPointTests
     public async Task An_address_for_all_nodes_is_no_host(string? listensOn)
     {
         await using ScriptedCluster cluster = new(s_service, "10.0.0.1", "10.0.0.2", "10.0.0.3") { ListensOn = listensOn };
-        cluster.Route = request => request.At.Equals(s_service)
-            ? cluster.Hosts[request.Connection % 3]
-            : cluster.Hosts.Find(host => host.EndPoint.Equals(request.At));
+        cluster.Route = request =>
+            request.At.Equals(s_service)
+                ? cluster.Hosts[request.Connection % 3]
+                : cluster.Hosts.Find(host => host.EndPoint.Equals(request.At));
         cluster.Start(seconds: 130);
 
         Assert.Equal(["10.0.0.1:9042", "10.0.0.2:9042", "10.0.0.3:9042"], InService(cluster));
@@ -30,14 +31,18 @@ public sealed class ContactPointTests
     public async Task A_host_that_is_down_is_not_replaced_by_the_one_behind_the_contact_point()
     {
         await using ScriptedCluster cluster = new(s_service, "10.0.0.1", "10.0.0.2", "10.0.0.3");
-        cluster.Route = request => request.At.Equals(s_service)
-            ? cluster.Hosts[Math.Min(request.Connection, 1)]
-            : cluster.Hosts.Skip(1).FirstOrDefault(host => host.EndPoint.Equals(request.At));
+        cluster.Route = request =>
+            request.At.Equals(s_service)
+                ? cluster.Hosts[Math.Min(request.Connection, 1)]
+                : cluster.Hosts.Skip(1).FirstOrDefault(host => host.EndPoint.Equals(request.At));
         cluster.Start(seconds: 130);
 
         Assert.Equal(["10.0.0.2:9042", "10.0.0.3:9042"], InService(cluster));
         Assert.Equal(3, cluster.Client.Coordinators().Count);
-        Assert.Equal(2, cluster.Servers.Requests.Count(request => request.Opcode == Opcode.Startup && request.At.Equals(s_service)));
+        Assert.Equal(
+            2,
+            cluster.Servers.Requests.Count(request => request.Opcode == Opcode.Startup && request.At.Equals(s_service))
+        );
     }
 
     [Theory]

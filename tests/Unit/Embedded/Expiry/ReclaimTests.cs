@@ -79,7 +79,8 @@ public sealed class ReclaimTests : IDisposable
                 _time.Advance(TimeSpan.FromMinutes(1));
                 return IsLogged(LogLevel.Information, "expired sessions were removed");
             },
-            "the removal");
+            "the removal"
+        );
         Assert.Equal("kept", await full.Get("live"));
     }
 
@@ -90,8 +91,12 @@ public sealed class ReclaimTests : IDisposable
         await Task.WhenAll(Enumerable.Range(0, Count).Select(i => store.Set($"bulk{i}", Bulk, ttlSeconds)));
     }
 
-    private EmbeddedSessionStore OpenShortOfSpace(TimeProvider time) => EmbeddedSessionStore.Open(
-        new EmbeddedStoreOptions { Path = _folder.Data, MinFreeBytes = long.MaxValue / 2 }, time, _lines);
+    private EmbeddedSessionStore OpenShortOfSpace(TimeProvider time) =>
+        EmbeddedSessionStore.Open(
+            new EmbeddedStoreOptions { Path = _folder.Data, MinFreeBytes = long.MaxValue / 2 },
+            time,
+            _lines
+        );
 
     private bool IsLogged(LogLevel level, string part) =>
         _lines.At(level).Any(line => line.Contains(part, StringComparison.Ordinal));

@@ -34,7 +34,10 @@ public sealed class TornLogTests : IDisposable
             await store.Set("next", "written");
         }
 
-        Assert.Contains(log, Assert.Single(_lines.At(LogLevel.Warning), line => line.Contains("power cut", StringComparison.Ordinal)));
+        Assert.Contains(
+            log,
+            Assert.Single(_lines.At(LogLevel.Warning), line => line.Contains("power cut", StringComparison.Ordinal))
+        );
         await using EmbeddedSessionStore again = _folder.Open();
         Assert.Equal("kept", await again.Get("first"));
         Assert.Equal("written", await again.Get("next"));

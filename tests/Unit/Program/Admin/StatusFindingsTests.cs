@@ -10,20 +10,33 @@ public sealed class StatusFindingsTests
     private static readonly StatusFindings s_none = new(null, [], CanaryReport.None);
     private static readonly CanaryFailure s_delete = new("a", "delete", "refused");
     private static readonly StatusView s_healthy = new(
-        StatusHealth.Healthy, "All is well.", true, new InstanceView("http://127.0.0.1/", "1", DateTimeOffset.UnixEpoch, true, null));
+        StatusHealth.Healthy,
+        "All is well.",
+        true,
+        new InstanceView("http://127.0.0.1/", "1", DateTimeOffset.UnixEpoch, true, null)
+    );
 
     [Fact]
     public void Failing_writes_are_degraded_and_say_that_reads_work()
     {
         var status = (s_none with { WriteProblem = "OutOfSpace: full" }).AddTo(s_healthy);
 
-        Assert.Equal((StatusHealth.Degraded, "Sessions can be read, but writes fail: OutOfSpace: full."), (status.Health, status.Summary));
+        Assert.Equal(
+            (StatusHealth.Degraded, "Sessions can be read, but writes fail: OutOfSpace: full."),
+            (status.Health, status.Summary)
+        );
     }
 
     [Fact]
     public void An_outage_keeps_its_summary()
     {
-        var status = (s_none with { WriteProblem = "full" }).AddTo(s_healthy with { Health = StatusHealth.Unavailable, Summary = "None." });
+        var status = (s_none with { WriteProblem = "full" }).AddTo(
+            s_healthy with
+            {
+                Health = StatusHealth.Unavailable,
+                Summary = "None.",
+            }
+        );
 
         Assert.Equal((StatusHealth.Unavailable, "None."), (status.Health, status.Summary));
     }

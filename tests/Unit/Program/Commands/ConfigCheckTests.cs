@@ -35,15 +35,18 @@ public sealed class ConfigCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Good_files_are_ok() => Assert.Equal(
-        (0, "f.yaml: ok\n", ""),
-            await CheckAsync("tls: {cert: cert, key: key, client_ca: cert}\ncassandra.tls: {ca: cert, cert: cert, key: key}"));
+    public async Task Good_files_are_ok() =>
+        Assert.Equal(
+            (0, "f.yaml: ok\n", ""),
+            await CheckAsync("tls: {cert: cert, key: key, client_ca: cert}\ncassandra.tls: {ca: cert, cert: cert, key: key}")
+        );
 
     [Fact]
     public async Task A_credential_of_systemd_is_reported_as_not_checked()
     {
-        var (exitCode, output, error) =
-            await CheckAsync($"{Password}\ntls: {{cert: cert, key: {Credential}}}\naccess.file: {Credential}");
+        var (exitCode, output, error) = await CheckAsync(
+            $"{Password}\ntls: {{cert: cert, key: {Credential}}}\naccess.file: {Credential}"
+        );
 
         Assert.Equal((0, "f.yaml: ok, apart from what was not checked\n"), (exitCode, output));
         Assert.Contains("not checked: f.yaml:1: cassandra.authentication.password_file", error, StringComparison.Ordinal);

@@ -37,14 +37,16 @@ public sealed class OrdinaryValueTests
     [Fact]
     public void Own_keys_win_over_merged_ones_and_the_first_merged_section_over_the_second()
     {
-        var configuration = Reading.Load("""
+        var configuration = Reading.Load(
+            """
             x-first: &first {listen_port: 1, listen_address: 127.0.0.2}
             x-second: &second {listen_address: 127.0.0.3, only: true}
             shutdown: {drain: &time 7s, timeout: *time}
             admin:
               listen_port: 2
               <<: [*first, *second]
-            """);
+            """
+        );
 
         var (admin, shutdown) = (configuration.Options.Admin, configuration.Options.Shutdown);
         Assert.Equal((2, "127.0.0.2", true), (admin.ListenPort, admin.ListenAddress, admin.Only));
@@ -73,8 +75,11 @@ public sealed class OrdinaryValueTests
     public void The_option_for_Redis_may_have_an_address(string text, string? address)
     {
         var configuration = ConfigurationLoader.Load(
-            "f.yaml", () => Stream.Null, new Dictionary<string, string>(),
-            ServeCommand.SplitAddress(("--redis", "redis.listen_port", text)));
+            "f.yaml",
+            () => Stream.Null,
+            new Dictionary<string, string>(),
+            ServeCommand.SplitAddress(("--redis", "redis.listen_port", text))
+        );
 
         var redis = configuration.Options.Redis;
         Assert.Equal(address, configuration.Errors.Count == 0 ? redis.ListenAddress : null);

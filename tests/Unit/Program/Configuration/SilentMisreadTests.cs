@@ -28,7 +28,9 @@ public sealed class SilentMisreadTests : IDisposable
 
     [Theory]
     [InlineData(
-        "storage: {engine: embedded}\ncassandra:\n  hosts: [a]", "f.yaml:2: cassandra: has no effect, because storage.engine")]
+        "storage: {engine: embedded}\ncassandra:\n  hosts: [a]",
+        "f.yaml:2: cassandra: has no effect, because storage.engine"
+    )]
     [InlineData("cassandra:\nstorage.embedded.path: a", "f.yaml:2: storage.embedded: has no effect")]
     [InlineData("health: {mode: observe}", "f.yaml:1: health: has no effect")]
     [InlineData("redis: {listen_address: 0.0.0.0}", "f.yaml:1: redis: has no effect")]
@@ -48,8 +50,12 @@ public sealed class SilentMisreadTests : IDisposable
         Assert.True(Reading.Options("admin: {only: false}\nadmin.only: true").Admin.Only);
 
     [Fact]
-    public void A_variable_may_complete_or_override_the_file_without_a_warning() => Assert.Empty(Reading.Load(
-        "access:\n  file:\nlisten_port: 1", ("HOLDFAST__ACCESS__FILE", "a"), ("HOLDFAST__LISTEN_PORT", "2")).Warnings);
+    public void A_variable_may_complete_or_override_the_file_without_a_warning() =>
+        Assert.Empty(
+            Reading
+                .Load("access:\n  file:\nlisten_port: 1", ("HOLDFAST__ACCESS__FILE", "a"), ("HOLDFAST__LISTEN_PORT", "2"))
+                .Warnings
+        );
 
     [Fact]
     public void A_tilde_is_the_home_folder_in_paths_alone()
@@ -59,23 +65,31 @@ public sealed class SilentMisreadTests : IDisposable
         var options = Reading.Options(
             "service_name: ~/a\nstorage.embedded.path: ~/data\n"
                 + "cassandra.authentication: {username: u, password_file: ~/password}",
-            ("HOME", _folder.Path), ("HOLDFAST__ACCESS__FILE", "~/access"));
+            ("HOME", _folder.Path),
+            ("HOLDFAST__ACCESS__FILE", "~/access")
+        );
 
         Assert.Equal((_folder.Combine("data"), _folder.Combine("access")), (options.Storage.Embedded.Path, options.AccessFile));
         Assert.Equal(("~/a", "secret"), (options.Service.ServiceName, options.Cassandra!.Password));
     }
 
     [Fact]
-    public void A_tilde_without_a_home_folder_is_an_error() => Assert.Contains(
-        "no home folder", Assert.Single(Reading.Problems("storage.embedded.path: ~/data", ("HOME", ""))),
-            StringComparison.Ordinal);
+    public void A_tilde_without_a_home_folder_is_an_error() =>
+        Assert.Contains(
+            "no home folder",
+            Assert.Single(Reading.Problems("storage.embedded.path: ~/data", ("HOME", ""))),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void A_variable_loses_its_carriage_return()
     {
         var options = Reading.Options(
-            "", ("HOLDFAST__STORAGE__EMBEDDED__PATH", "data\r"), ("HOLDFAST__LISTEN_PORT", "1\r"),
-                ("HOLDFAST__SERVICE_NAME", "a\r"));
+            "",
+            ("HOLDFAST__STORAGE__EMBEDDED__PATH", "data\r"),
+            ("HOLDFAST__LISTEN_PORT", "1\r"),
+            ("HOLDFAST__SERVICE_NAME", "a\r")
+        );
 
         Assert.Equal(("data", 1, "a"), (options.Storage.Embedded.Path, options.Service.ListenPort, options.Service.ServiceName));
     }

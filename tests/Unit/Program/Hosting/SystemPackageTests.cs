@@ -21,8 +21,11 @@ public sealed class SystemPackageTests : IDisposable
 
         Assert.Equal(
             ["backup-monday", "backup.tar.gz", "holdfast-data"],
-            Directory.GetFileSystemEntries(_root.Combine("var/lib/holdfast")).Select(Path.GetFileName)
-                .Order(StringComparer.Ordinal));
+            Directory
+                .GetFileSystemEntries(_root.Combine("var/lib/holdfast"))
+                .Select(Path.GetFileName)
+                .Order(StringComparer.Ordinal)
+        );
         Assert.Contains($"{state} was kept", output, StringComparison.Ordinal);
     }
 
@@ -40,8 +43,8 @@ public sealed class SystemPackageTests : IDisposable
     [Fact]
     public void The_unit_has_no_start_limit()
     {
-        var unit =
-            File.ReadLines(RepositoryRoot.Combine("ops", "systemd", "holdfast.service")).TakeWhile(line => line != "[Service]");
+        var unit = File.ReadLines(RepositoryRoot.Combine("ops", "systemd", "holdfast.service"))
+            .TakeWhile(line => line != "[Service]");
 
         Assert.Contains("StartLimitIntervalSec=0", unit);
     }

@@ -21,7 +21,13 @@ public sealed class PreconditionTests
     [InlineData("DELETE", "If-None-Match: *", "old", 412, "old")]
     [InlineData("PUT", "Content-Range: bytes 0-2/10", "old", 400, "old")]
     [InlineData("POST", "Content-Range: bytes 0-2/3", null, 400, null)]
-    public async Task A_change_happens_only_as_its_headers_ask(string method, string header, string? before, int status, string? after)
+    public async Task A_change_happens_only_as_its_headers_ask(
+        string method,
+        string header,
+        string? before,
+        int status,
+        string? after
+    )
     {
         await using var server = await TestServer.StartAsync();
         if (before is not null)

@@ -54,7 +54,8 @@ public sealed class CommandTableTests
         using ActivityListener listener = new()
         {
             ShouldListenTo = source => source.Name == "Holdfast",
-            Sample = (ref options) => options.Name == "PSETEX" ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
+            Sample = (ref options) =>
+                options.Name == "PSETEX" ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
             ActivityStopped = spans.Enqueue,
         };
         ActivitySource.AddActivityListener(listener);
