@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Holdfast.Embedded.Backup;
+using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Embedded.Expiry;
 using Holdfast.Embedded.Files;
@@ -14,23 +15,12 @@ namespace Holdfast.Embedded;
 /// <summary>
 /// Stores sessions in a RocksDB database on this machine. One thread performs all writes. A cache keeps values that are read often.
 /// </summary>
-public sealed class EmbeddedSessionStore : ISessionStore
+public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
 {
-    /// <summary>Values from this size on use pooled arrays and are not cached, because .NET frees large arrays late.</summary>
-    private const int PooledBytesMin = 80 * 1024;
-
-    // How long a read waits for a database that is being reopened; MediaWiki gives up after 3 s.
-    private static readonly TimeSpan ReopenWait = TimeSpan.FromSeconds(2);
-
-    private const string Reopening = "the database is being reopened";
-    private const long NotCached = -1; // no version of the cache
-
-    // A key that no request can name: a request's key is valid UTF-8.
-    private static readonly SessionKey ReadinessKey = new((byte[])[0xFF, 0x00]);
-
     private readonly DataDirectory _directory;
     private readonly CurrentDatabase _current;
-    private readonly ValueCache _cache;
+    private readonly EntryReader _reader;
+    private readonly KeyListing _listing;
     private readonly BlockingCollection<WriteRequest> _queue;
     private readonly DiskSpaceMonitor _space;
     private readonly CommitThread _commitThread;
@@ -49,21 +39,26 @@ public sealed class EmbeddedSessionStore : ISessionStore
         _time = time;
         _logger = logger;
         _current = new CurrentDatabase(database);
-        _cache = new ValueCache(options.CacheBytes);
+        ValueCache cache = new(options.CacheBytes);
+        RenewalTable renewals = new(options.RenewalBytes);
+        _reader = new EntryReader(_current, cache, renewals, time, logger);
+        _listing = new KeyListing(_current, renewals, options.ListingSecret, time);
         _queue = new BlockingCollection<WriteRequest>(options.MaxQueuedWrites);
         _space = new DiskSpaceMonitor(options.MinFreeBytes);
         _minFreeBytes = options.MinFreeBytes;
         _metrics = new StoreMetrics(meters, () => FreeBytes, () => SizeBytes, Property);
         DatabaseRecovery recovery = new(
             folder.Reopen, () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics, () => FreeBytes,
-            _cache.Clear, logger);
+            cache.Clear, logger);
         if (folder.OutOfSpace is { } error)
         {
             recovery.Failed(error, now: TimeSpan.Zero); // the commit thread reopens the database when there is space
         }
 
         bool sync = options.Durability == Durability.Sync;
-        _commitThread = new CommitThread(_current, recovery, _cache, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync);
+        CommitBatch batch = new(_current, cache, renewals, _listing.CanList ? new IdSeal(options.ListingSecret) : null, folder.Format.AllowNewEntries);
+        _commitThread = new CommitThread(
+            _current, recovery, batch, renewals, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync);
         if (!sync)
         {
             _syncer = new WalSyncer(_current, recovery, options.RelaxedSyncInterval, _metrics, time);
@@ -108,80 +103,77 @@ public sealed class EmbeddedSessionStore : ISessionStore
     }
 
     /// <inheritdoc/>
-    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken)
+    public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <inheritdoc/>
+    public bool IsPlain => false;
+
+    /// <inheritdoc/>
+    public bool KeepsDefaultLife => !_directory.IsMarkedAsNew;
+
+    /// <inheritdoc/>
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) => _reader.ReadAsync(key, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        ValueCacheShard shard = _cache.ShardOf(key);
-        if (shard.Find(key, out long version) is { } cached)
+        // A write that has replaced the basis since it was read either froze the renewal, or did not depend on it.
+        if (changes.Span is [{ Kind: ChangeKind.Renew, Basis.Value: StoredSessionValue { State.Renewal: { } renewal } } only]
+            && !cancellationToken.IsCancellationRequested && renewal.TryApply(only, NowMs))
         {
-            long nowMs = NowMs();
-            return new ValueTask<ReadResult>(cached.Header.IsExpired(nowMs)
-                ? ReadResult.NotFound
-                : ReadResult.Found(StoredSessionValue.On(cached.Value, cached.Value.Length, isPooled: false, cached.Header.SecondsLeft(nowMs))));
+            return new ValueTask<WriteResult>(WriteResult.Ok);
         }
 
-        using RocksDatabase? database = _current.TryAcquire();
-        return database is null
-            ? GetWhenReopenedAsync(key, cancellationToken)
-            : new ValueTask<ReadResult>(Read(database, key, shard, version));
+        return Enqueue(new WriteRequest(changes), cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => _listing as TFeature;
+
+    /// <inheritdoc/>
+    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) => this.GetSessionAsync(key, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> SetAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        Enqueue(new WriteRequest(WriteKind.Set, key, value, ttl), cancellationToken);
+        this.PutAsync(key, value, ttl, Condition.Always, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> SetIfAbsentAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        Enqueue(new WriteRequest(WriteKind.SetIfAbsent, key, value, ttl), cancellationToken);
-
-    /// <inheritdoc/>
-    public async ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken)
-    {
-        // Most renewals write nothing. They cost a read, and never wait for the disk.
-        ReadResult read = await GetAsync(key, cancellationToken);
-        using (SessionValue? value = read.Value)
-        {
-            if (value is null)
-            {
-                return read.Status == StoreStatus.NotFound ? WriteResult.NotFound : WriteResult.Unavailable(read.Reason!);
-            }
-
-            if (ttl.IsMetBy(value.TtlSecondsLeft))
-            {
-                return WriteResult.Ok;
-            }
-        }
-
-        return await Enqueue(new WriteRequest(WriteKind.Touch, key, Ttl: ttl), cancellationToken);
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken) =>
-        ttl.IsMetBy(served.TtlSecondsLeft)
-            ? new ValueTask<WriteResult>(WriteResult.Ok)
-            : Enqueue(new WriteRequest(WriteKind.Renew, key, new ReadOnlySequence<byte>(served.Copy().ToArray()), ttl), cancellationToken);
+        this.PutAsync(key, value, ttl, Condition.Absent, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> SetIfPresentAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        Enqueue(new WriteRequest(WriteKind.SetIfPresent, key, value, ttl), cancellationToken);
+        this.PutAsync(key, value, ttl, Condition.Present, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<WriteResult> DeleteIfPresentAsync(SessionKey key, CancellationToken cancellationToken) =>
-        Enqueue(new WriteRequest(WriteKind.DeleteIfPresent, key), cancellationToken);
+    public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
+        this.TouchSessionAsync(key, ttl, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken)
+    {
+        EntryState state = ((StoredSessionValue)served).State;
+        return this.RenewServedAsync(key, new Entry(state.Kind, served, state.EndsAtMs, state.Version), ttl, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) =>
-        Enqueue(new WriteRequest(WriteKind.Delete, key), cancellationToken);
+        this.CommitOneAsync(new Change(ChangeKind.Delete, key), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> DeleteIfPresentAsync(SessionKey key, CancellationToken cancellationToken) =>
+        this.CommitOneAsync(new Change(ChangeKind.Delete, key, Condition.Present), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         string? writeProblem = _commitThread.IsFailing ? "the log cannot be written" : _space.RefusesValues ? "too little free space" : null;
-        return new(FindReadProblem() is { } readProblem ? StoreHealth.Unhealthy(writeProblem ?? readProblem)
+        return new(_reader.FindProblem() is { } readProblem ? StoreHealth.Unhealthy(writeProblem ?? readProblem)
             : writeProblem is null ? StoreHealth.Healthy : StoreHealth.Degraded(writeProblem));
     }
 
@@ -197,7 +189,7 @@ public sealed class EmbeddedSessionStore : ISessionStore
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     /// <exception cref="IOException">The copy failed, or the folder is not empty.</exception>
     public Task BackupAsync(string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken) =>
-        StoreBackup.WriteAsync(_current, _directory.Path, _minFreeBytes, directory, progress, cancellationToken);
+        StoreBackup.WriteAsync(_current, _directory, _minFreeBytes, directory, progress, cancellationToken);
 
     /// <summary>Finishes the writes that wait, puts the log on disk and closes.</summary>
     public async ValueTask DisposeAsync()
@@ -236,21 +228,6 @@ public sealed class EmbeddedSessionStore : ISessionStore
         database!.CompactAll();
     }
 
-    /// <summary>Reads a key that never exists. Returns null if the database answers, or else the reason for the failure.</summary>
-    private string? FindReadProblem()
-    {
-        using RocksDatabase? database = _current.TryAcquire();
-        if (database is null)
-        {
-            return Reopening;
-        }
-
-        ReadResult answer = Read(database, ReadinessKey, _cache.ShardOf(ReadinessKey), NotCached);
-        return answer.Status == StoreStatus.NotFound ? null : answer.Reason ?? "unexpected answer";
-    }
-
-    private long NowMs() => _time.GetUtcNow().ToUnixTimeMilliseconds();
-
     internal long Property(string name)
     {
         using RocksDatabase? database = _current.TryAcquire();
@@ -273,53 +250,5 @@ public sealed class EmbeddedSessionStore : ISessionStore
         }
 
         return new ValueTask<WriteResult>(task);
-    }
-
-    private async ValueTask<ReadResult> GetWhenReopenedAsync(SessionKey key, CancellationToken cancellationToken)
-    {
-        await _current.WhenFilled.WaitAsync(ReopenWait, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellationToken.ThrowIfCancellationRequested();
-        using RocksDatabase? database = _current.TryAcquire();
-        return database is null ? ReadResult.Unavailable(Reopening) : Read(database, key, _cache.ShardOf(key), NotCached);
-    }
-
-    private ReadResult Read(RocksDatabase database, SessionKey id, ValueCacheShard shard, long version)
-    {
-        try
-        {
-            EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
-            using PinnedEntry pinned = database.Get(key);
-            ReadOnlySpan<byte> entry = pinned.Bytes;
-            if (entry.IsEmpty)
-            {
-                return ReadResult.NotFound;
-            }
-
-            EntryHeader header = EntryHeader.Read(entry);
-            int length = EntryKey.ValueLength(entry);
-            bool isPooled = length >= PooledBytesMin;
-            byte[] value = isPooled ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
-            key.Decrypt(entry, value.AsSpan(0, length));
-            long nowMs = NowMs();
-            ReadResult result = ReadResult.Found(StoredSessionValue.On(value, length, isPooled, header.SecondsLeft(nowMs)));
-            if (header.IsExpired(nowMs))
-            {
-                result.Value!.Dispose();
-                return ReadResult.NotFound;
-            }
-
-            if (!isPooled && _cache.IsReadAgain(id))
-            {
-                shard.AddIfUnchanged(new CacheEntry(new SessionKey(id.Utf8.ToArray()), value, header), version);
-            }
-
-            return result;
-        }
-        catch (RocksDbException error)
-        {
-            string reason = error.SafeMessage;
-            Log.ReadFailed(_logger, reason);
-            return ReadResult.Unavailable(reason);
-        }
     }
 }

@@ -31,6 +31,12 @@ public sealed class EmbeddedStoreOptions
     /// <summary>Memory for values kept ready to be read.</summary>
     public long CacheBytes { get; set; } = 64L * 1024 * 1024;
 
+    /// <summary>Memory for the exact ends of renewed entries. Beyond it, the oldest of them are written once more.</summary>
+    public long RenewalBytes { get; set; } = 32L * 1024 * 1024;
+
+    /// <summary>At least 32 secret bytes with which the id of each entry is stored, so that keys can be listed. Empty to store no ids.</summary>
+    public ReadOnlyMemory<byte> ListingSecret { get; set; }
+
     /// <summary>Writes that may wait for the disk at one time; further ones are answered 'unavailable'.</summary>
     public int MaxQueuedWrites { get; set; } = 16_384;
 }

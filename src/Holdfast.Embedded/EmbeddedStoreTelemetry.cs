@@ -58,6 +58,10 @@ internal sealed class StoreMetrics
 /// <summary>Everything that the embedded store logs. Ids 200–299.</summary>
 internal static partial class Log
 {
+    [LoggerMessage(230, LogLevel.Information,
+        "{Path} has format {Format} from now on, for an entry that version 0.2 cannot read. To go back to 0.2, restore an earlier backup")]
+    public static partial void FormatRaised(ILogger logger, string path, int format);
+
     [LoggerMessage(200, LogLevel.Warning, "Free space is below storage.embedded.min_free_bytes ({FreeBytes} bytes left): new values are refused, reads and deletes go on")]
     public static partial void SpaceLow(ILogger logger, long freeBytes);
 

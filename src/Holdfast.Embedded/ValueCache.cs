@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded;
@@ -22,6 +21,17 @@ internal sealed class ValueCache(long capacityBytes)
     /// <summary>Removes all entries. Values that are being read from disk now will not be cached.</summary>
     public void Clear() => Array.ForEach(_shards, shard => shard.Clear());
 
+    /// <summary>Empties the cache and keeps it empty, from before the commit of a flush until after it.</summary>
+    public void SetSuspended(bool isSuspended)
+    {
+        foreach (ValueCacheShard shard in _shards)
+        {
+            shard.IsSuspended = true;
+            shard.Clear();
+            shard.IsSuspended = isSuspended;
+        }
+    }
+
     public ValueCacheShard ShardOf(in SessionKey key) => _shards[(uint)key.GetHashCode() % Shards];
 
     /// <summary>True if the key was read from disk recently, so its value should now be cached.</summary>
@@ -36,50 +46,5 @@ internal sealed class ValueCache(long capacityBytes)
 
         Volatile.Write(ref slot, hash);
         return false;
-    }
-}
-
-/// <summary>A decrypted value. One per thread is kept for reuse: a read from the cache allocates nothing.</summary>
-internal sealed class StoredSessionValue : SessionValue
-{
-    [ThreadStatic]
-    private static StoredSessionValue? _reusable;
-
-    private byte[]? _value;
-    private int _length;
-    private bool _isPooled;
-    private int _ttlSecondsLeft;
-
-    public override int Length => Value.Length;
-
-    public override int TtlSecondsLeft => _ttlSecondsLeft;
-
-    private ReadOnlySpan<byte> Value => _value is null ? throw new ObjectDisposedException(nameof(StoredSessionValue)) : _value.AsSpan(0, _length);
-
-    /// <param name="value">Begins with the value.</param>
-    /// <param name="isPooled">Whether the array goes back to the shared pool.</param>
-    public static StoredSessionValue On(byte[] value, int length, bool isPooled, int ttlSecondsLeft)
-    {
-        StoredSessionValue stored = _reusable ?? new StoredSessionValue();
-        _reusable = null;
-        (stored._value, stored._length, stored._isPooled) = (value, length, isPooled);
-        stored._ttlSecondsLeft = ttlSecondsLeft;
-        return stored;
-    }
-
-    public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(Value);
-
-    protected override void Dispose(bool disposing)
-    {
-        if (_value is not null)
-        {
-            if (_isPooled)
-            {
-                ArrayPool<byte>.Shared.Return(_value);
-            }
-
-            _value = null;
-            _reusable = this;
-        }
     }
 }

@@ -1,4 +1,4 @@
-using Holdfast.Embedded.RocksDb;
+using Holdfast.Embedded.Renewals;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded;
@@ -12,7 +12,7 @@ internal sealed class ValueCacheShard(long capacityBytes)
     private readonly Lock _lock = new();
     private readonly Dictionary<SessionKey, CacheEntry> _entries = [];
     private readonly List<CacheEntry> _clock = [];
-    private readonly List<SessionKey> _committing = [];
+    private readonly Dictionary<SessionKey, int> _committing = []; // how many writes each key has in the commit
     private int _hand;
     private long _bytes;
     private long _version;
@@ -21,6 +21,9 @@ internal sealed class ValueCacheShard(long capacityBytes)
     public long EntryMaxBytes => capacityBytes / 8;
 
     public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>While this is set, nothing is added. Call <see cref="Clear"/> after setting it and before resetting it.</summary>
+    public bool IsSuspended { get; set; }
 
     /// <summary>Returns the entry for a key. If there is no entry, pass the version to <see cref="AddIfUnchanged"/>.</summary>
     public CacheEntry? Find(in SessionKey key, out long version)
@@ -46,7 +49,7 @@ internal sealed class ValueCacheShard(long capacityBytes)
     {
         lock (_lock)
         {
-            _committing.Add(key);
+            _committing[key] = _committing.GetValueOrDefault(key) + 1;
             if (_entries.TryGetValue(key, out CacheEntry? old))
             {
                 RemoveUnderLock(old);
@@ -60,7 +63,10 @@ internal sealed class ValueCacheShard(long capacityBytes)
         lock (_lock)
         {
             _version++;
-            _committing.Remove(key);
+            if (_committing.Remove(key, out int writes) && writes > 1)
+            {
+                _committing[key] = writes - 1;
+            }
         }
     }
 
@@ -71,7 +77,7 @@ internal sealed class ValueCacheShard(long capacityBytes)
     {
         lock (_lock)
         {
-            if (version != _version || entry.CostBytes > EntryMaxBytes || _committing.Contains(entry.Key) || !_entries.TryAdd(entry.Key, entry))
+            if (IsSuspended || version != _version || entry.CostBytes > EntryMaxBytes || _committing.ContainsKey(entry.Key) || !_entries.TryAdd(entry.Key, entry))
             {
                 return;
             }
@@ -118,10 +124,10 @@ internal sealed class ValueCacheShard(long capacityBytes)
 }
 
 /// <summary>An entry of the cache. Readers may still use its value after the entry is removed.</summary>
-internal sealed record CacheEntry(SessionKey Key, byte[] Value, EntryHeader Header)
+internal sealed record CacheEntry(SessionKey Key, byte[] Value, EntryState State)
 {
     // The memory of an entry besides its bytes: this object, its place in the list, two array headers, and a slot in the dictionary.
-    private const int OverheadBytes = 192;
+    private const int OverheadBytes = 216;
 
     public int CostBytes => Key.Utf8.Length + Value.Length + OverheadBytes;
 

@@ -15,7 +15,7 @@ public readonly record struct SessionKey
     private readonly Func<object, string>? _requestId;
 
     /// <summary>Takes the key's bytes, without a copy.</summary>
-    /// <param name="utf8">Valid UTF-8, at least one byte.</param>
+    /// <param name="utf8">Valid UTF-8, or what <see cref="Databases"/> makes. At least one byte.</param>
     /// <param name="request">The request that uses the key: the argument of <paramref name="requestId"/>. It is not part of the key.</param>
     /// <param name="requestId">Returns the request's id. Use a static function, because a new delegate for each request would use memory.</param>
     /// <exception cref="ArgumentException"><paramref name="utf8"/> is empty.</exception>
@@ -62,6 +62,13 @@ public readonly record struct SessionTtl(int Seconds)
 
     /// <summary>An entry that never expires.</summary>
     public static SessionTtl Never => default;
+
+    /// <summary>The life up to an end, rounded up, and at least a second. The end 0 stands for never.</summary>
+    public static SessionTtl Until(long endsAtMs, long nowMs) =>
+        endsAtMs == 0 ? Never : new((int)Math.Clamp(((endsAtMs - nowMs - 1) / 1000) + 1, 1, int.MaxValue));
+
+    /// <summary>The end of this life if it begins now; 0 for never.</summary>
+    public long EndFrom(long nowMs) => IsNever ? 0 : nowMs + (Seconds * 1000L);
 
     /// <summary>True when the entry never expires.</summary>
     public bool IsNever => Seconds == 0;

@@ -92,6 +92,14 @@ public abstract class SessionValue : IDisposable
     /// <summary>Copies the value to <paramref name="destination"/>, which then has advanced by <see cref="Length"/>.</summary>
     public abstract void CopyTo(IBufferWriter<byte> destination);
 
+    /// <summary>The value in one piece, until it is disposed. A store that has it so does not copy it.</summary>
+    public virtual ReadOnlyMemory<byte> ToMemory()
+    {
+        ArrayBufferWriter<byte> copy = new(Math.Max(Length, 1));
+        CopyTo(copy);
+        return copy.WrittenMemory;
+    }
+
     /// <summary>Copies the value into new memory.</summary>
     public ReadOnlySpan<byte> Copy()
     {

@@ -22,9 +22,10 @@ public static class StoreBackup
     /// <param name="progress">Gets the number of bytes copied.</param>
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     internal static async Task WriteAsync(
-        CurrentDatabase current, string storeFolder, long minFreeBytes, string directory, IProgress<BackupProgress> progress,
+        CurrentDatabase current, DataDirectory store, long minFreeBytes, string directory, IProgress<BackupProgress> progress,
         CancellationToken cancellationToken)
     {
+        string storeFolder = store.Path;
         if ($"{AtomicFile.RealPath(DiskSpace.NearestExisting(directory))}/".StartsWith($"{AtomicFile.RealPath(storeFolder)}/", StringComparison.Ordinal))
         {
             throw new IOException($"{directory}: lies in the data folder {storeFolder}; a backup needs a folder outside it.");
@@ -43,7 +44,7 @@ public static class StoreBackup
             FileInfo[] files =
                 [.. new DirectoryInfo(staging).EnumerateFiles().OrderBy(file => file.Name, StringComparer.Ordinal)];
             RefuseWithoutRoom(files.Sum(file => file.Length), storeFolder, minFreeBytes, directory);
-            await CopyAsync(files, directory, progress, cancellationToken);
+            await CopyAsync(files, store.Format.Current, directory, progress, cancellationToken); // the format as of after the links
         }
         finally
         {
@@ -80,7 +81,7 @@ public static class StoreBackup
         }
 
         AtomicFile.SyncFolder(database);
-        folder.WriteFormat(manifest.Format); // the first start converts an old store
+        folder.Format.Write(manifest.Format); // the first start converts an old store
     }
 
     /// <summary>
@@ -129,7 +130,7 @@ public static class StoreBackup
     }
 
     private static async Task CopyAsync(
-        FileInfo[] files, string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken)
+        FileInfo[] files, int format, string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken)
     {
         bool made = !Directory.Exists(directory);
         AtomicFile.MakePrivateFolder(directory);
@@ -144,7 +145,7 @@ public static class StoreBackup
             long total = files.Sum(file => file.Length);
             long done = 0;
             progress.Report(new BackupProgress(0, total));
-            BackupManifest manifest = new();
+            BackupManifest manifest = new() { Format = format };
             foreach (FileInfo file in files)
             {
                 string copy = Path.Combine(folder, file.Name);
@@ -184,7 +185,7 @@ internal sealed class BackupManifest
 
     private const string FirstLine = "holdfast backup, format ";
 
-    public int Format { get; private init; } = DataDirectory.FormatVersion;
+    public int Format { get; init; } = FormatFile.Encrypted;
 
     /// <summary>The files by name: length in bytes and SHA-256 in hexadecimal.</summary>
     public SortedDictionary<string, (long Length, string Sha256)> Files { get; } = new(StringComparer.Ordinal);
@@ -214,7 +215,7 @@ internal sealed class BackupManifest
         }
 
         string[] lines = File.ReadAllLines(path);
-        int format = lines.Length == 0 ? 0 : Array.IndexOf([FirstLine + 1, FirstLine + 2], lines[0]) + 1;
+        int format = lines.Length == 0 ? 0 : Array.IndexOf([FirstLine + 1, FirstLine + 2, FirstLine + 3], lines[0]) + 1;
         if (format == 0)
         {
             throw new IOException($"{path}: is not the list of a backup that this version can read.");

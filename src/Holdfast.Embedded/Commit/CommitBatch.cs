@@ -1,118 +1,249 @@
 using System.Buffers;
+using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.Commit;
 
 /// <summary>
-/// The writes of one commit. A conditional write depends on what this batch leaves under its key, or else on the database. Only the commit thread
-/// thread uses this class, so nothing changes the database between the decision and the commit.
+/// The writes of one commit. A condition is about what this batch leaves under its key, or else about the database. Only the commit thread
+/// uses this class, so nothing changes the database between the decision and the commit.
 /// </summary>
-internal sealed class CommitBatch(CurrentDatabase databases) : IDisposable
+/// <param name="seal">Null to store no ids.</param>
+/// <param name="allowNewEntries">Called before each entry that only format 3 can hold. Returns the failure if the folder cannot get that format.</param>
+internal sealed class CommitBatch(
+    CurrentDatabase databases, ValueCache cache, RenewalTable renewals, IdSeal? seal, Func<WriteResult?> allowNewEntries) : IDisposable
 {
-    private static readonly EntryHeader Absent = new(ExpiresAtMs: 1);
-
-    // The state of each key after this batch.
-    private readonly Dictionary<SessionKey, (EntryHeader Header, ReadOnlySequence<byte> Value)> _entries = [];
+    /// <summary>The state of each key that this batch has read or changed. The value is there if it was written, or read for a renewal.</summary>
+    private readonly Dictionary<SessionKey, (EntryState State, ReadOnlySequence<byte>? Value)> _entries = [];
+    private readonly List<SessionKey> _changed = [];
+    private readonly HashSet<KeyRange> _flushed = [];
+    private readonly HashSet<Renewal> _frozen = [];
+    private readonly List<Renewal> _replaced = [];
 
     /// <summary>The batch for RocksDB.</summary>
     public WriteBatch Writes { get; } = new();
 
-    /// <summary>Adds the write of a request. Returns false if nothing is to be written. The request's outcome then gives the reason.</summary>
-    /// <param name="request">A request that the commit thread has taken. Its key and value must not change before <see cref="Clear"/>.</param>
+    public bool IsEmpty => _changed.Count == 0 && _flushed.Count == 0;
+
+    /// <summary>The size of the values so far.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Adds all changes of a request, or none. Returns the request's result if the commit succeeds.</summary>
+    /// <param name="request">Its keys and values must not change before <see cref="Finish"/>.</param>
     /// <param name="refusesValues">True if there is too little space for values.</param>
-    public bool TryAdd(WriteRequest request, long nowMs, bool refusesValues)
+    public WriteResult Add(WriteRequest request, long nowMs, bool refusesValues)
     {
-        EntryKey key = new(request.Key.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
-        (EntryHeader Header, ReadOnlySequence<byte> Value) earlier = (Absent, default);
-        if (request.IsConditional && !_entries.TryGetValue(request.Key, out earlier) && !TryRead(request, key, out earlier))
-        {
-            return false;
-        }
-
-        if (Decide(request, earlier.Header, earlier.Value, nowMs, refusesValues) is { } outcome)
-        {
-            request.Outcome = outcome;
-            return false;
-        }
-
-        if (request.IsDelete)
-        {
-            Writes.Delete(key);
-            _entries[request.Key] = (Absent, default);
-        }
-        else
-        {
-            Put(request, key, earlier.Value, nowMs);
-        }
-
-        return true;
-    }
-
-    public void Clear()
-    {
-        Writes.Clear();
-        _entries.Clear();
-    }
-
-    public void Dispose() => Writes.Dispose();
-
-    /// <summary>The outcome of a request that writes nothing, or null if it writes.</summary>
-    private static WriteResult? Decide(
-        WriteRequest request, EntryHeader found, in ReadOnlySequence<byte> value, long nowMs, bool refusesValues)
-    {
-        bool isLive = !found.IsExpired(nowMs);
-        return request.Kind switch
-        {
-            WriteKind.SetIfAbsent when isLive => WriteResult.Exists,
-            WriteKind.SetIfPresent or WriteKind.DeleteIfPresent or WriteKind.Touch or WriteKind.Renew when !isLive => WriteResult.NotFound,
-            WriteKind.Touch or WriteKind.Renew when request.Ttl.IsMetBy(found.SecondsLeft(nowMs)) => WriteResult.Ok,
-
-            // The queue puts every later write behind this request. An earlier write of the same bytes may as well be the one that was served.
-            WriteKind.Renew when !BytesOf(value).SequenceEqual(BytesOf(request.Value)) => WriteResult.Ok,
-            _ when refusesValues && !request.IsDelete => WriteResult.OutOfSpace("free space is below storage.embedded.min_free_bytes"),
-            _ => null,
-        };
-    }
-
-    private static ReadOnlySpan<byte> BytesOf(in ReadOnlySequence<byte> value) => value.IsSingleSegment ? value.FirstSpan : value.ToArray();
-
-    /// <summary>Reads the entry that a conditional write depends on, with its value for a renewal. After a failure, the request has its outcome.</summary>
-    private bool TryRead(WriteRequest request, EntryKey key, out (EntryHeader Header, ReadOnlySequence<byte> Value) found)
-    {
-        found = (Absent, default);
-        using RocksDatabase? database = databases.TryAcquire();
-        if (database is null)
-        {
-            request.Outcome = WriteResult.Unavailable("the database is being reopened");
-            return false;
-        }
-
         try
         {
-            using PinnedEntry pinned = database.Get(key);
-            ReadOnlySpan<byte> entry = pinned.Bytes;
-            if (!entry.IsEmpty)
+            if (FindObstacle(request, nowMs, refusesValues) is { } obstacle)
             {
-                found = (EntryHeader.Read(entry), new ReadOnlySequence<byte>(request.IsRenewal ? key.Decrypt(entry) : []));
+                return obstacle;
             }
-
-            return true;
         }
         catch (RocksDbException error)
         {
-            request.Outcome = WriteResult.Unavailable(error.SafeMessage);
-            return false;
+            return WriteResult.Unavailable(error.SafeMessage);
+        }
+
+        foreach (ref readonly Change change in request.Changes)
+        {
+            switch (change.Kind)
+            {
+                case ChangeKind.Put:
+                    Put(change.Key, change.EntryKind, change.Value, change.EndsAtMs);
+                    break;
+                case ChangeKind.Renew:
+                    Renew(change.Key, change.EndsAtMs, nowMs);
+                    break;
+                case ChangeKind.Delete:
+                    Delete(change.Key);
+                    break;
+                case ChangeKind.Flush:
+                    Flush(new KeyRange(Databases.DatabaseOf(change.Key.Utf8.Span)));
+                    break;
+            }
+        }
+
+        return WriteResult.Ok;
+    }
+
+    /// <summary>Writes the exact end of a renewal to the disk, so that its memory is free after the commit.</summary>
+    public void Settle(Renewal renewal, long nowMs)
+    {
+        try
+        {
+            if (renewal.StoredEndMs > nowMs && Find(renewal.Key, needsValue: true) is { } found && found.State.Renewal == renewal
+                && FindFormatObstacle(renewal.Key, found.State.Kind) is null)
+            {
+                Put(renewal.Key, found.State.Kind, found.Value!.Value, renewal.EndsAtMs);
+            }
+        }
+        catch (RocksDbException)
+        {
+            // The entry keeps the later end, as after a crash. A read reports the damage.
+        }
+
+        renewal.SetFrozen(true);
+        _replaced.Add(renewal);
+    }
+
+    /// <summary>Ends the batch, before any of its requests is answered.</summary>
+    /// <param name="database">Null if the batch was not written. Replaying the log may then still apply it.</param>
+    public void Finish(RocksDatabase? database)
+    {
+        _frozen.ExceptWith(_replaced);
+        foreach (Renewal renewal in _frozen)
+        {
+            renewal.SetFrozen(false);
+        }
+
+        if (database is not null)
+        {
+            _replaced.ForEach(renewals.Remove);
+            foreach (KeyRange range in _changed.Count == 0 ? _flushed : [])
+            {
+                database.DropFiles(range);
+            }
+        }
+
+        _changed.ForEach(key => cache.ShardOf(key).EndWrite(key));
+        if (_flushed.Count > 0)
+        {
+            cache.SetSuspended(false);
+        }
+
+        Writes.Clear();
+        _entries.Clear();
+        _changed.Clear();
+        _flushed.Clear();
+        _frozen.Clear();
+        _replaced.Clear();
+        Bytes = 0;
+    }
+
+    public void Dispose()
+    {
+        Writes.Dispose();
+        seal?.Dispose();
+    }
+
+    /// <summary>The result of a request that must change nothing, or null. All reads of the request happen here.</summary>
+    private WriteResult? FindObstacle(WriteRequest request, long nowMs, bool refusesValues)
+    {
+        foreach (ref readonly Change change in request.Changes)
+        {
+            if (change.Condition == Condition.Always)
+            {
+                continue;
+            }
+
+            EntryState found = Find(change.Key, needsValue: change.Kind == ChangeKind.Renew).State;
+            if (found.IsLive(nowMs) ? !change.Accepts(found.Version, found.EndsAtMs) : !change.AcceptsAbsence)
+            {
+                return found.IsLive(nowMs) ? WriteResult.Exists : WriteResult.NotFound;
+            }
+        }
+
+        if (refusesValues && !request.OnlyDeletes)
+        {
+            return WriteResult.OutOfSpace("free space is below storage.embedded.min_free_bytes");
+        }
+
+        foreach (ref readonly Change change in request.Changes)
+        {
+            if (change.Kind is ChangeKind.Put or ChangeKind.Renew && FindFormatObstacle(change.Key, change.EntryKind) is { } obstacle)
+            {
+                return obstacle;
+            }
+        }
+
+        return null;
+    }
+
+    private WriteResult? FindFormatObstacle(SessionKey key, EntryKind kind) =>
+        HeaderFor(key, kind, 0).NeedsVersion2 || Databases.DatabaseOf(key.Utf8.Span) > 0 ? allowNewEntries() : null;
+
+    /// <summary>The service's own entries are never listed, so they never need the new format.</summary>
+    private EntryHeader HeaderFor(SessionKey key, EntryKind kind, long endsAtMs) =>
+        new(endsAtMs, kind, seal is null || Databases.DatabaseOf(key.Utf8.Span) is null ? (ushort)0 : IdSeal.SealedBytes(key.Utf8.Length));
+
+    /// <exception cref="RocksDbException">The database cannot be read.</exception>
+    private (EntryState State, ReadOnlySequence<byte>? Value) Find(SessionKey id, bool needsValue)
+    {
+        if (_entries.TryGetValue(id, out (EntryState State, ReadOnlySequence<byte>? Value) known) && (known.Value is not null || !needsValue))
+        {
+            return known;
+        }
+
+        if (_flushed.Contains(new KeyRange(Databases.DatabaseOf(id.Utf8.Span))))
+        {
+            return (EntryState.Absent, null);
+        }
+
+        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+        using RocksDatabase database = databases.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
+        using PinnedEntry pinned = database.Get(key);
+        EntryState state = EntryState.Of(pinned.Bytes, renewals);
+        if (state.Renewal is { } renewal && _frozen.Add(renewal))
+        {
+            renewal.SetFrozen(true);
+        }
+
+        return _entries[id] = (state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
+    }
+
+    private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs)
+    {
+        EntryHeader header = HeaderFor(id, kind, endsAtMs);
+        EntryState state = new(header, Writes.Put(new EntryKey(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]), header, value, seal));
+        Bytes += value.Length;
+        Replace(id, state, value);
+        return state;
+    }
+
+    /// <summary>The value is written again, because the entry's tag covers its end.</summary>
+    private void Renew(SessionKey id, long endsAtMs, long nowMs)
+    {
+        (EntryState earlier, ReadOnlySequence<byte>? value) = _entries[id];
+        long storedEndMs = endsAtMs > nowMs ? Renewal.WithMargin(endsAtMs, nowMs) : endsAtMs;
+        EntryState state = Put(id, earlier.Kind, value!.Value, storedEndMs);
+        if (endsAtMs > nowMs)
+        {
+            Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier.Version, storedEndMs, endsAtMs);
+            renewal.SetFrozen(true); // readers may see it before the rest of this batch is decided
+            _frozen.Add(renewal);
+            renewals.Add(renewal);
+            _entries[id] = (state with { Renewal = renewal }, value);
         }
     }
 
-    /// <summary>Adds the request's value. A renewal writes <paramref name="earlier"/> again, because the entry's tag covers the expiry.</summary>
-    private void Put(WriteRequest request, EntryKey key, in ReadOnlySequence<byte> earlier, long nowMs)
+    private void Delete(SessionKey id)
     {
-        (SessionTtl ttl, ReadOnlySequence<byte> value) =
-            request.IsRenewal ? (request.Ttl.WithMargin, earlier) : (request.Ttl, request.Value);
-        EntryHeader header = EntryHeader.For(ttl.Seconds, nowMs);
-        Writes.Put(key, header, value);
-        _entries[request.Key] = (header, value);
+        Writes.Delete(new EntryKey(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]));
+        Replace(id, EntryState.Absent, ReadOnlySequence<byte>.Empty);
+    }
+
+    private void Flush(KeyRange range)
+    {
+        cache.SetSuspended(true);
+        Writes.Delete(range);
+        _flushed.Add(range);
+        foreach (SessionKey key in _entries.Keys.Where(key => Databases.DatabaseOf(key.Utf8.Span) == range.Database).ToList())
+        {
+            _entries.Remove(key);
+        }
+    }
+
+    private void Replace(SessionKey id, EntryState state, in ReadOnlySequence<byte> value)
+    {
+        if (_entries.TryGetValue(id, out (EntryState State, ReadOnlySequence<byte>? Value) earlier) && earlier.State.Renewal is { } renewal)
+        {
+            _replaced.Add(renewal);
+        }
+
+        cache.ShardOf(id).BeginWrite(id);
+        _changed.Add(id);
+        _entries[id] = (state, value);
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Holdfast.Embedded.Files;
+using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
@@ -15,8 +16,8 @@ namespace Holdfast.Embedded.Commit;
 /// the next batch (docs/internals/decisions/group-commit.md).
 /// </remarks>
 internal sealed class CommitThread(
-    CurrentDatabase current, DatabaseRecovery recovery, ValueCache cache, BlockingCollection<WriteRequest> queue, DiskSpaceMonitor space,
-    DiskReserve reserve, Func<long> freeBytes, StoreMetrics metrics, TimeProvider time, ILogger logger, bool sync) : IDisposable
+    CurrentDatabase current, DatabaseRecovery recovery, CommitBatch batch, RenewalTable renewals, BlockingCollection<WriteRequest> queue,
+    DiskSpaceMonitor space, DiskReserve reserve, Func<long> freeBytes, StoreMetrics metrics, TimeProvider time, ILogger logger, bool sync) : IDisposable
 {
     // Limits of one batch. The last value may exceed the byte limit.
     private const int BatchMax = 1024;
@@ -27,14 +28,15 @@ internal sealed class CommitThread(
 
     private static readonly TimeSpan IdleWait = DiskSpaceMonitor.Interval;
 
+    // At a stop, renewals that are not settled within this time stay as after a crash.
+    private static readonly TimeSpan SettlingMax = TimeSpan.FromSeconds(3);
+
     // Waits for the disk take real time, even if a test controls the clock for expiry.
     private static readonly TimeProvider DiskClock = TimeProvider.System;
 
     private readonly long _started = DiskClock.GetTimestamp();
-    private readonly CommitBatch _batch = new(current);
     private readonly List<WriteRequest> _taken = new(BatchMax);
-    private readonly List<WriteRequest> _accepted = new(BatchMax);
-    private readonly List<WriteRequest> _unwritten = [];
+    private readonly List<WriteRequest> _decided = new(BatchMax);
     private Thread? _thread;
 
     /// <summary>True while the log cannot be written.</summary>
@@ -54,7 +56,7 @@ internal sealed class CommitThread(
             _thread!.Join, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    public void Dispose() => _batch.Dispose();
+    public void Dispose() => batch.Dispose();
 
     private TimeSpan Now => DiskClock.GetElapsedTime(_started);
 
@@ -79,6 +81,7 @@ internal sealed class CommitThread(
             }
             else if (queue.IsCompleted)
             {
+                SettleAll();
                 return;
             }
 
@@ -98,7 +101,10 @@ internal sealed class CommitThread(
             if (next.TryTake())
             {
                 _taken.Add(next);
-                bytes += next.IsDelete ? 0 : next.Value.Length;
+                foreach (ref readonly Change change in next.Changes)
+                {
+                    bytes += change.Value.Length;
+                }
             }
         }
         while (_taken.Count < BatchMax && bytes < BatchBytesMax && queue.TryTake(out next));
@@ -106,7 +112,7 @@ internal sealed class CommitThread(
 
     private void Commit()
     {
-        while (recovery.Fault?.Status == StoreStatus.OutOfSpace && _taken.Exists(request => request.IsDelete) && reserve.TryRelease())
+        while (recovery.Fault?.Status == StoreStatus.OutOfSpace && _taken.Exists(request => request.OnlyDeletes) && reserve.TryRelease())
         {
             Reopen();
         }
@@ -121,69 +127,84 @@ internal sealed class CommitThread(
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (WriteRequest request in _taken)
         {
-            if (_batch.TryAdd(request, nowMs, space.RefusesValues))
-            {
-                cache.ShardOf(request.Key).BeginWrite(request.Key);
-                _accepted.Add(request);
-            }
-            else
-            {
-                _unwritten.Add(request);
-            }
+            request.Outcome = batch.Add(request, nowMs, space.RefusesValues);
+            _decided.Add(request);
         }
 
         _taken.Clear();
-        WriteResult? failure = _accepted.Count > 0 ? WriteBatchToLog() : null;
+        if (renewals.ExcessBytes > 0)
+        {
+            Settle(renewals.ExcessBytes, nowMs);
+        }
 
-        // Only now, because these results may depend on an earlier write of the same batch.
-        Complete(_unwritten, failure);
-        _unwritten.Clear();
-        Acknowledge(failure);
+        // Requests that write nothing wait too, because their results may depend on an earlier write of the same batch.
+        Acknowledge(WriteBatchToLog());
     }
 
-    /// <summary>Returns null if the batch is in the log, or else the result for its writes.</summary>
+    /// <summary>Adds the oldest renewals to the batch.</summary>
+    /// <param name="bytes">The memory that shall become free.</param>
+    private void Settle(long bytes, long nowMs)
+    {
+        foreach (Renewal renewal in renewals.OldestFirst)
+        {
+            if (bytes <= 0 || space.RefusesValues || batch.Bytes > 2 * BatchBytesMax)
+            {
+                return;
+            }
+
+            batch.Settle(renewal, nowMs);
+            bytes -= renewal.CostBytes;
+        }
+    }
+
+    /// <summary>So that ends are exact after a restart, too.</summary>
+    private void SettleAll()
+    {
+        TimeSpan began = Now;
+        while (renewals.OldestFirst.Any() && recovery.Fault is null && !space.RefusesValues && Now - began < SettlingMax)
+        {
+            Settle(BatchBytesMax / 8, time.GetUtcNow().ToUnixTimeMilliseconds());
+            if (WriteBatchToLog() is not null)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>Returns null if the batch is in the log, or else the result for its requests.</summary>
     private WriteResult? WriteBatchToLog()
     {
         long began = DiskClock.GetTimestamp();
         using RocksDatabase? database = current.TryAcquire();
+        WriteResult? failure = database is null ? WriteResult.Unavailable(CurrentDatabase.Reopening) : null;
         try
         {
-            if (database is null)
+            if (database is not null && !batch.IsEmpty)
             {
-                return WriteResult.Unavailable("the database is being reopened");
+                database.Write(batch.Writes, sync);
+                metrics.Committed(DiskClock.GetElapsedTime(began), _decided.Count);
             }
-
-            database.Write(_batch.Writes, sync);
-            metrics.Committed(DiskClock.GetElapsedTime(began), _accepted.Count);
-            return null;
         }
         catch (RocksDbException error)
         {
             recovery.Failed(error, Now);
-            return recovery.Fault;
+            failure = recovery.Fault;
         }
-        finally
-        {
-            _batch.Clear(); // refused writes must not be part of the next batch
-        }
+
+        batch.Finish(failure is null ? database : null);
+        return failure;
     }
 
     private void Acknowledge(WriteResult? failure)
     {
-        foreach (WriteRequest request in _accepted)
-        {
-            // Also after a failure, because replaying the log may still apply the write.
-            cache.ShardOf(request.Key).EndWrite(request.Key);
-        }
-
         if (failure?.Status == StoreStatus.OutOfSpace && reserve.HoldsAny)
         {
-            _taken.AddRange(_accepted.Where(request => request.IsDelete));
-            _accepted.RemoveAll(request => request.IsDelete);
+            _taken.AddRange(_decided.Where(request => request.OnlyDeletes));
+            _decided.RemoveAll(request => request.OnlyDeletes);
         }
 
-        Complete(_accepted, failure);
-        _accepted.Clear();
+        Complete(_decided, failure);
+        _decided.Clear();
         if (_taken.Count > 0)
         {
             Commit(); // the deletes once more, with space from the reserve
@@ -248,59 +269,6 @@ internal sealed class CommitThread(
                     }
                 },
                 (group, failure), preferLocal: false);
-        }
-    }
-}
-
-/// <summary>
-/// For <see cref="Durability.Relaxed"/>: syncs the log to disk at a fixed interval, on a separate thread. After a failed sync, the commit thread
-/// reopens the database. Until then, the log is not synced again.
-/// </summary>
-internal sealed class WalSyncer(
-    CurrentDatabase current, DatabaseRecovery recovery, TimeSpan interval, StoreMetrics metrics, TimeProvider time) : IDisposable
-{
-    private readonly ManualResetEventSlim _stop = new();
-    private Thread? _thread;
-
-    public void Start()
-    {
-        _thread = new Thread(Run) { IsBackground = true, Name = "holdfast log sync" };
-        _thread.Start();
-    }
-
-    public void Dispose()
-    {
-        _stop.Set();
-        _thread?.Join();
-        _stop.Dispose();
-    }
-
-    /// <summary>Syncs the log if it has unsynced writes and is not broken. The thread calls this at each interval.</summary>
-    internal void SyncOnce()
-    {
-        using RocksDatabase? database = current.TryAcquire(); // until a failure is reported
-        if (database is not { HasUnsyncedWrites: true } || recovery.IsBroken)
-        {
-            return;
-        }
-
-        try
-        {
-            long began = time.GetTimestamp();
-            database.SyncLog();
-            metrics.Synced(time.GetElapsedTime(began));
-        }
-        catch (RocksDbException error)
-        {
-            recovery.ReportSyncFailure(error);
-        }
-    }
-
-    private void Run()
-    {
-        while (!_stop.Wait(interval))
-        {
-            SyncOnce();
         }
     }
 }

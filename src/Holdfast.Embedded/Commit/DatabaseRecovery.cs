@@ -171,6 +171,9 @@ internal sealed class DatabaseRecovery(
 /// </summary>
 internal sealed class CurrentDatabase
 {
+    /// <summary>The reason of a failure while there is no database.</summary>
+    public const string Reopening = "the database is being reopened";
+
     private volatile RocksDatabase? _database;
     private volatile TaskCompletionSource _filled = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -1,39 +1,36 @@
-using System.Buffers;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.Commit;
 
-/// <summary>The operation of a <see cref="WriteRequest"/>.</summary>
-internal enum WriteKind
-{
-    Set,
-    SetIfAbsent,
-    SetIfPresent,
-    Touch,
-
-    /// <summary>As <see cref="Touch"/>, if the entry still has the request's value.</summary>
-    Renew,
-    Delete,
-    DeleteIfPresent,
-}
-
-/// <summary>One write or delete for the commit thread, and the task that the caller awaits.</summary>
+/// <summary>The changes of one caller for the commit thread, and the task that the caller awaits.</summary>
 /// <remarks>
 /// The commit thread reads the caller's memory, so a cancellation may complete the task only while the request is in the queue. The first call
 /// of <see cref="TryTake"/> decides: the commit thread takes the request, or the cancellation drops it.
 /// </remarks>
-internal sealed record WriteRequest(WriteKind Kind, SessionKey Key, ReadOnlySequence<byte> Value = default, SessionTtl Ttl = default)
+internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
 {
     private readonly TaskCompletionSource<WriteResult> _completion = new();
     private CancellationTokenRegistration _registration;
     private bool _isTaken;
 
-    public bool IsDelete => Kind is WriteKind.Delete or WriteKind.DeleteIfPresent;
+    public ReadOnlySpan<Change> Changes => changes.Span;
 
-    public bool IsRenewal => Kind is WriteKind.Touch or WriteKind.Renew;
+    /// <summary>True if it writes no value. It may then use the reserve of a full disk.</summary>
+    public bool OnlyDeletes
+    {
+        get
+        {
+            foreach (ref readonly Change change in Changes)
+            {
+                if (change.Kind is ChangeKind.Put or ChangeKind.Renew)
+                {
+                    return false;
+                }
+            }
 
-    /// <summary>Whether the outcome depends on the entry that is there.</summary>
-    public bool IsConditional => Kind is not (WriteKind.Set or WriteKind.Delete);
+            return true;
+        }
+    }
 
     /// <summary>The result if the commit succeeds. The commit thread decides it.</summary>
     public WriteResult Outcome { get; set; } = WriteResult.Ok;

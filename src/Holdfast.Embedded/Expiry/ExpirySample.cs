@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Holdfast.Embedded.RocksDb;
 
 namespace Holdfast.Embedded.Expiry;
@@ -26,7 +25,7 @@ internal sealed record ExpirySample(long FileBytes, double LiveBytes, double Unc
     /// <summary>Also true if most entries are overwritten or deleted. The sample cannot see whether those have expired.</summary>
     public bool IsWorthRewriting => HasExpired || LiveBytes + UnconfirmedBytes < FileBytes / 2;
 
-    /// <summary>Reads a range of keys. Keys are hashes, so each range is a fair sample.</summary>
+    /// <summary>Reads the same part of each database. Keys are hashes, so each part is a fair sample.</summary>
     /// <param name="position">Chooses the range: from 0 to 1.</param>
     /// <exception cref="RocksDbException">The database cannot be read.</exception>
     public static ExpirySample Take(
@@ -43,7 +42,14 @@ internal sealed record ExpirySample(long FileBytes, double LiveBytes, double Unc
         double live = 0;
         double unconfirmed = 0;
         double expired = 0;
-        database.ReadRange(KeyAt(from), KeyAt(from + share), (key, entry) =>
+        foreach (KeyRange range in KeyRange.All)
+        {
+            database.ReadRange(range, (long)(from * KeyRange.Positions), (long)((from + share) * KeyRange.Positions), Add);
+        }
+
+        return new ExpirySample(fileBytes, live, unconfirmed, expired);
+
+        bool Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> entry)
         {
             double bytes = (key.Length + entry.Length) / share;
             if (!EntryHeader.TryRead(entry, out EntryHeader header) || !header.IsExpired(wallMs))
@@ -58,8 +64,9 @@ internal sealed record ExpirySample(long FileBytes, double LiveBytes, double Unc
             {
                 unconfirmed += bytes;
             }
-        });
-        return new ExpirySample(fileBytes, live, unconfirmed, expired);
+
+            return true;
+        }
     }
 
     /// <summary>The probable size of a file after it is rewritten.</summary>
@@ -74,13 +81,5 @@ internal sealed record ExpirySample(long FileBytes, double LiveBytes, double Unc
         double kept = 1 - (ExpiredBytes / (LiveBytes + UnconfirmedBytes + ExpiredBytes));
         long tombstones = isLowest ? 0 : file.Entries * TombstoneBytes;
         return Math.Min(file.Bytes, (long)(file.Bytes * kept * EstimateMargin) + tombstones);
-    }
-
-    /// <param name="position">0 is before the first possible key, and 1 is the end.</param>
-    private static byte[] KeyAt(double position)
-    {
-        byte[] key = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64BigEndian(key, ulong.CreateSaturating(position * ulong.MaxValue));
-        return key;
     }
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Embedded.Clock;
 using Holdfast.Embedded.RocksDb;
 using Microsoft.Extensions.Logging;
@@ -19,11 +18,6 @@ namespace Holdfast.Embedded.Files;
 /// <param name="held">The open file <c>LOCK</c>.</param>
 internal sealed class DataDirectory(string path, FileStream held, TimeProvider time, ILogger logger) : IDisposable
 {
-    /// <summary>The format that this version writes, and the newest it reads.</summary>
-    public const int FormatVersion = 2;
-
-    private const string FormatName = "FORMAT";
-    private const string FormatPrefix = "holdfast embedded store, format ";
     private const string CreatingName = "CREATING";
     private const string LockName = "LOCK";
 
@@ -43,9 +37,12 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// <summary>Set when the database was opened for reads alone, because the disk is full and the reserve is used up.</summary>
     public RocksDbException? OutOfSpace { get; private set; }
 
-    public string Database => DatabaseOf(FormatVersion);
+    public FormatFile Format { get; } = new(path, logger);
 
-    private string Format => System.IO.Path.Combine(Path, FormatName);
+    /// <inheritdoc cref="OwnEntries.MarkAsNew"/>
+    public bool IsMarkedAsNew { get; private set; }
+
+    public string Database => DatabaseOf(FormatFile.Encrypted);
 
     private string Creating => System.IO.Path.Combine(Path, CreatingName);
 
@@ -60,8 +57,9 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         {
             folder = Lock(full, RefuseForeign, time, logger);
             folder.Restrict();
-            database = IsThere(folder.Format) ? folder.OpenExisting() : folder.Create();
+            database = IsThere(folder.Format.Path) ? folder.OpenExisting() : folder.Create();
             folder.Finish();
+            folder.ReadOwnEntries(database);
             return (folder, database);
         }
         catch (Exception error)
@@ -117,14 +115,11 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     public string DatabaseOf(int format) => System.IO.Path.Combine(Path, format == 1 ? "db" : "sessions");
 
-    /// <summary>Makes the folder a store: the last step of making, converting or restoring one.</summary>
-    public void WriteFormat(int format) => AtomicFile.Write(Format, Encoding.UTF8.GetBytes(FormatPrefix + format + "\n"));
-
     public void Dispose() => held.Dispose();
 
     private RocksDatabase OpenExisting()
     {
-        string database = DatabaseOf(ReadFormat());
+        string database = DatabaseOf(Format.Read());
         Clock.Load();
         try
         {
@@ -161,7 +156,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             throw;
         }
 
-        WriteFormat(FormatVersion);
+        Format.Write(FormatFile.Encrypted);
     }
 
     private static void Remove(string database)
@@ -230,12 +225,16 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         Remove(Database); // CREATING stands beside it: nothing was ever acknowledged from it
         AtomicFile.Write(Creating, "a store is being made here\n"u8);
         Clock.Trust();
+        RocksDatabase? database = null;
         try
         {
-            return RocksDatabase.Open(Database, Clock.CertainMs, create: true);
+            database = RocksDatabase.Open(Database, Clock.CertainMs, create: true);
+            OwnEntries.MarkAsNew(database);
+            return database;
         }
         catch (RocksDbException error)
         {
+            database?.Dispose();
             throw new StoreOpenException(
                 Sentence($"{Database}: no database could be made: {error.SafeMessage}", IoErrorAdvice.RemedyFor(error.Message)), error);
         }
@@ -247,9 +246,9 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// </summary>
     private void Finish()
     {
-        if (!IsThere(Format))
+        if (!IsThere(Format.Path))
         {
-            WriteFormat(FormatVersion);
+            Format.Write(FormatFile.Encrypted);
         }
 
         if (Directory.Exists(DatabaseOf(1)))
@@ -263,6 +262,22 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         {
             File.Delete(Creating);
             AtomicFile.SyncFolder(Path);
+        }
+    }
+
+    private void ReadOwnEntries(RocksDatabase database)
+    {
+        try
+        {
+            IsMarkedAsNew = OwnEntries.IsMarkedAsNew(database);
+            if (OutOfSpace is null)
+            {
+                OwnEntries.MoveLastBackup(database);
+            }
+        }
+        catch (RocksDbException error)
+        {
+            Log.ReadFailed(logger, error.SafeMessage); // the other entries can be served all the same
         }
     }
 
@@ -283,25 +298,6 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         }
     }
 
-    private int ReadFormat()
-    {
-        string line = File.ReadAllText(Format).TrimEnd('\n', '\r');
-        if (!line.StartsWith(FormatPrefix, StringComparison.Ordinal)
-            || !int.TryParse(line.AsSpan(FormatPrefix.Length), out int version) || version < 1)
-        {
-            throw new StoreOpenException($"{Format}: is not the FORMAT file of a Holdfast store. Nothing was changed.");
-        }
-
-        if (version > FormatVersion)
-        {
-            throw new StoreOpenException(
-                $"{Format}: the store has format {version} and this version of Holdfast reads up to {FormatVersion}. "
-                + "Nothing was changed. Use the version that wrote it, or a newer one.");
-        }
-
-        return version;
-    }
-
     /// <summary>Throws if the folder has files and is not a store.</summary>
     private static void RefuseForeign(string path)
     {
@@ -310,7 +306,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             throw new StoreOpenException($"{path}: is a file; the data folder must be a folder.");
         }
 
-        bool ours = IsThere(System.IO.Path.Combine(path, FormatName)) || IsThere(System.IO.Path.Combine(path, CreatingName));
+        bool ours = IsThere(System.IO.Path.Combine(path, FormatFile.Name)) || IsThere(System.IO.Path.Combine(path, CreatingName));
         if (!ours && !IsAbsentOrEmpty(path))
         {
             throw new StoreOpenException(

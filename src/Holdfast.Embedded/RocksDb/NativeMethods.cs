@@ -129,6 +129,12 @@ internal static unsafe partial class NativeMethods
     internal static partial void rocksdb_writebatch_delete(nint batch, byte* key, nuint keyLength);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_writebatch_delete_range(nint batch, byte* from, nuint fromLength, byte* to, nuint toLength);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_delete_file_in_range(nint database, byte* from, nuint fromLength, byte* to, nuint toLength, out nint error);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_write(nint database, nint options, nint batch, out nint error);
 
     [LibraryImport(Library)]

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using static Holdfast.Embedded.RocksDb.NativeMethods;
 
@@ -74,11 +73,17 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     }
 
     /// <summary>Calls <paramref name="read"/> with each key and its entry.</summary>
-    public void ReadAll(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> read) => Read(_readOptions, read);
-
-    /// <summary>Like <see cref="ReadAll"/>, for the keys from <paramref name="from"/> to before <paramref name="to"/>.</summary>
-    public void ReadRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> read)
+    public void ReadAll(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> read) => Read(_readOptions, (key, entry) =>
     {
+        read(key, entry);
+        return true;
+    });
+
+    /// <summary>Calls <paramref name="read"/> with the keys between two positions and their entries, until it returns false.</summary>
+    public void ReadRange(KeyRange range, long fromPosition, long toPosition, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> read)
+    {
+        byte[] from = range.BoundAt(fromPosition);
+        byte[] to = range.BoundAt(toPosition);
         nint options = rocksdb_readoptions_create();
         try
         {
@@ -134,6 +139,20 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         rocksdb_write(database, sync ? _syncWrite : _plainWrite, batch.Handle, out nint error);
         ThrowOnError(error);
         _hasUnsyncedWrites = true;
+    }
+
+    /// <summary>
+    /// Gives back the space of a range that was just deleted, without a compaction. If this fails, a later compaction does it.
+    /// </summary>
+    public void DropFiles(KeyRange range)
+    {
+        byte[] from = range.BoundAt(0);
+        byte[] to = range.BoundAt(KeyRange.Positions);
+        fixed (byte* lower = from, upper = to)
+        {
+            rocksdb_delete_file_in_range(database, lower, (nuint)from.Length, upper, (nuint)to.Length, out nint error);
+            rocksdb_free(error);
+        }
     }
 
     public void SyncLog()
@@ -200,7 +219,7 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         return options;
     }
 
-    private void Read(nint options, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> read)
+    private void Read(nint options, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> read)
     {
         nint iterator = rocksdb_create_iterator(database, options);
         try
@@ -209,7 +228,10 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
             {
                 byte* key = rocksdb_iter_key(iterator, out nuint keyLength);
                 byte* entry = rocksdb_iter_value(iterator, out nuint entryLength);
-                read(new ReadOnlySpan<byte>(key, (int)keyLength), new ReadOnlySpan<byte>(entry, (int)entryLength));
+                if (!read(new ReadOnlySpan<byte>(key, (int)keyLength), new ReadOnlySpan<byte>(entry, (int)entryLength)))
+                {
+                    break;
+                }
             }
 
             rocksdb_iter_get_error(iterator, out nint error);
@@ -274,37 +296,4 @@ internal sealed class RocksDbException(string message) : Exception(message)
             return mayNameKey && end > 0 ? Message[..end] : mayNameKey ? "RocksDB error" : Message;
         }
     }
-}
-
-/// <summary>A batch of writes that RocksDB applies as one, reused from commit to commit.</summary>
-internal sealed unsafe class WriteBatch : IDisposable
-{
-    public nint Handle { get; } = rocksdb_writebatch_create();
-
-    public void Clear() => rocksdb_writebatch_clear(Handle);
-
-    /// <summary>Encrypts the value and adds the entry.</summary>
-    public void Put(EntryKey key, EntryHeader header, in ReadOnlySequence<byte> value)
-    {
-        int length = EntryKey.EntryBytes(value.Length);
-        byte[] entry = ArrayPool<byte>.Shared.Rent(length);
-        key.Encrypt(header, value, entry.AsSpan(0, length));
-        fixed (byte* keyPointer = key.Stored)
-        fixed (byte* entryPointer = entry)
-        {
-            rocksdb_writebatch_put(Handle, keyPointer, (nuint)key.Stored.Length, entryPointer, (nuint)length);
-        }
-
-        ArrayPool<byte>.Shared.Return(entry);
-    }
-
-    public void Delete(EntryKey key)
-    {
-        fixed (byte* pointer = key.Stored)
-        {
-            rocksdb_writebatch_delete(Handle, pointer, (nuint)key.Stored.Length);
-        }
-    }
-
-    public void Dispose() => rocksdb_writebatch_destroy(Handle);
 }

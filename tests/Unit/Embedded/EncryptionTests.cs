@@ -48,7 +48,7 @@ public sealed class EncryptionTests : IDisposable
         (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
         byte[] digest = new byte[EntryKey.DigestBytes];
         EntryKey key = new("key"u8, digest);
-        digest[^1] ^= 1; // a wrong secret under the right key
+        digest[key.Stored.Length] ^= 1; // a wrong secret under the right key
         using (WriteBatch batch = new())
         {
             batch.Put(key, EntryHeader.For(0, 0), new ReadOnlySequence<byte>([1, 2, 3]));

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Holdfast.Embedded.RocksDb;
 using Holdfast.Sessions;
 using Xunit;
 
@@ -117,7 +116,7 @@ public sealed class ValueCacheShardTests
         Bring(1, 1);
         _shard.Find(Key(2), out long version);
 
-        _shard.AddIfUnchanged(new CacheEntry(Key(2), new byte[_shard.EntryMaxBytes], new EntryHeader(0)), version);
+        _shard.AddIfUnchanged(new CacheEntry(Key(2), new byte[_shard.EntryMaxBytes], default), version);
 
         Assert.Null(_shard.Find(Key(2), out _));
         Assert.NotNull(_shard.Find(Key(1), out _));
@@ -211,7 +210,7 @@ public sealed class ValueCacheShardTests
     {
         byte[] value = new byte[50 + (key * 3)];
         BinaryPrimitives.WriteInt32LittleEndian(value, number);
-        return new CacheEntry(Key(key), value, new EntryHeader(0));
+        return new CacheEntry(Key(key), value, default);
     }
 
     private static int NumberIn(CacheEntry entry) => BinaryPrimitives.ReadInt32LittleEndian(entry.Value);

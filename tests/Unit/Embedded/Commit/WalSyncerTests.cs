@@ -70,8 +70,10 @@ public sealed class WalSyncerTests : IDisposable
         await made.ReleaseAndCloseAsync();
         CurrentDatabase current = new(RocksDatabase.OpenReadOnly(folder.Database));
         DatabaseRecovery recovery = DatabaseRecovery(folder);
+        Renewals.RenewalTable renewals = new(0);
+        CommitBatch batch = new(current, new ValueCache(0), renewals, null, folder.Format.AllowNewEntries);
         using CommitThread writer = new(
-            current, recovery, new ValueCache(0), _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
+            current, recovery, batch, renewals, _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
             TimeProvider.System, NullLogger.Instance, sync: false);
         using WalSyncer syncer = new(current, recovery, TimeSpan.FromMilliseconds(10), _metrics, TimeProvider.System);
         writer.Start();
@@ -98,8 +100,10 @@ public sealed class WalSyncerTests : IDisposable
         DatabaseRecovery neverOpens = new(
             () => throw failure, () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics,
             () => long.MaxValue, () => { }, NullLogger.Instance);
+        Renewals.RenewalTable renewals = new(0);
+        CommitBatch batch = new(current, new ValueCache(0), renewals, null, folder.Format.AllowNewEntries);
         using CommitThread writer = new(
-            current, neverOpens, new ValueCache(0), _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
+            current, neverOpens, batch, renewals, _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
             TimeProvider.System, NullLogger.Instance, sync: false);
         writer.Start();
         Assert.Equal(StoreStatus.Ok, (await DeleteAsync()).Status);
@@ -112,7 +116,7 @@ public sealed class WalSyncerTests : IDisposable
 
         Task<WriteResult> DeleteAsync()
         {
-            WriteRequest request = new(WriteKind.Delete, new SessionKey("key"u8.ToArray()));
+            WriteRequest request = new(new[] { new Change(ChangeKind.Delete, new SessionKey("key"u8.ToArray())) });
             Task<WriteResult> result = request.Begin(CancellationToken.None);
             _queue.Add(request);
             return result.WithinLimitAsync();

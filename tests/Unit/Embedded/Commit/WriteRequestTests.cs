@@ -13,7 +13,7 @@ public sealed class WriteRequestTests
     public async Task A_caller_who_gives_up_does_not_continue_on_the_thread_that_cancels()
     {
         using CancellationTokenSource giveUp = new();
-        Task<WriteResult> task = new WriteRequest(WriteKind.Delete, new SessionKey("key"u8.ToArray())).Begin(giveUp.Token);
+        Task<WriteResult> task = NewSet().Begin(giveUp.Token);
         Task<int> continuedOn = task.ContinueWith(
             _ => Environment.CurrentManagedThreadId, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         Thread canceller = new(giveUp.Cancel);
@@ -133,5 +133,5 @@ public sealed class WriteRequestTests
     }
 
     private static WriteRequest NewSet() =>
-        new(WriteKind.Set, new SessionKey("key"u8.ToArray()), new ReadOnlySequence<byte>(new byte[10]), SessionTtl.Never);
+        new(new[] { new Change(ChangeKind.Put, new SessionKey("key"u8.ToArray())) { Value = new ReadOnlySequence<byte>([1]) } });
 }

@@ -1,0 +1,113 @@
+using System.Buffers;
+using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Renewals;
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sessions;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Embedded;
+
+/// <summary>Reads an entry from the cache, or else from the database.</summary>
+internal sealed class EntryReader(
+    CurrentDatabase current,
+    ValueCache cache,
+    RenewalTable renewals,
+    TimeProvider time,
+    ILogger logger
+)
+{
+    /// <summary>Values from this size on use pooled arrays and are not cached, because .NET frees large arrays late.</summary>
+    private const int PooledBytesMin = 80 * 1024;
+
+    private const long NotCached = -1; // no version of the cache
+
+    // How long a read waits for a database that is being reopened; MediaWiki gives up after 3 s.
+    private static readonly TimeSpan ReopenWait = TimeSpan.FromSeconds(2);
+
+    // A key that no request can name: it is neither UTF-8 nor of a database.
+    private static readonly SessionKey ReadinessKey = new((byte[])[0xFE]);
+
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (cache.ShardOf(key).Find(key, out long version) is { } cached)
+        {
+            return new(StoredSessionValue.ResultOf(cached.State, cached.Value, cached.Value.Length, isPooled: false, NowMs));
+        }
+
+        using RocksDatabase? database = current.TryAcquire();
+        return database is null ? ReadWhenReopenedAsync(key, cancellationToken) : new(Read(database, key, version));
+    }
+
+    /// <summary>Reads a key that never exists. Returns null if the database answers, or else the reason for the failure.</summary>
+    public string? FindProblem()
+    {
+        using RocksDatabase? database = current.TryAcquire();
+        if (database is null)
+        {
+            return CurrentDatabase.Reopening;
+        }
+
+        EntryResult answer = Read(database, ReadinessKey, NotCached);
+        return answer.Status == StoreStatus.NotFound ? null : answer.Reason ?? "unexpected answer";
+    }
+
+    private async ValueTask<EntryResult> ReadWhenReopenedAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        await current
+            .WhenFilled.WaitAsync(ReopenWait, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        using RocksDatabase? database = current.TryAcquire();
+        return database is null
+            ? new EntryResult(StoreStatus.Unavailable, Reason: CurrentDatabase.Reopening)
+            : Read(database, key, NotCached);
+    }
+
+    private EntryResult Read(RocksDatabase database, SessionKey id, long cacheVersion)
+    {
+        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+        try
+        {
+            while (true)
+            {
+                long removals = renewals.Removals;
+                using PinnedEntry pinned = database.Get(key);
+                ReadOnlySpan<byte> entry = pinned.Bytes;
+                if (entry.IsEmpty)
+                {
+                    return new EntryResult(StoreStatus.NotFound);
+                }
+
+                EntryState state = EntryState.Of(entry, renewals);
+                if (state.Renewal is not null || renewals.Removals == removals)
+                {
+                    return Open(key, id, entry, state, cacheVersion);
+                }
+            }
+        }
+        catch (RocksDbException error)
+        {
+            string reason = error.SafeMessage;
+            Log.ReadFailed(logger, reason);
+            return new EntryResult(StoreStatus.Unavailable, Reason: reason);
+        }
+    }
+
+    private EntryResult Open(EntryKey key, SessionKey id, ReadOnlySpan<byte> entry, in EntryState state, long cacheVersion)
+    {
+        int length = EntryKey.ValueLength(entry);
+        bool isPooled = length >= PooledBytesMin;
+        byte[] value = isPooled ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
+        key.Decrypt(entry, value.AsSpan(0, length));
+        EntryResult result = StoredSessionValue.ResultOf(state, value, length, isPooled, NowMs);
+        if (result.Status == StoreStatus.Ok && !isPooled && cache.IsReadAgain(id))
+        {
+            cache.ShardOf(id).AddIfUnchanged(new CacheEntry(new SessionKey(id.Utf8.ToArray()), value, state), cacheVersion);
+        }
+
+        return result;
+    }
+}

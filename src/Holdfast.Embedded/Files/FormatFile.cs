@@ -1,0 +1,75 @@
+using System.Text;
+using Holdfast.Sessions;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Embedded.Files;
+
+/// <summary>The file <c>FORMAT</c> of a data folder. Its one line says which versions can open the store.</summary>
+internal sealed class FormatFile(string folder, ILogger logger)
+{
+    public const string Name = "FORMAT";
+
+    /// <summary>The format of a store with encrypted strings in database 0, which version 0.2 can read.</summary>
+    public const int Encrypted = 2;
+
+    /// <summary>The same files with entries of other kinds, with stored ids, or in other databases.</summary>
+    public const int Newest = 3;
+
+    private const string Prefix = "holdfast embedded store, format ";
+
+    public string Path { get; } = System.IO.Path.Combine(folder, Name);
+
+    /// <summary>The number that was read or written last.</summary>
+    public int Current { get; private set; }
+
+    /// <exception cref="StoreOpenException">The file is not ours, or names a format that is too new.</exception>
+    public int Read()
+    {
+        string line = File.ReadAllText(Path).TrimEnd('\n', '\r');
+        if (
+            !line.StartsWith(Prefix, StringComparison.Ordinal)
+            || !int.TryParse(line.AsSpan(Prefix.Length), out int version)
+            || version < 1
+        )
+        {
+            throw new StoreOpenException($"{Path}: is not the FORMAT file of a Holdfast store. Nothing was changed.");
+        }
+
+        if (version > Newest)
+        {
+            throw new StoreOpenException(
+                $"{Path}: the store has format {version} and this version of Holdfast reads up to {Newest}. "
+                    + "Nothing was changed. Use the version that wrote it, or a newer one."
+            );
+        }
+
+        return Current = version;
+    }
+
+    /// <summary>Makes the folder a store: the last step of making, converting or restoring one.</summary>
+    public void Write(int format)
+    {
+        AtomicFile.Write(Path, Encoding.UTF8.GetBytes(Prefix + format + "\n"));
+        Current = format;
+    }
+
+    /// <summary>Raises the format before the first entry that needs it. Until then, the operator can go back to version 0.2.</summary>
+    /// <returns>Null, or the result for the write that has to be refused.</returns>
+    public WriteResult? AllowNewEntries()
+    {
+        try
+        {
+            if (Current < Newest)
+            {
+                Write(Newest);
+                Log.FormatRaised(logger, folder, Newest);
+            }
+
+            return null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return WriteResult.Unavailable($"{Path} cannot be written: {error.Message}");
+        }
+    }
+}

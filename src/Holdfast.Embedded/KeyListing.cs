@@ -1,0 +1,100 @@
+using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Renewals;
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sessions;
+
+namespace Holdfast.Embedded;
+
+/// <summary>Counts and lists by walking over the headers of a database. One walk runs at a time, so that walks cannot crowd out reads.</summary>
+/// <param name="secret">Empty if no ids are stored.</param>
+internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals, ReadOnlyMemory<byte> secret, TimeProvider time)
+    : IKeyListing
+{
+    private readonly TaskScheduler _oneAtATime = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+
+    private delegate bool Visit(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry, EntryState state);
+
+    public bool CanList => !secret.IsEmpty;
+
+    public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) =>
+        RunAsync(() => Count(new KeyRange(database)), cancellationToken);
+
+    public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
+        RunAsync(() => List(new KeyRange(database), cursor, count), cancellationToken);
+
+    private ValueTask<T> RunAsync<T>(Func<T> walk, CancellationToken cancellationToken) =>
+        new(Task.Factory.StartNew(walk, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _oneAtATime));
+
+    /// <summary>Keys are hashes, so the position at which the exact count ends tells which share of the database it has seen.</summary>
+    private KeyCount Count(KeyRange range)
+    {
+        long keys = 0;
+        long expiring = 0;
+        double share = 1;
+        WriteResult result = Walk(range, 0, (storedKey, _, state) =>
+        {
+            keys++;
+            expiring += state.EndsAtMs == 0 ? 0 : 1;
+            share = keys > KeyCount.ExactUpTo ? (range.PositionOf(storedKey) + 1.0) / KeyRange.Positions : 1;
+            return keys <= KeyCount.ExactUpTo;
+        });
+        return new KeyCount(result, (long)(keys / share), (long)(expiring / share));
+    }
+
+    private KeyPage List(KeyRange range, long cursor, int count)
+    {
+        using IdSeal seal = new(secret);
+        List<(SessionKey Key, EntryKind Kind)> keys = [];
+        int unlisted = 0;
+        long last = 0;
+        long next = 0;
+        WriteResult result = Walk(range, cursor, (storedKey, entry, state) =>
+        {
+            // A page ends between two positions, because the next one starts at a position.
+            long position = range.PositionOf(storedKey);
+            if (keys.Count + unlisted >= count && position > last)
+            {
+                next = position;
+                return false;
+            }
+
+            last = position;
+            if (seal.Open(storedKey[range.PrefixBytes..], entry[state.Header.SealedId]) is { } id)
+            {
+                keys.Add((new SessionKey(id), state.Kind));
+            }
+            else
+            {
+                unlisted++;
+            }
+
+            return true;
+        });
+        return new KeyPage(result, keys, next, unlisted);
+    }
+
+    /// <summary>Visits the live entries from a position on, until the visitor returns false.</summary>
+    private WriteResult Walk(KeyRange range, long from, Visit visit)
+    {
+        using RocksDatabase? database = current.TryAcquire();
+        if (database is null)
+        {
+            return WriteResult.Unavailable(CurrentDatabase.Reopening);
+        }
+
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        try
+        {
+            database.ReadRange(range, Math.Clamp(from, 0, KeyRange.Positions), KeyRange.Positions, (storedKey, entry) =>
+            {
+                EntryState state = EntryState.Of(entry, renewals);
+                return !state.IsLive(nowMs) || visit(storedKey, entry, state);
+            });
+            return WriteResult.Ok;
+        }
+        catch (RocksDbException error)
+        {
+            return WriteResult.Unavailable(error.SafeMessage);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sessions;
+
+namespace Holdfast.Embedded.Renewals;
+
+/// <summary>An entry without its value: what the disk has, corrected by its renewal if it has one.</summary>
+internal readonly record struct EntryState(EntryHeader Header, long WriteId = 0, Renewal? Renewal = null)
+{
+    public static EntryState Absent => new(new EntryHeader(ExpiresAtMs: 1));
+
+    public EntryKind Kind => Header.Kind;
+
+    public long Version => Renewal?.Version ?? WriteId;
+
+    /// <summary>0 for never. It can change from one call to the next.</summary>
+    public long EndsAtMs => Renewal?.EndsAtMs ?? Header.ExpiresAtMs;
+
+    /// <exception cref="RocksDbException">The entry is damaged.</exception>
+    public static EntryState Of(ReadOnlySpan<byte> entry, RenewalTable renewals)
+    {
+        if (entry.IsEmpty)
+        {
+            return Absent;
+        }
+
+        long writeId = EntryKey.WriteIdOf(entry);
+        return new EntryState(EntryHeader.Read(entry), writeId, renewals.Find(writeId));
+    }
+
+    public bool IsLive(long nowMs) => !new EntryHeader(EndsAtMs).IsExpired(nowMs);
+}

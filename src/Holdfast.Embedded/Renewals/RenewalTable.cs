@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+
+namespace Holdfast.Embedded.Renewals;
+
+/// <summary>All renewals, by the write on the disk that each is about. Only the commit thread changes it. Every thread may look.</summary>
+/// <remarks>
+/// A write or delete without a condition does not know the entry that it replaces. The renewal of that entry stays until it is the oldest,
+/// and no read finds it meanwhile.
+/// </remarks>
+/// <param name="capacityBytes">Above this, the oldest renewals are to be settled: their exact ends go to the disk.</param>
+internal sealed class RenewalTable(long capacityBytes)
+{
+    private readonly ConcurrentDictionary<long, LinkedListNode<Renewal>> _byWrite = new();
+    private readonly LinkedList<Renewal> _byAge = [];
+    private long _bytes;
+    private long _removals;
+
+    /// <summary>If this changes during a read that finds no renewal, the entry may just have lost one. Read it again.</summary>
+    public long Removals => Volatile.Read(ref _removals);
+
+    public long ExcessBytes => _bytes - capacityBytes;
+
+    public IEnumerable<Renewal> OldestFirst => _byAge;
+
+    public Renewal? Find(long writeId) => _byWrite.TryGetValue(writeId, out LinkedListNode<Renewal>? node) ? node.Value : null;
+
+    /// <summary>Call this before the entry is written.</summary>
+    public void Add(Renewal renewal)
+    {
+        _byWrite[renewal.WriteId] = _byAge.AddLast(renewal);
+        _bytes += renewal.CostBytes;
+    }
+
+    /// <summary>Call this after the entry was replaced.</summary>
+    public void Remove(Renewal renewal)
+    {
+        Interlocked.Increment(ref _removals);
+        if (_byWrite.TryRemove(renewal.WriteId, out LinkedListNode<Renewal>? node))
+        {
+            _byAge.Remove(node);
+            _bytes -= renewal.CostBytes;
+        }
+    }
+}

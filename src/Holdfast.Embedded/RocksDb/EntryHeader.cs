@@ -1,0 +1,75 @@
+using System.Buffers.Binary;
+using Holdfast.Sessions;
+
+namespace Holdfast.Embedded.RocksDb;
+
+/// <summary>The readable start of each entry on disk.</summary>
+/// <remarks>
+/// Version 1 is a byte for the version and eight for the expiry. It is written whenever it is enough. Version 2 adds a byte for the kind, two
+/// for the length of the sealed id, and that id.
+/// </remarks>
+/// <param name="ExpiresAtMs">Milliseconds since the Unix epoch; 0 for never.</param>
+/// <param name="SealedIdBytes">0 if the id is not stored.</param>
+internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = EntryKind.Bytes, ushort SealedIdBytes = 0)
+{
+    /// <summary>The size of version 1.</summary>
+    public const int Length = 1 + sizeof(long);
+
+    private const int SealedIdAt = Length + 1 + sizeof(ushort);
+
+    public bool NeedsVersion2 => Kind != EntryKind.Bytes || SealedIdBytes > 0;
+
+    /// <summary>The size of this header, with the sealed id.</summary>
+    public int Bytes => NeedsVersion2 ? SealedIdAt + SealedIdBytes : Length;
+
+    /// <summary>Where the sealed id lies in the entry.</summary>
+    public Range SealedId => (Bytes - SealedIdBytes)..Bytes;
+
+    /// <summary>The header of a string that is written now; a TTL of 0 means no expiry.</summary>
+    public static EntryHeader For(int ttlSeconds, long nowMs) => new(new SessionTtl(ttlSeconds).EndFrom(nowMs));
+
+    /// <summary>Reads the header of an entry from the database.</summary>
+    /// <exception cref="RocksDbException">The entry is damaged.</exception>
+    public static EntryHeader Read(ReadOnlySpan<byte> entry) =>
+        TryRead(entry, out EntryHeader header) ? header : throw new RocksDbException(EntryKey.Damaged);
+
+    /// <summary>False when these bytes are not an entry of a known version.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> entry, out EntryHeader header)
+    {
+        header = default;
+        if (entry.Length < Length)
+        {
+            return false;
+        }
+
+        header = new EntryHeader(BinaryPrimitives.ReadInt64LittleEndian(entry[1..]));
+        if (entry[0] != 2 || entry.Length < SealedIdAt)
+        {
+            return entry[0] == 1;
+        }
+
+        header = header with
+        {
+            Kind = (EntryKind)entry[Length],
+            SealedIdBytes = BinaryPrimitives.ReadUInt16LittleEndian(entry[(Length + 1)..]),
+        };
+        return header.NeedsVersion2 && header.Kind <= EntryKind.List && entry.Length >= header.Bytes;
+    }
+
+    public bool IsExpired(long nowMs) => ExpiresAtMs != 0 && ExpiresAtMs <= nowMs;
+
+    /// <summary>Seconds of life left, rounded up; 0 for an entry that never expires.</summary>
+    public int SecondsLeft(long nowMs) => SessionTtl.Until(ExpiresAtMs, nowMs).Seconds;
+
+    /// <summary>Writes all but the sealed id.</summary>
+    public void Write(Span<byte> destination)
+    {
+        destination[0] = NeedsVersion2 ? (byte)2 : (byte)1;
+        BinaryPrimitives.WriteInt64LittleEndian(destination[1..], ExpiresAtMs);
+        if (NeedsVersion2)
+        {
+            destination[Length] = (byte)Kind;
+            BinaryPrimitives.WriteUInt16LittleEndian(destination[(Length + 1)..], SealedIdBytes);
+        }
+    }
+}

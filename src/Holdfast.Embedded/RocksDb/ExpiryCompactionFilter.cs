@@ -1,0 +1,62 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using static Holdfast.Embedded.RocksDb.NativeMethods;
+
+namespace Holdfast.Embedded.RocksDb;
+
+/// <summary>The compaction filter that lets RocksDB reclaim expired entries while it rewrites files anyway.</summary>
+/// <remarks>
+/// RocksDB replaces a dropped entry by a tombstone if older versions may exist in lower levels, so old values cannot return. RocksDB calls
+/// the filter on background threads. The filter must not throw.
+/// </remarks>
+internal sealed unsafe class ExpiryCompactionFilter : IDisposable
+{
+    private static readonly byte[] Name = "holdfast.expiry\0"u8.ToArray();
+    private static readonly GCHandle PinnedName = GCHandle.Alloc(Name, GCHandleType.Pinned);
+
+    private readonly Func<long> _certainMs;
+    private readonly GCHandle _self;
+
+    /// <param name="certainMs">Returns the time up to which expired entries may be dropped.</param>
+    public ExpiryCompactionFilter(Func<long> certainMs)
+    {
+        _certainMs = certainMs;
+        _self = GCHandle.Alloc(this);
+        Handle = rocksdb_compactionfilter_create(GCHandle.ToIntPtr(_self), &OnDestroy, &Filter, &GetName);
+    }
+
+    public nint Handle { get; }
+
+    public void Dispose()
+    {
+        rocksdb_compactionfilter_destroy(Handle);
+        _self.Free();
+    }
+
+    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
+    private static void OnDestroy(nint state)
+    {
+        // The handle is freed by Dispose, after the filter.
+    }
+
+    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
+    private static byte* GetName(nint state) => (byte*)PinnedName.AddrOfPinnedObject();
+
+    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
+    private static byte Filter(
+        nint state,
+        int level,
+        byte* key,
+        nuint keyLength,
+        byte* value,
+        nuint valueLength,
+        byte** newValue,
+        nuint* newValueLength,
+        byte* valueChanged
+    )
+    {
+        ExpiryCompactionFilter filter = (ExpiryCompactionFilter)GCHandle.FromIntPtr(state).Target!;
+        ReadOnlySpan<byte> entry = new(value, (int)valueLength);
+        return EntryHeader.TryRead(entry, out EntryHeader header) && header.IsExpired(filter._certainMs()) ? (byte)1 : (byte)0;
+    }
+}

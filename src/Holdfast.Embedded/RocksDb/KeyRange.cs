@@ -1,0 +1,48 @@
+using System.Buffers.Binary;
+using Holdfast.Sessions;
+
+namespace Holdfast.Embedded.RocksDb;
+
+/// <summary>The keys of one database in RocksDB. They lie together, so a flush is one record, and a count reads no other database.</summary>
+/// <remarks>
+/// In database 0, a key is the hash alone. All other keys have a prefix that sorts behind every hash: sixteen bytes 0xFF, and the number of
+/// the database. The service's own entries have the number after the last database.
+/// </remarks>
+/// <param name="Database">Null for the service's own entries.</param>
+internal readonly record struct KeyRange(int? Database)
+{
+    public const int PrefixBytesMax = 17;
+
+    /// <summary>Hashes are spread evenly over the positions from 0 to this. A position is the start of a hash.</summary>
+    public const long Positions = 1L << 48;
+
+    public static IEnumerable<KeyRange> All =>
+        Enumerable.Range(0, Databases.Count).Select(number => new KeyRange(number)).Append(new(null));
+
+    public int PrefixBytes => Database == 0 ? 0 : PrefixBytesMax;
+
+    public void WritePrefix(Span<byte> prefix)
+    {
+        if (Database != 0)
+        {
+            prefix[..PrefixBytesMax].Fill(0xFF);
+            prefix[PrefixBytesMax - 1] = (byte)(Database ?? Databases.Count);
+        }
+    }
+
+    /// <summary>The bound before all keys at a position. <see cref="Positions"/> gives the bound behind the last key.</summary>
+    public byte[] BoundAt(long position)
+    {
+        if (position >= Positions)
+        {
+            return [.. Enumerable.Repeat((byte)0xFF, PrefixBytesMax - 1), (byte)((Database ?? Databases.Count) + 1)];
+        }
+
+        byte[] bound = new byte[PrefixBytes + sizeof(long)];
+        WritePrefix(bound);
+        BinaryPrimitives.WriteInt64BigEndian(bound.AsSpan(PrefixBytes), position << 16);
+        return bound;
+    }
+
+    public long PositionOf(ReadOnlySpan<byte> storedKey) => BinaryPrimitives.ReadInt64BigEndian(storedKey[PrefixBytes..]) >>> 16;
+}

@@ -1,0 +1,49 @@
+using System.Buffers;
+
+namespace Holdfast.Embedded.RocksDb;
+
+/// <summary>The entries in which a store keeps facts about itself. They are in the database, so that a backup has them too.</summary>
+internal static class OwnEntries
+{
+    private static ReadOnlySpan<byte> EndlessByDefault => "\0holdfast-endless-by-default"u8;
+
+    private static ReadOnlySpan<byte> LastBackup => "\0holdfast-backup"u8;
+
+    /// <summary>Marks a new store, which has never given <c>default_ttl</c> to the writes of Redis clients.</summary>
+    /// <exception cref="RocksDbException">The database cannot be written.</exception>
+    public static void MarkAsNew(RocksDatabase database)
+    {
+        using WriteBatch batch = new();
+        batch.Put(new EntryKey(EndlessByDefault, stackalloc byte[EntryKey.DigestBytes]), default, default);
+        database.Write(batch, sync: true);
+    }
+
+    /// <exception cref="RocksDbException">The database cannot be read.</exception>
+    public static bool IsMarkedAsNew(RocksDatabase database)
+    {
+        using PinnedEntry mark = database.Get(new EntryKey(EndlessByDefault, stackalloc byte[EntryKey.DigestBytes]));
+        return !mark.Bytes.IsEmpty;
+    }
+
+    /// <summary>
+    /// Version 0.2 keeps the service's own entries among those of database 0, where they would be counted and flushed. All of them expire
+    /// within minutes, except the time of the last backup. This moves that one to the service's own range.
+    /// </summary>
+    /// <exception cref="RocksDbException">The database cannot be read or written.</exception>
+    public static void MoveLastBackup(RocksDatabase database)
+    {
+        EntryKey old = new(LastBackup, new KeyRange(0), stackalloc byte[EntryKey.DigestBytes]);
+        using PinnedEntry entry = database.Get(old);
+        if (!entry.Bytes.IsEmpty)
+        {
+            using WriteBatch batch = new();
+            batch.Put(
+                new EntryKey(LastBackup, stackalloc byte[EntryKey.DigestBytes]),
+                default,
+                new ReadOnlySequence<byte>(old.Decrypt(entry.Bytes))
+            );
+            batch.Delete(old);
+            database.Write(batch, sync: true);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using System.Buffers;
+
+namespace Holdfast.Sessions;
+
+/// <summary>What a <see cref="Change"/> does.</summary>
+public enum ChangeKind
+{
+    /// <summary>Nothing. Only its condition counts.</summary>
+    Check,
+
+    /// <summary>Replaces the entry.</summary>
+    Put,
+
+    /// <summary>Removes the entry, if there is one.</summary>
+    Delete,
+
+    /// <summary>Gives the entry another end. Its condition must need an entry.</summary>
+    Renew,
+
+    /// <summary>Removes all entries of the key's database.</summary>
+    Flush,
+}
+
+/// <summary>What a <see cref="Change"/> demands of its key.</summary>
+public enum Condition
+{
+    /// <summary>Nothing.</summary>
+    Always,
+
+    /// <summary>No live entry.</summary>
+    Absent,
+
+    /// <summary>A live entry.</summary>
+    Present,
+
+    /// <summary>The version of <see cref="Change.Basis"/>.</summary>
+    SameValue,
+
+    /// <summary>The version and the end of <see cref="Change.Basis"/>.</summary>
+    Unchanged,
+}
+
+/// <summary>One part of a commit.</summary>
+/// <param name="Kind">What it does.</param>
+/// <param name="Key">As <see cref="Databases.KeyOf"/> makes it.</param>
+/// <param name="Condition">What it demands.</param>
+public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition Condition = Condition.Always)
+{
+    /// <summary>
+    /// The entry that the condition is about. For a renewal its value must not be disposed of until the commit has returned its task.
+    /// </summary>
+    public Entry Basis { get; init; }
+
+    /// <summary>The kind that is put.</summary>
+    public EntryKind EntryKind { get; init; }
+
+    /// <summary>The bytes that are put.</summary>
+    public ReadOnlySequence<byte> Value { get; init; }
+
+    /// <summary>The end that is put or renewed; 0 for never.</summary>
+    public long EndsAtMs { get; init; }
+
+    /// <summary>Whether the condition holds for a live entry.</summary>
+    public bool Accepts(long version, long endsAtMs) =>
+        Condition switch
+        {
+            Condition.Absent => false,
+            Condition.SameValue => version == Basis.Version,
+            Condition.Unchanged => version == Basis.Version && endsAtMs == Basis.EndsAtMs,
+            _ => true,
+        };
+
+    /// <summary>Whether the condition holds for a key without a live entry.</summary>
+    public bool AcceptsAbsence => Condition is Condition.Always or Condition.Absent;
+}

@@ -1,0 +1,38 @@
+using System.Text.Unicode;
+
+namespace Holdfast.Sessions;
+
+/// <summary>Turns a database and a name of any bytes into the key of a store, and back.</summary>
+/// <remarks>
+/// In database 0, a name of valid UTF-8 without NUL is the key itself, so both doors and Kask see the same entries. Every other key is the
+/// byte 0xFF, the database, and the name. No UTF-8 has that byte, and the service's own keys start with NUL, so the three never meet.
+/// </remarks>
+public static class Databases
+{
+    /// <summary>Databases have the numbers from 0 to one less than this.</summary>
+    public const int Count = 16;
+
+    private const byte Marker = 0xFF;
+
+    /// <summary>Whether a name is its own key in database 0.</summary>
+    public static bool IsPlainName(ReadOnlySpan<byte> name) => !name.IsEmpty && !name.Contains((byte)0) && Utf8.IsValid(name);
+
+    /// <summary>The key may borrow the name's bytes.</summary>
+    public static SessionKey KeyOf(int database, ReadOnlyMemory<byte> name) =>
+        new(database == 0 && IsPlainName(name.Span) ? name : (byte[])[Marker, (byte)database, .. name.Span]);
+
+    /// <summary>The database of a key; null for the service's own keys, which are in none.</summary>
+    public static int? DatabaseOf(ReadOnlySpan<byte> key)
+    {
+        if (key is [Marker, < Count and var database, ..])
+        {
+            return database;
+        }
+
+        return key.StartsWith("\0holdfast-"u8) ? null : 0;
+    }
+
+    /// <summary>The name that a client gave.</summary>
+    public static ReadOnlyMemory<byte> NameOf(SessionKey key) =>
+        key.Utf8.Span is [Marker, < Count, ..] ? key.Utf8[2..] : key.Utf8;
+}

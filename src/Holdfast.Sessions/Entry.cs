@@ -1,0 +1,30 @@
+namespace Holdfast.Sessions;
+
+/// <summary>How the bytes of an entry are to be read. The numbers are stored.</summary>
+public enum EntryKind : byte
+{
+    /// <summary>Bytes as the client sent them: a string of Redis.</summary>
+    Bytes = 0,
+
+    /// <summary>Fields with values.</summary>
+    Hash = 1,
+
+    /// <summary>Different members in no order.</summary>
+    Set = 2,
+
+    /// <summary>Items in an order.</summary>
+    List = 3,
+}
+
+/// <summary>What a key has.</summary>
+/// <param name="Kind">How to read the value.</param>
+/// <param name="Value">The bytes. Dispose of them.</param>
+/// <param name="EndsAtMs">When it expires, by <see cref="IEntryStore.NowMs"/>; 0 for never.</param>
+/// <param name="Version">Changes with each write of the value, and as a rule not with a renewal.</param>
+public readonly record struct Entry(EntryKind Kind, SessionValue Value, long EndsAtMs, long Version);
+
+/// <summary>The result of a read: the entry, or the reason why there is none.</summary>
+/// <param name="Status">How the read ended.</param>
+/// <param name="Entry">Present exactly when <paramref name="Status"/> is <see cref="StoreStatus.Ok"/>.</param>
+/// <param name="Reason">For a person: why the storage could not serve. Never holds a key or a value.</param>
+public readonly record struct EntryResult(StoreStatus Status, Entry? Entry = null, string? Reason = null);

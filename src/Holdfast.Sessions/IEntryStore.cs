@@ -1,0 +1,37 @@
+namespace Holdfast.Sessions;
+
+/// <summary>What an engine does: it reads entries, and changes them on conditions. It knows no command.</summary>
+/// <remarks>
+/// The rules of <see cref="ISessionStore"/> hold here too: failures are results, keys and values are borrowed until the task completes, a
+/// change that failed may still take effect, and all members may be called concurrently.
+/// </remarks>
+public interface IEntryStore
+{
+    /// <summary>The store's clock, by which entries end. Milliseconds since the Unix epoch.</summary>
+    long NowMs { get; }
+
+    /// <summary>
+    /// True for a store that keeps only strings under keys of database 0, with lives of whole seconds, and applies changes one by one. Its
+    /// conditions are reads before the write.
+    /// </summary>
+    bool IsPlain { get; }
+
+    /// <summary>True if the store has served while a write without a time still got <c>default_ttl</c>. Its clients may rely on that.</summary>
+    bool KeepsDefaultLife { get; }
+
+    /// <summary>Reads the live entry of a key. The caller disposes of its value.</summary>
+    ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);
+
+    /// <summary>Applies all changes if all their conditions hold, and otherwise none. Conditions are about the state before the commit.</summary>
+    /// <param name="changes">At most one for each key. Flushes come first.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <returns>
+    /// For a condition that does not hold: <see cref="StoreStatus.Exists"/> if its key has a live entry, or else
+    /// <see cref="StoreStatus.NotFound"/>.
+    /// </returns>
+    ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken);
+
+    /// <summary>Returns something that not every store has, such as <see cref="IKeyListing"/>; null if this one does not.</summary>
+    TFeature? GetFeature<TFeature>()
+        where TFeature : class;
+}

@@ -1,0 +1,40 @@
+namespace Holdfast.Sessions;
+
+/// <summary>A feature of an <see cref="IEntryStore"/>: counts and lists the live entries of a database.</summary>
+public interface IKeyListing
+{
+    /// <summary>False if the store keeps no keys. It can still count.</summary>
+    bool CanList { get; }
+
+    /// <summary>Counts exactly up to <see cref="KeyCount.ExactUpTo"/> entries, and may estimate above.</summary>
+    ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken);
+
+    /// <summary>Returns the next keys. An entry that lives from the first page to the last is on exactly one of them.</summary>
+    /// <param name="database">The database.</param>
+    /// <param name="cursor">0 for the first page.</param>
+    /// <param name="count">About how many entries to look at.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken);
+}
+
+/// <summary>The size of a database.</summary>
+/// <param name="Result">Whether the store could count.</param>
+/// <param name="Keys">The live entries.</param>
+/// <param name="Expiring">Those of them that have an end.</param>
+public readonly record struct KeyCount(WriteResult Result, long Keys = 0, long Expiring = 0)
+{
+    /// <summary>Larger counts may be estimates.</summary>
+    public const int ExactUpTo = 100_000;
+}
+
+/// <summary>Some keys of a database.</summary>
+/// <param name="Result">Whether the store could list.</param>
+/// <param name="Keys">The keys, with the kinds of their entries.</param>
+/// <param name="Cursor">For the next page; 0 after the last one. Below 2^53, so that every client can hold it as a number.</param>
+/// <param name="Unlisted">Live entries that were passed over, because their keys were not stored, or with another secret.</param>
+public readonly record struct KeyPage(
+    WriteResult Result,
+    IReadOnlyList<(SessionKey Key, EntryKind Kind)> Keys,
+    long Cursor = 0,
+    int Unlisted = 0
+);

@@ -1,0 +1,87 @@
+using System.Runtime.CompilerServices;
+
+namespace Holdfast.Sessions;
+
+/// <summary>The entries of a store that has only sessions, such as Kask's table.</summary>
+/// <remarks>
+/// A renewal ends up to a tenth later than it asks. Entries have no versions: a condition about the basis counts as checked by the read that
+/// gave the basis.
+/// </remarks>
+/// <param name="sessions">The store.</param>
+/// <param name="time">Turns ends into lives and back.</param>
+public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) : IEntryStore
+{
+    /// <inheritdoc/>
+    public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <inheritdoc/>
+    public bool IsPlain => true;
+
+    /// <inheritdoc/>
+    public bool KeepsDefaultLife => true;
+
+    /// <inheritdoc/>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        long nowMs = NowMs;
+        ReadResult read = await sessions.GetAsync(key, cancellationToken).ConfigureAwait(false);
+        return read.Value is { } value
+            ? new(
+                StoreStatus.Ok,
+                new Entry(EntryKind.Bytes, value, new SessionTtl(value.TtlSecondsLeft).EndFrom(nowMs), Version: 0)
+            )
+            : new(read.Status, Reason: read.Reason);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
+        changes.Length == 1 ? ApplyAsync(changes.Span[0], cancellationToken) : ApplyEachAsync(changes, cancellationToken);
+
+    /// <inheritdoc/>
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => sessions as TFeature;
+
+    /// <summary>A change that fails does not stop the others, so that as many logouts as possible hold.</summary>
+    private async ValueTask<WriteResult> ApplyEachAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
+    {
+        WriteResult first = WriteResult.Ok;
+        for (int index = 0; index < changes.Length; index++)
+        {
+            WriteResult result = await ApplyAsync(changes.Span[index], cancellationToken).ConfigureAwait(false);
+            first = first.Status == StoreStatus.Ok ? result : first;
+        }
+
+        return first;
+    }
+
+    private ValueTask<WriteResult> ApplyAsync(in Change change, CancellationToken cancellationToken)
+    {
+        SessionKey key = change.Key;
+        SessionTtl life = SessionTtl.Until(change.EndsAtMs, NowMs);
+        return change switch
+        {
+            { Kind: ChangeKind.Flush } or { EntryKind: not EntryKind.Bytes } => throw new NotSupportedException(
+                "The store has only sessions."
+            ),
+            { Kind: ChangeKind.Put, Condition: Condition.Absent } => sessions.SetIfAbsentAsync(
+                key,
+                change.Value,
+                life,
+                cancellationToken
+            ),
+            { Kind: ChangeKind.Put, Condition: Condition.Present } => sessions.SetIfPresentAsync(
+                key,
+                change.Value,
+                life,
+                cancellationToken
+            ),
+            { Kind: ChangeKind.Put } => sessions.SetAsync(key, change.Value, life, cancellationToken),
+            { Kind: ChangeKind.Delete, Condition: Condition.Present } => sessions.DeleteIfPresentAsync(key, cancellationToken),
+            { Kind: ChangeKind.Delete } => sessions.DeleteAsync(key, cancellationToken),
+            { Kind: ChangeKind.Renew, Condition: Condition.Present } => sessions.TouchAsync(key, life, cancellationToken),
+            { Kind: ChangeKind.Renew } => sessions.RenewAsync(key, change.Basis.Value, life, cancellationToken),
+            _ => new ValueTask<WriteResult>(WriteResult.Ok),
+        };
+    }
+}

@@ -1,0 +1,97 @@
+using Holdfast.Embedded.Backup;
+using Holdfast.Sessions;
+using Holdfast.Sessions.Contract;
+using Xunit;
+using static Holdfast.Sessions.Contract.EntryCalls;
+
+namespace Holdfast.Embedded.Tests;
+
+/// <summary>What stored ids, other kinds and other databases mean for the disk.</summary>
+public sealed class KeyListingTests : IDisposable
+{
+    private static readonly byte[] s_secret = [.. Enumerable.Range(0, 32).Select(number => (byte)number)];
+
+    private readonly DataFolder _folder = new();
+
+    private string Format => File.ReadAllText(Path.Combine(_folder.Data, "FORMAT")).TrimEnd()[^1..];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Only_the_secret_lists_the_keys_that_were_written_with_it()
+    {
+        await using (var store = _folder.Open())
+        {
+            await store.Commit(Put(Key("before"), "v"), Put(Key("rewritten"), "v"));
+        }
+
+        await using (var store = _folder.Open(change: options => options.ListingSecret = s_secret))
+        {
+            await store.Commit(Put(Key("MARKER"), "v"), Put(Key("rewritten"), "w"));
+            var (names, unlisted) = await store.List(0);
+            Assert.Equal(["MARKER", "rewritten"], names);
+            Assert.Equal((1, 3), (unlisted, await store.Count(0)));
+        }
+
+        Assert.Empty(DataFolder.FilesWith("MARKER", _folder.Data));
+        await using var other = _folder.Open(change: options => options.ListingSecret = new byte[32]);
+        Assert.Equal(3, (await other.List(0)).Unlisted);
+        Assert.Equal("v", await other.Text(Key("MARKER")));
+    }
+
+    [Theory]
+    [InlineData(0, EntryKind.Hash, false)]
+    [InlineData(1, EntryKind.Bytes, false)]
+    [InlineData(0, EntryKind.Bytes, true)]
+    public async Task The_format_changes_with_the_first_entry_that_needs_it_and_a_backup_has_it(
+        int database,
+        EntryKind kind,
+        bool lists
+    )
+    {
+        using DataFolder restored = new();
+        var backup = Path.Combine(restored.Path, "backup");
+        await using var store = _folder.Open(change: options => options.ListingSecret = lists ? s_secret : default);
+        await store.Commit(Put(new SessionKey("\0holdfast-canary"u8.ToArray()), "v"), Flush(0));
+        await store.Commit(lists ? new Change(ChangeKind.Delete, Key("a")) : Put(Key("a"), "v"));
+        Assert.Equal("2", Format);
+
+        await store.Commit(Put(Key("b", database), "v", kind: kind));
+
+        Assert.Equal("3", Format);
+        await store.BackupAsync(backup, new Progress<BackupProgress>(), CancellationToken.None);
+        await StoreBackup.RestoreAsync(backup, restored.Options, CancellationToken.None);
+        Assert.EndsWith("3\n", File.ReadAllText(Path.Combine(restored.Data, "FORMAT")));
+        await using var copy = restored.Open();
+        Assert.Equal(("v", false), (await copy.Text(Key("b", database)), copy.KeepsDefaultLife));
+    }
+
+    [Fact]
+    public async Task A_flush_holds_after_a_restart_and_gives_the_files_back()
+    {
+        await using (var store = _folder.Open())
+        {
+            await store.Commit([.. Enumerable.Range(0, 1_000).Select(number => Put(Key($"k{number}"), new string('x', 10_000)))]);
+            store.CompactAll();
+            await store.Commit(Flush(0));
+        }
+
+        await using var reopened = _folder.Open();
+        reopened.CompactAll();
+        Assert.Equal((0, null), (await reopened.Count(0), await reopened.Text(Key("k1"))));
+        Assert.InRange(new DirectoryInfo(_folder.Database).GetFiles("*.sst").Sum(file => file.Length), 0, 100_000);
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_count_is_exact_up_to_a_hundred_thousand_and_close_above()
+    {
+        await using var store = _folder.Open();
+        await store.Commit([.. Enumerable.Range(0, KeyCount.ExactUpTo).Select(number => Put(Key($"a{number}", 2), "v"))]);
+        Assert.Equal(KeyCount.ExactUpTo, await store.Count(2));
+
+        await store.Commit([.. Enumerable.Range(0, 2 * KeyCount.ExactUpTo).Select(number => Put(Key($"b{number}", 2), "v"))]);
+
+        Assert.InRange(await store.Count(2), 294_000, 306_000);
+    }
+}
