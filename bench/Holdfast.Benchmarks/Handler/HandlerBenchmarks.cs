@@ -53,7 +53,7 @@ public class HandlerBenchmarks
         var meters = _services.GetRequiredService<System.Diagnostics.Metrics.IMeterFactory>();
         _endpoint = new SessionEndpoint(
             options.Service,
-            new SessionService(_store, new Limits(options.Limits, meters), new StorageFailures(meters, NullLogger.Instance), options.Service.DefaultTtl),
+            new SessionService(options, _store, meters, TimeProvider.System, NullLogger.Instance),
             TimeProvider.System,
             new RequestMetrics(meters),
             NullLogger.Instance,

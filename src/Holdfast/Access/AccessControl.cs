@@ -98,6 +98,12 @@ internal enum Rights
     Read = 1,
     Write = 2,
     Delete = 4,
+
+    /// <summary>To see the keys that have the caller's prefixes.</summary>
+    List = 8,
+
+    /// <summary>To empty a database. It counts only for a caller with all keys.</summary>
+    Flush = 16,
 }
 
 /// <summary>A program that may use sessions.</summary>

@@ -84,7 +84,7 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
             var rights = ParseRights(fields[2]);
             if (rights == Rights.None)
             {
-                errors.Add((number, "the rights must be read, write or delete, with commas between"));
+                errors.Add((number, "the rights must be read, write, delete, list or flush, with commas between"));
             }
 
             var prefixes = AccessLine.SplitPrefixes(fields[3]);
@@ -169,15 +169,7 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
     public static Rights ParseRights(string text)
     {
         var rights = text.Split(',')
-            .Select(word =>
-                word switch
-                {
-                    "read" => Rights.Read,
-                    "write" => Rights.Write,
-                    "delete" => Rights.Delete,
-                    _ => Rights.None,
-                }
-            )
+            .Select(word => Array.Find(Enum.GetValues<Rights>(), right => ToText(right) == word))
             .ToList();
         return rights.Contains(Rights.None) ? Rights.None : rights.Aggregate((all, right) => all | right);
     }

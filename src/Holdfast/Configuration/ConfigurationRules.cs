@@ -24,6 +24,15 @@ internal static class ConfigurationRules
             limits.MaxConnectionsPerClient = Math.Max(1, limits.MaxConnections / 2);
         }
 
+        // Redis clients have defaults of their own, as on Redis. What the operator has set holds for both doors.
+        var redis = options.Redis;
+        redis.MaxValueBytes = sources.ContainsKey("limits.max_value_bytes") ? limits.MaxValueBytes : redis.MaxValueBytes;
+        redis.MaxTtl = sources.ContainsKey("limits.max_ttl") ? limits.MaxTtl : redis.MaxTtl;
+        if (sources.ContainsKey("default_ttl") && sources.TryAdd("redis.default_ttl", SettingSource.Follows("default_ttl")))
+        {
+            redis.DefaultTtl = defaultTtl;
+        }
+
         if (IsLonger(defaultTtl, limits.MaxTtl) && sources.TryAdd("limits.max_ttl", SettingSource.Follows("default_ttl")))
         {
             limits.MaxTtl = defaultTtl;

@@ -26,6 +26,9 @@ internal sealed class HoldfastOptions
     /// <summary>Null to let everybody use the sessions.</summary>
     public string? AccessFile;
 
+    /// <summary>Null to store no keys.</summary>
+    public string? ListingKeyFile;
+
     /// <summary>Null without a section <c>cassandra</c>.</summary>
     public CassandraOptions? Cassandra;
 
@@ -142,6 +145,15 @@ internal sealed class RedisOptions
 
     /// <summary>Null to serve no Redis clients.</summary>
     public int? ListenPort;
+
+    /// <summary>The life of a string that is written without a time. Null to let the store decide.</summary>
+    public SessionTtl? DefaultTtl;
+
+    /// <summary>Not a setting: <c>limits.max_value_bytes</c> if that is set.</summary>
+    public int MaxValueBytes = 8 * 1024 * 1024;
+
+    /// <summary>Not a setting: <c>limits.max_ttl</c> if that is set.</summary>
+    public SessionTtl MaxTtl = SessionTtl.Never;
 }
 
 internal sealed class CassandraOptions

@@ -52,6 +52,12 @@ internal static class SettingFormat
         0, SessionTtl.MaxSeconds, text => ParseTimeIn(1_000, text), number => new SessionTtl((int)number),
         value => value.Seconds, Amounts.ExplainTime);
 
+    /// <inheritdoc cref="Seconds"/>
+    public static SettingFormat<SessionTtl?> OptionalSeconds(string meaningOfZero) => Number<SessionTtl?>(
+        Seconds(meaningOfZero).Description,
+        0, SessionTtl.MaxSeconds, text => ParseTimeIn(1_000, text), number => new SessionTtl((int)number),
+        value => value?.Seconds, Amounts.ExplainTime);
+
     public static SettingFormat<double> Ratio() => Scalar<double>(
         "a number from 0 to 1, such as 0.01",
         (text, out value) => double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out value) && value is >= 0 and <= 1,

@@ -5,6 +5,7 @@ using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Operations;
 using Holdfast.Redis;
+using Holdfast.Redis.Commands;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Connections;
@@ -28,10 +29,10 @@ internal sealed class Doors
     )
     {
         Metrics = new RequestMetrics(meters);
-        Limits = new Limits(options.Limits, meters);
-        SessionService service = new(store, Limits, new StorageFailures(meters, logger), options.Service.DefaultTtl);
+        SessionService service = new(options, store as IEntryStore ?? new PlainEntryStore(store, time), meters, time, logger);
+        Limits = service.Limits;
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
-        CommandRunner commands = new(service, new CommandMetrics(meters), new EquivalentRequests(Metrics), time, logger);
+        CommandRunner commands = new(new RedisServer(service), new CommandMetrics(meters), new EquivalentRequests(Metrics), time);
         Redis = connection => RedisConnection.ServeAsync(commands, access, time, connection);
     }
 

@@ -1,4 +1,4 @@
-using Holdfast.Operations;
+using Holdfast.Sessions;
 
 namespace Holdfast.Http;
 
@@ -6,14 +6,14 @@ namespace Holdfast.Http;
 internal static class Preconditions
 {
     /// <summary>Returns null for a demand that no session can meet.</summary>
-    public static Precondition? Of(IHeaderDictionary headers)
+    public static Condition? Of(IHeaderDictionary headers)
     {
         var needsAbsence = headers.IfNoneMatch is { Count: > 0 } unwanted && unwanted.Contains("*");
         if (headers.IfMatch.Count == 0)
         {
-            return needsAbsence ? Precondition.Absent : Precondition.None;
+            return needsAbsence ? Condition.Absent : Condition.Always;
         }
 
-        return headers.IfMatch.Contains("*") && !needsAbsence ? Precondition.Present : null;
+        return headers.IfMatch.Contains("*") && !needsAbsence ? Condition.Present : null;
     }
 }

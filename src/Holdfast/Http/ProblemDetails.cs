@@ -30,6 +30,9 @@ internal sealed class ProblemDetails(int status, string name, string title, stri
 
     public static ProblemDetails NotFound { get; } = new(404, "not_found", "Not found", "The value you requested was not found");
 
+    public static ProblemDetails Collection { get; } = new(
+        409, "wrong_kind", "Wrong kind of value", "The key has a hash, set or list, which only Redis clients can read");
+
     public static ProblemDetails PreconditionFailed { get; } = new(
         412, "precondition_failed", "Precondition failed", "The condition in If-Match or If-None-Match does not hold");
 

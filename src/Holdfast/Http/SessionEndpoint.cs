@@ -52,13 +52,13 @@ internal sealed class SessionEndpoint(
             else if (operation == Operation.Read)
             {
                 var read = await sessions.ReadAsync(key, context.RequestAborted);
-                using var value = read.Value;
-                status = value is null
-                    ? WriteProblem(context, path, ProblemDetails.For(read.Outcome))
-                    : WriteValue(context, path, value, ref unsentBytes);
+                using var value = read.Entry?.Value;
+                status = read.Entry is { } entry
+                    ? WriteValue(context, path, entry, ref unsentBytes)
+                    : WriteProblem(context, path, ProblemDetails.For(read.Outcome));
                 if (life is { } renewed && status == StatusCodes.Status200OK)
                 {
-                    renewal = sessions.RenewServedAsync(key, value!, renewed);
+                    renewal = sessions.RenewServedAsync(key, read.Entry!.Value, renewed);
                 }
             }
             else if (operation == Operation.Delete)
@@ -83,7 +83,7 @@ internal sealed class SessionEndpoint(
                 else
                 {
                     var outcome = Preconditions.Of(request.Headers) is { } condition
-                        ? await sessions.WriteAsync(key, body.Bytes, life ?? sessions.DefaultLife, condition)
+                        ? await sessions.WriteAsync(key, body.Bytes, life, condition)
                         : Outcome.Missing;
                     status = WriteAcknowledgement(context, path, operation, outcome);
                 }
@@ -169,8 +169,14 @@ internal sealed class SessionEndpoint(
     }
 
     /// <summary>Writes the value into the connection's buffer. A large one is counted in the budget until the client has taken it.</summary>
-    private int WriteValue(HttpContext context, in RequestPath path, SessionValue value, ref long unsentBytes)
+    private int WriteValue(HttpContext context, in RequestPath path, in Entry entry, ref long unsentBytes)
     {
+        if (entry.Kind != Sessions.EntryKind.Bytes)
+        {
+            return WriteProblem(context, path, ProblemDetails.Collection);
+        }
+
+        var value = entry.Value;
         var hasBody = context.Request.Method != HttpMethods.Head;
         if (hasBody && !_limits.Buffers.TryCover(ref unsentBytes, value.Length))
         {

@@ -12,6 +12,11 @@ internal sealed class Limit
     {
         Setting = $"limits.{name}";
         Most = most;
+        Refusal = new(
+            RefusalKind.Limit,
+            $"it is beyond {Setting} ({most})",
+            "Raise that setting, if the application needs more."
+        );
         _hits = hits;
         _label = new("limit", name);
         hits.Add(0, _label); // alerts need a series that exists
@@ -21,6 +26,8 @@ internal sealed class Limit
     public string Setting { get; }
 
     public long Most { get; }
+
+    public Refusal Refusal { get; }
 
     /// <summary>Whether an amount is beyond the limit. The refusal is counted.</summary>
     public bool Refuses(long amount)

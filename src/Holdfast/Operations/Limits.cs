@@ -9,7 +9,7 @@ namespace Holdfast.Operations;
 internal sealed class Limits
 {
     /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
-    public Limits(LimitsOptions options, IMeterFactory meters)
+    public Limits(LimitsOptions options, RedisOptions commands, IMeterFactory meters)
     {
         var hits = meters
             .Create(RequestMetrics.MeterName)
@@ -22,6 +22,8 @@ internal sealed class Limits
         KeyBytes = new("max_key_bytes", options.MaxKeyBytes, hits);
         ValueBytes = new("max_value_bytes", options.MaxValueBytes, hits);
         LifeSeconds = new("max_ttl", AllowsEndlessLife ? SessionTtl.MaxSeconds : options.MaxTtl.Seconds, hits);
+        CommandValueBytes = new("max_value_bytes", commands.MaxValueBytes, hits);
+        CommandLifeSeconds = new("max_ttl", commands.MaxTtl.IsNever ? long.MaxValue : commands.MaxTtl.Seconds, hits);
         BufferedBytes = new("max_buffered_bytes", options.MaxBufferedBytes, hits);
         Connections = new("max_connections", options.MaxConnections, hits);
         ConnectionsPerClient = new("max_connections_per_client", options.MaxConnectionsPerClient, hits);
@@ -33,6 +35,12 @@ internal sealed class Limits
     public Limit ValueBytes { get; }
 
     public Limit LifeSeconds { get; }
+
+    /// <summary><see cref="ValueBytes"/> for transactions. The two differ while the setting is not set.</summary>
+    public Limit CommandValueBytes { get; }
+
+    /// <summary><see cref="LifeSeconds"/> for transactions. The two differ while the setting is not set.</summary>
+    public Limit CommandLifeSeconds { get; }
 
     public Limit BufferedBytes { get; }
 

@@ -12,4 +12,10 @@ internal enum Operation
 
     /// <summary>It changes a life, and leaves the value.</summary>
     Renew = 8,
+
+    /// <summary>It shows keys that the client has not named.</summary>
+    List = 16,
+
+    /// <summary>It removes all keys of a database.</summary>
+    Flush = 32,
 }

@@ -1,143 +1,161 @@
 using System.Buffers;
+using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Holdfast.Access;
+using Holdfast.Configuration;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Operations;
 
-/// <summary>The one way from both doors to the store, with the rules that hold for both.</summary>
+/// <summary>The one way from both doors to the store, with the rules that hold for both. What needs more than one step is a <see cref="Transaction"/>.</summary>
 /// <remarks>
 /// A failure of the store is an outcome, and has been logged and counted. Writes and deletes cannot be cancelled: a logout must take effect
 /// even if its client is gone. The methods pool their state, because nearly every request waits in one of them.
 /// </remarks>
-/// <param name="defaultLife">For writes that name no life.</param>
-internal sealed class SessionService(ISessionStore store, Limits limits, StorageFailures failures, SessionTtl defaultLife)
+/// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
+internal sealed class SessionService(
+    HoldfastOptions options,
+    IEntryStore store,
+    IMeterFactory meters,
+    TimeProvider time,
+    ILogger logger
+)
 {
-    public Limits Limits => limits;
+    public IEntryStore Store => store;
 
-    public StorageFailures Failures => failures;
+    public TimeProvider Time => time;
 
-    public SessionTtl DefaultLife => defaultLife;
+    public ILogger Logger => logger;
+
+    public Limits Limits { get; } = new(options.Limits, options.Redis, meters);
+
+    public StorageFailures Failures { get; } = new(meters, logger);
+
+    public Refusals Refusals { get; } = new(meters, time, logger);
+
+    public DefaultLife DefaultLife { get; } = new(options.Redis.DefaultTtl, options.Service.DefaultTtl, store, logger);
+
+    public KeyTurns Turns { get; } = new();
+
+    public Watches Watches { get; } = new();
 
     public static Rights RightsFor(Operation operation) =>
         ((operation & Operation.Read) != 0 ? Rights.Read : Rights.None)
         | ((operation & (Operation.Write | Operation.Renew)) != 0 ? Rights.Write : Rights.None)
-        | ((operation & Operation.Delete) != 0 ? Rights.Delete : Rights.None);
+        | ((operation & Operation.Delete) != 0 ? Rights.Delete : Rights.None)
+        | ((operation & Operation.List) != 0 ? Rights.List : Rights.None)
+        | ((operation & Operation.Flush) != 0 ? Rights.Flush : Rights.None);
 
     /// <summary>Returns the rights that a caller lacks for an operation on a key.</summary>
     public static Rights FindMissingRights(Caller caller, Operation operation, ReadOnlySpan<byte> key) =>
         caller.FindMissing(RightsFor(operation), key);
 
-    /// <returns>A value exactly if the outcome is <see cref="Outcome.Done"/>. Dispose of it.</returns>
+    /// <summary>The same for an operation without keys. A list shows only the caller's keys, but a flush takes those of everybody.</summary>
+    public static Rights FindMissingRights(Caller caller, Operation operation) =>
+        operation == Operation.Flush ? FindMissingRights(caller, operation, []) : RightsFor(operation) & ~caller.Rights;
+
+    /// <returns>An entry exactly if the outcome is <see cref="Outcome.Done"/>. Dispose of its value.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<(Outcome Outcome, SessionValue? Value)> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    public async ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
         try
         {
-            var read = await store.GetAsync(key, cancellationToken);
-            return (failures.Judge(StoreOperation.Read, read.Status, read.Reason, key), read.Value);
+            var read = await store.ReadAsync(key, cancellationToken);
+            return (Failures.Judge(StoreOperation.Read, read.Status, read.Reason, key), read.Entry);
         }
         catch (Exception fault) when (fault is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            return (failures.Faulted(StoreOperation.Read, fault, key.RequestId), null);
+            return (Failures.Faulted(StoreOperation.Read, fault, key.RequestId), null);
         }
     }
+
+    /// <param name="life">Null for <c>default_ttl</c>.</param>
+    /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if the condition does not hold.</returns>
+    public ValueTask<Outcome> WriteAsync(
+        SessionKey key,
+        in ReadOnlySequence<byte> value,
+        SessionTtl? life,
+        Condition condition
+    ) =>
+        CommitInTurnAsync(
+            new Change(ChangeKind.Put, key, condition)
+            {
+                Value = value,
+                EndsAtMs = (life ?? options.Service.DefaultTtl).EndFrom(store.NowMs),
+            }
+        );
 
     /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if the condition does not hold.</returns>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Outcome> WriteAsync(
-        SessionKey key,
-        ReadOnlySequence<byte> value,
-        SessionTtl life,
-        Precondition condition
-    )
-    {
-        try
-        {
-            var written = await (
-                condition switch
-                {
-                    Precondition.Absent => store.SetIfAbsentAsync(key, value, life, CancellationToken.None),
-                    Precondition.Present => store.SetIfPresentAsync(key, value, life, CancellationToken.None),
-                    _ => store.SetAsync(key, value, life, CancellationToken.None),
-                }
-            );
-            return failures.Judge(StoreOperation.Write, written.Status, written.Reason, key);
-        }
-        catch (Exception fault)
-        {
-            return failures.Faulted(StoreOperation.Write, fault, key.RequestId);
-        }
-    }
-
-    /// <inheritdoc cref="WriteAsync"/>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Outcome> DeleteAsync(SessionKey key, Precondition condition)
-    {
-        if (condition == Precondition.Absent)
-        {
-            var (outcome, value) = await ReadAsync(key, CancellationToken.None);
-            value?.Dispose();
-            return outcome switch
-            {
-                Outcome.Done => Outcome.Exists,
-                Outcome.Missing => Outcome.Done,
-                _ => outcome,
-            };
-        }
-
-        try
-        {
-            var deleted = await (
-                condition == Precondition.Present
-                    ? store.DeleteIfPresentAsync(key, CancellationToken.None)
-                    : store.DeleteAsync(key, CancellationToken.None)
-            );
-            return failures.Judge(StoreOperation.Delete, deleted.Status, deleted.Reason, key);
-        }
-        catch (Exception fault)
-        {
-            return failures.Faulted(StoreOperation.Delete, fault, key.RequestId);
-        }
-    }
-
-    /// <summary>Gives a new life to whatever the key has.</summary>
-    public async ValueTask<Outcome> RenewAsync(SessionKey key, SessionTtl life)
-    {
-        try
-        {
-            var renewed = await store.TouchAsync(key, life, CancellationToken.None);
-            return failures.Judge(StoreOperation.Write, renewed.Status, renewed.Reason, key);
-        }
-        catch (Exception fault)
-        {
-            return failures.Faulted(StoreOperation.Write, fault, key.RequestId);
-        }
-    }
+    public ValueTask<Outcome> DeleteAsync(SessionKey key, Condition condition) =>
+        condition == Condition.Absent
+            ? ConfirmAbsenceAsync(key)
+            : CommitInTurnAsync(new Change(ChangeKind.Delete, key, condition));
 
     /// <summary>
-    /// Gives a new life to a value that is being served. Call this before the answer leaves, so that the client's next write comes later.
-    /// There is no outcome: a failed renewal must never cost the client its value, which would log out a user.
+    /// Gives a new life to an entry that is being served, unless its value has been replaced since. There is no outcome: a failed renewal
+    /// must never cost the client its value, which would log out a user.
     /// </summary>
     /// <param name="key">Must stay valid until the task has completed.</param>
-    /// <param name="served">May be disposed of as soon as the task is returned.</param>
-    public async Task RenewServedAsync(SessionKey key, SessionValue served, SessionTtl life)
-    {
-        if (life.IsMetBy(served.TtlSecondsLeft))
-        {
-            return;
-        }
+    /// <param name="served">Its value may be disposed of as soon as the task is returned.</param>
+    public Task RenewServedAsync(SessionKey key, in Entry served, SessionTtl life) =>
+        life.IsMetBy(served.Value.TtlSecondsLeft)
+            ? Task.CompletedTask
+            : CommitAsync(
+                    new[]
+                    {
+                        new Change(ChangeKind.Renew, key, Condition.SameValue)
+                        {
+                            Basis = served,
+                            EndsAtMs = life.EndFrom(store.NowMs),
+                        },
+                    }
+                )
+                .AsTask();
 
+    /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if a condition does not hold.</returns>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Outcome> CommitAsync(Change[] changes)
+    {
+        var writes = Array.Exists(changes, change => change.Kind is ChangeKind.Put or ChangeKind.Renew);
+        var operation = writes ? StoreOperation.Write : StoreOperation.Delete;
         try
         {
-            var renewed = await store.RenewAsync(key, served, life, CancellationToken.None);
-            failures.Judge(StoreOperation.Write, renewed.Status, renewed.Reason, key);
+            var committed = await store.CommitAsync(changes, CancellationToken.None);
+            if (committed.Status == StoreStatus.Ok)
+            {
+                Watches.NoteWritten(changes);
+            }
+
+            return Failures.Judge(operation, committed.Status, committed.Reason, changes[0].Key);
         }
         catch (Exception fault)
         {
-            failures.Faulted(StoreOperation.Write, fault, key.RequestId);
+            return Failures.Faulted(operation, fault, changes[0].Key.RequestId);
         }
+    }
+
+    private ValueTask<Outcome> CommitInTurnAsync(in Change change)
+    {
+        return Turns.IsTaken(change.Key) ? WaitAndCommitAsync(change) : CommitAsync([change]);
+
+        async ValueTask<Outcome> WaitAndCommitAsync(Change change)
+        {
+            using var turn = await Turns.TakeAsync([change.Key]);
+            return await CommitAsync([change]);
+        }
+    }
+
+    private async ValueTask<Outcome> ConfirmAbsenceAsync(SessionKey key)
+    {
+        var (outcome, entry) = await ReadAsync(key, CancellationToken.None);
+        entry?.Value.Dispose();
+        return outcome switch
+        {
+            Outcome.Done => Outcome.Exists,
+            Outcome.Missing => Outcome.Done,
+            _ => outcome,
+        };
     }
 }

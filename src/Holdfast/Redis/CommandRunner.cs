@@ -1,5 +1,4 @@
-using System.Text.Unicode;
-using Holdfast.Access;
+using System.Runtime.CompilerServices;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
@@ -8,104 +7,141 @@ using Holdfast.Telemetry;
 
 namespace Holdfast.Redis;
 
-/// <summary>Does for every command what its row says: checks it, runs its method, and counts it.</summary>
-internal sealed class CommandRunner(
-    SessionService sessions,
-    CommandMetrics metrics,
-    IRequestCounter requests,
-    TimeProvider time,
-    ILogger logger
-)
+/// <summary>Does for every command what its row says: checks it, queues it or runs it in a transaction, and counts it.</summary>
+internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, IRequestCounter requests, TimeProvider time)
 {
-    private long? _lockWarned;
+    private static readonly Reply s_queued = Reply.Status("QUEUED");
 
-    public SessionService Sessions => sessions;
+    public RedisServer Server => server;
 
     /// <summary>No exception leaves this method, because other commands may still use the same input.</summary>
-    /// <returns>The reply, and what it has reserved in the budget. Release that after sending.</returns>
-    public async ValueTask<(Reply Reply, long Reserved)> RunAsync(Call call)
+    /// <remarks>Nothing is cancelled when the connection closes: a client that has closed only its sending side still waits for its replies.</remarks>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Reply> RunAsync(Call call)
     {
         var started = time.GetTimestamp();
         var span = CommandTracing.Begin(call.Command);
+        var (client, database) = (call.Client, call.Client.Database);
         var operation = Operation.None;
-        long reserved = 0;
-        Outcome outcome;
-        Reply reply;
+        var hasRun = false;
+        var outcome = Outcome.Done;
+        var reply = s_queued;
         try
         {
-            operation = Admit(call);
-            reply = await call.Command!.RunAsync(call);
-            outcome = sessions.Limits.Buffers.TryCover(ref reserved, reply.Size)
-                ? call.StoreOutcome ?? Outcome.Done
-                : throw Errors.Busy(sessions.Limits.BufferedBytes);
+            operation = Admission.Check(call);
+            if (client.Pending.Queued is not null && !call.Command!.Has(Traits.NeverQueued))
+            {
+                client.Pending.Queue(call.Arguments);
+            }
+            else
+            {
+                hasRun = true;
+                reply = await call.Transaction.RunAsync((call, database), AttemptAsync);
+                outcome = OutcomeOf(call.Transaction, operation);
+            }
         }
         catch (Exception failure)
         {
-            var error =
-                failure as CommandException
-                ?? Errors.StorageFailed(sessions.Failures.Faulted(StoreOperation.Read, failure, null));
-            (outcome, reply) = (error.Outcome, Reply.Error(error.Message));
-            WarnOfLocks(error);
+            (outcome, reply) = Fail(client, failure);
+            client.Database = database;
+            if (!hasRun)
+            {
+                client.Pending.Spoil();
+            }
         }
 
-        Count(call.Command, call.StoreOutcome is null ? Operation.None : operation, outcome, time.GetElapsedTime(started));
+        if (client.Pending.Queued is not null && hasRun && call.Command!.Has(Traits.EndsTransaction))
+        {
+            client.Pending.Clear();
+        }
+
+        // What a queue or a script did counts as one request. A command that was refused before it reached the store counts as none of its kind.
+        var done = call.Transaction.Done;
+        Count(
+            call.Command,
+            done == Operation.None || operation == Operation.None ? done : operation,
+            outcome,
+            time.GetElapsedTime(started)
+        );
         CommandTracing.End(span, outcome);
-        return (reply, reserved);
+        return reply;
     }
 
     /// <summary>Answers a command that the reader has skipped.</summary>
     public Reply RefuseSkipped(Client client, RespResult reason)
     {
-        var error = Errors.NotLoggedIn();
+        var limits = server.Sessions.Limits;
+        Exception error = Errors.NotLoggedIn();
         if (client.Login.IsComplete && reason == RespResult.Dropped)
         {
-            error = Errors.Busy(sessions.Limits.BufferedBytes);
+            error = OperationException.Busy(limits.BufferedBytes);
         }
         else if (client.Login.IsComplete)
         {
-            sessions.Limits.ValueBytes.CountRefusal();
-            error = Errors.ValueTooLarge(sessions.Limits.ValueBytes);
+            limits.CommandValueBytes.CountRefusal();
+            error = OperationException.TooLong("value", limits.CommandValueBytes, Outcome.ValueTooLarge);
         }
 
-        Count(null, Operation.None, error.Outcome, TimeSpan.Zero);
-        return Reply.Error(error.Message);
+        client.Pending.Spoil();
+        var (outcome, reply) = Fail(client, error);
+        Count(null, Operation.None, outcome, TimeSpan.Zero);
+        return reply;
     }
 
-    /// <summary>Returns what the command does to its keys.</summary>
-    /// <exception cref="CommandException">The command may not run.</exception>
-    private Operation Admit(Call call)
+    /// <summary>Answers bytes that are no command.</summary>
+    public Reply RefuseMalformed(Client client, string problem)
     {
-        if (!call.Client.Login.TryFindCaller(out var caller) && call.Command?.WorksBeforeLogin is not true)
+        Refusal refusal = new(
+            RefusalKind.UnknownCommand,
+            "it is not the Redis protocol",
+            "Check the client's port, and whether it uses TLS."
+        );
+        return Fail(client, new CommandException($"ERR Protocol error: {problem}", refusal: refusal)).Reply;
+    }
+
+    /// <summary>An earlier attempt may have selected another database.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private static async ValueTask<Reply> AttemptAsync((Call Call, int Database) start)
+    {
+        var call = start.Call;
+        call.Client.Database = start.Database;
+        var reply = await call.Command!.RunAsync(call);
+        call.Transaction.Cover(reply.Size);
+        return reply;
+    }
+
+    /// <summary>Tells a hit from a miss, and a write from one whose condition did not hold.</summary>
+    private static Outcome OutcomeOf(Transaction transaction, Operation operation)
+    {
+        if (transaction.Done != Operation.Read || (operation & Operation.Delete) != 0)
         {
-            throw Errors.NotLoggedIn();
+            return Outcome.Done;
         }
 
-        var command = call.Command ?? throw Errors.Unknown(call.Arguments[0].Span);
-        if (!command.Takes(call.Arguments.Count))
+        if ((operation & Operation.Write) != 0)
         {
-            throw Errors.WrongArity(command);
+            return Outcome.Exists;
         }
 
-        var operation = command.OperationOf?.Invoke(call.Arguments) ?? command.Operation;
-        var missing = Rights.None;
-        for (var index = 0; index < call.KeyCount; index++)
+        return transaction.HasFound ? Outcome.Done : Outcome.Missing;
+    }
+
+    private (Outcome Outcome, Reply Reply) Fail(Client client, Exception failure)
+    {
+        if (failure is not (CommandException or OperationException))
         {
-            var key = call.KeyBytesAt(index).Span;
-            if (sessions.Limits.KeyBytes.Refuses(key.Length))
-            {
-                throw Errors.KeyTooLong(sessions.Limits.KeyBytes);
-            }
-
-            // The rules of HTTP, except that a key may contain a slash. Keys with a NUL are the service's own.
-            if (key.IsEmpty || key.Contains((byte)0) || !Utf8.IsValid(key))
-            {
-                throw new CommandException("ERR the key is empty, has a NUL or is not UTF-8");
-            }
-
-            missing |= caller is null ? Rights.None : SessionService.FindMissingRights(caller, operation, key);
+            failure = OperationException.StorageFailed(server.Sessions.Failures.Faulted(StoreOperation.Read, failure, null));
         }
 
-        return missing == Rights.None ? operation : throw Errors.Forbidden(missing);
+        var (outcome, message, refusal) = failure is OperationException whole
+            ? (whole.Outcome, $"ERR {whole.Message}", whole.Refusal)
+            : (((CommandException)failure).Outcome, failure.Message, ((CommandException)failure).Refusal);
+        if (refusal is not null)
+        {
+            server.Sessions.Refusals.Report(refusal, client.Address);
+        }
+
+        return (outcome, Reply.Error(message));
     }
 
     private void Count(Command? command, Operation operation, Outcome outcome, TimeSpan duration)
@@ -114,19 +150,6 @@ internal sealed class CommandRunner(
         if (operation != Operation.None || outcome != Outcome.Done) // a PING is no request for a session
         {
             requests.Count(operation, outcome, duration);
-        }
-    }
-
-    /// <summary>Once a minute, because PHP asks dozens of times for each page.</summary>
-    private void WarnOfLocks(CommandException error)
-    {
-        if (
-            error.Message == Errors.NoLocksMessage
-            && (_lockWarned is not { } warned || time.GetElapsedTime(warned) >= TimeSpan.FromMinutes(1))
-        )
-        {
-            _lockWarned = time.GetTimestamp();
-            logger.RedisLockRefused();
         }
     }
 }

@@ -2,7 +2,6 @@ using System.Buffers;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
-using Holdfast.Telemetry;
 
 namespace Holdfast.Redis;
 
@@ -11,12 +10,11 @@ namespace Holdfast.Redis;
 /// Commands for different keys do not wait for each other, so that their writes share an fsync. A command that has not exactly one key runs
 /// alone.
 /// </remarks>
-/// <param name="abort">Ends the connection without sending what was written.</param>
-internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWriter<byte> output, Action abort)
+internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWriter<byte> output)
 {
     private const int MaxStarted = 16;
 
-    private readonly List<(Call Call, ValueTask<(Reply Reply, long Reserved)> Running)> _started = [];
+    private readonly List<(Call Call, ValueTask<Reply> Running)> _started = [];
 
     public bool IsIdle => _started.Count == 0;
 
@@ -31,15 +29,15 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
             return false;
         }
 
-        if (_started.Count == MaxStarted || call.KeyCount != 1 || _started[^1].Call.KeyCount != 1)
+        if (_started.Count == MaxStarted || RunsAlone(call) || RunsAlone(_started[^1].Call))
         {
             return true;
         }
 
-        var key = call.KeyBytesAt(0).Span;
+        var key = call.NameOfKey(0).Span;
         foreach (var (other, _) in _started)
         {
-            if (key.SequenceEqual(other.KeyBytesAt(0).Span))
+            if (key.SequenceEqual(other.NameOfKey(0).Span))
             {
                 return true;
             }
@@ -78,25 +76,17 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
     /// <summary>The replies have left, or never will.</summary>
     public void ReleaseReplies()
     {
-        runner.Sessions.Limits.Buffers.Release(Reserved);
+        runner.Server.Sessions.Limits.Buffers.Release(Reserved);
         Reserved = 0;
     }
 
-    private void Answer(Call call, in (Reply Reply, long Reserved) result)
+    private static bool RunsAlone(Call call) => call.KeyCount != 1 || call.Command!.Has(Traits.Alone);
+
+    /// <summary>The reply may use the transaction's memory.</summary>
+    private void Answer(Call call, in Reply reply)
     {
-        Reserved += result.Reserved;
-        try
-        {
-            Write(result.Reply);
-        }
-        catch (Exception fault)
-        {
-            runner.Sessions.Failures.Faulted(StoreOperation.Read, fault, null);
-            abort(); // or the client takes a part of the value for the whole
-        }
-        finally
-        {
-            call.Dispose();
-        }
+        using var transaction = call.Transaction;
+        Reserved += transaction.TakeReservation();
+        Write(reply);
     }
 }

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Net;
 using System.Net.Sockets;
 using Holdfast.Access;
 using Holdfast.Operations;
@@ -16,6 +17,9 @@ internal sealed class RedisConnection : IDisposable
 {
     /// <summary>A value of <see cref="BufferBudget.ExemptBytes"/> with its key, options and lengths.</summary>
     private const int ExemptCommandBytes = BufferBudget.ExemptBytes + (4 * 1024);
+
+    /// <summary>A command lies in one array, however large the budget is.</summary>
+    private const int MaxCommandBytes = 1024 * 1024 * 1024;
 
     private static readonly TimeSpan s_loginPatience = TimeSpan.FromSeconds(10);
 
@@ -35,15 +39,16 @@ internal sealed class RedisConnection : IDisposable
     private RedisConnection(CommandRunner runner, AccessControl? access, TimeProvider time, ConnectionContext connection)
     {
         _runner = runner;
-        _limits = runner.Sessions.Limits;
+        _limits = runner.Server.Sessions.Limits;
         _time = time;
         _connection = connection;
         _input = connection.Transport.Input;
         _output = connection.Transport.Output;
-        _reader = new RespReader(_limits.ValueBytes.Most);
+        _reader = new RespReader(_limits.CommandValueBytes.Most);
         var certificate = AccessList.CredentialOf(connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate);
-        _client = new Client(new Login(access, certificate));
-        _pipeline = new Pipeline(runner, _client, _output, connection.Abort);
+        var address = (connection.RemoteEndPoint as IPEndPoint)?.Address.ToString() ?? "an unknown address";
+        _client = new Client(runner.Server.NextClientId(), address, new Login(access, certificate), runner.Server.Sessions);
+        _pipeline = new Pipeline(runner, _client, _output);
     }
 
     /// <param name="access">Null to let everybody do everything.</param>
@@ -76,6 +81,7 @@ internal sealed class RedisConnection : IDisposable
     {
         _slowInput?.Dispose();
         _received.Dispose();
+        _client.Dispose();
         _limits.Buffers.Release(_reservedForInput);
         _pipeline.ReleaseReplies();
     }
@@ -100,7 +106,7 @@ internal sealed class RedisConnection : IDisposable
                 result = _reader.Read(ref unread, out var arguments);
                 if (result == RespResult.Command)
                 {
-                    Call call = new(CommandTable.Find(arguments[0].Span), arguments, _client, _runner.Sessions);
+                    Call call = new(arguments, _client, _runner.Server);
                     if (_pipeline.MustWait(call))
                     {
                         await _pipeline.FinishAsync();
@@ -109,7 +115,7 @@ internal sealed class RedisConnection : IDisposable
 
                     _pipeline.Start(call);
                 }
-                else
+                else if (result != RespResult.Empty)
                 {
                     await _pipeline.FinishAsync();
                     result = AnswerWithoutCommand(result, ref unread);
@@ -133,7 +139,7 @@ internal sealed class RedisConnection : IDisposable
     /// <summary>Keeps or drops an incomplete command, and answers one that was skipped or is malformed. Returns what it has come to.</summary>
     private RespResult AnswerWithoutCommand(RespResult result, ref ReadOnlyMemory<byte> unread)
     {
-        if (result == RespResult.Incomplete && !TryReserveInput(unread.Length))
+        if (result == RespResult.Incomplete && !TryReserveInput(unread.Length + _reader.OverheadBytes))
         {
             result = _reader.Drop(ref unread);
             TryReserveInput(0);
@@ -141,7 +147,7 @@ internal sealed class RedisConnection : IDisposable
 
         if (result == RespResult.Malformed)
         {
-            _pipeline.Write(Reply.Error("ERR Protocol error: expected an array of strings"));
+            _pipeline.Write(_runner.RefuseMalformed(_client, _reader.Problem));
         }
         else if (result != RespResult.Incomplete)
         {
@@ -164,7 +170,8 @@ internal sealed class RedisConnection : IDisposable
     /// <summary>Counts the received part of a command in the budget. Returns false when there is no room, or before the login.</summary>
     private bool TryReserveInput(long bytes)
     {
-        if ((bytes > ExemptCommandBytes && !_client.Login.IsComplete) || !_limits.Buffers.TryCover(ref _reservedForInput, bytes, ExemptCommandBytes))
+        var most = _client.Login.IsComplete ? MaxCommandBytes : ExemptCommandBytes;
+        if (bytes > most || !_limits.Buffers.TryCover(ref _reservedForInput, bytes, ExemptCommandBytes))
         {
             return false;
         }
@@ -187,7 +194,7 @@ internal sealed class RedisConnection : IDisposable
         _time.CreateTimer(
             static connection => ((ConnectionContext)connection!).Abort(),
             _connection,
-            BufferBudget.SlowClientGrace + TimeSpan.FromSeconds(_limits.ValueBytes.Most / BufferBudget.SlowestBytesPerSecond),
+            BufferBudget.SlowClientGrace + TimeSpan.FromSeconds(_limits.CommandValueBytes.Most / BufferBudget.SlowestBytesPerSecond),
             Timeout.InfiniteTimeSpan
         );
 

@@ -80,8 +80,14 @@ internal static partial class Log
     [LoggerMessage(1111, LogLevel.Information, "The collector at {Collector} takes {Signal} again")]
     public static partial void CollectorReached(this ILogger logger, string signal, string collector);
 
-    [LoggerMessage(1115, LogLevel.Warning, "A Redis client asked for a lock, which Holdfast does not have: set redis.session.locking_enabled=0 in php.ini")]
-    public static partial void RedisLockRefused(this ILogger logger);
+    [LoggerMessage(1140, LogLevel.Warning, "Refused a request of {Client}, which its application may not show: {Cause}. {Remedy}")]
+    public static partial void Refused(this ILogger logger, string client, string cause, string remedy);
+
+    [LoggerMessage(1141, LogLevel.Information, "A Redis client wrote a string without a time. It expires after {Seconds} s, because {Reason}. With redis.default_ttl: 0 it would stay, as on Redis")]
+    public static partial void DefaultLifeGiven(this ILogger logger, int seconds, string reason);
+
+    [LoggerMessage(1142, LogLevel.Warning, "A list of keys leaves out entries that were written without listing.key_file, or with another file. Each is listed from its next write on")]
+    public static partial void KeysUnlisted(this ILogger logger);
 
     [LoggerMessage(1116, LogLevel.Warning, "Serving without a listener for operators ({Problem}): set admin.listen_port or admin.socket")]
     public static partial void NoAdminListener(this ILogger logger, string problem);

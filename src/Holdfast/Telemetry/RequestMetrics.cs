@@ -20,7 +20,7 @@ internal sealed class RequestMetrics
     private static readonly string[] s_methods =
         ["GET", "POST", "DELETE", "HEAD", "PUT", "OPTIONS", "PATCH", "TRACE", "CONNECT", OtherMethod];
 
-    private static readonly int[] s_codes = [200, 201, 204, 400, 401, 403, 404, 408, 412, 413, ClientGone, 500, 503, 507];
+    private static readonly int[] s_codes = [200, 201, 204, 400, 401, 403, 404, 408, 409, 412, 413, ClientGone, 500, 503, 507];
 
     private static readonly double[] s_bounds = [.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1];
 

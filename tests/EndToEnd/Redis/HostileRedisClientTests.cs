@@ -44,7 +44,7 @@ public sealed class HostileRedisClientTests
 
         await page.SendAsync($"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: {command.Length}\r\n\r\n{command}");
 
-        Assert.Equal("-ERR Protocol error: expected an array of strings\r\n", await page.ReadReplyAsync());
+        Assert.Equal("-ERR Protocol error: this port is for Redis clients, not for HTTP\r\n", await page.ReadReplyAsync());
         Assert.True(await page.IsClosedAsync());
         await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis!);
         Assert.Equal("$-1\r\n", await client.AskAsync("GET", "k"));
@@ -70,8 +70,7 @@ public sealed class HostileRedisClientTests
             if (random.Next(2) == 0)
             {
                 commands.Append(RedisSocket.Encode("DEL", other)).Append(RedisSocket.Encode("GET", key));
-                values.Remove(other);
-                expected.AddRange([":1\r\n", Reply(values.GetValueOrDefault(key))]);
+                expected.AddRange([values.Remove(other) ? ":1\r\n" : ":0\r\n", Reply(values.GetValueOrDefault(key))]);
             }
             else
             {
@@ -133,9 +132,10 @@ public sealed class HostileRedisClientTests
         await using HoldfastProcess store = await HoldfastProcess.StartAsync(folder.Combine("data"), environment: s_environment);
         await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis!);
 
-        Assert.Equal($"-ERR the value is longer than limits.max_value_bytes ({Mebibyte})\r\n", await client.AskAsync("SET", "k", new string('x', Mebibyte + 1), "EX", "5"));
-        Assert.Equal("+OK\r\n", await client.AskAsync("SET", "k", new string('x', Mebibyte)));
-        Assert.Equal(Mebibyte + 12, (await client.AskAsync("GET", "k")).Length);
+        const int Limit = 8 * Mebibyte;
+        Assert.Equal($"-ERR the value is longer than limits.max_value_bytes ({Limit})\r\n", await client.AskAsync("SET", "k", new string('x', Limit + 1), "EX", "5"));
+        Assert.Equal("+OK\r\n", await client.AskAsync("SET", "k", new string('x', Limit)));
+        Assert.Equal(Limit + 12, (await client.AskAsync("GET", "k")).Length);
     }
 
     [Fact]

@@ -12,7 +12,11 @@ using Holdfast.Sessions;
 namespace Holdfast.Engines.Embedded;
 
 /// <summary>Sessions on the disk of this machine.</summary>
-internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, TimeProvider time) : IEngine, IBackup, IRestore, IFileCheck
+internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listingKeyFile, TimeProvider time)
+    : IEngine,
+        IBackup,
+        IRestore,
+        IFileCheck
 {
     private EmbeddedSessionStore? _store;
 
@@ -29,6 +33,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, TimeProvider 
 
     public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
+        options.ListingSecret = ListingSecret.Read(listingKeyFile, options.Path);
         try
         {
             return _store = EmbeddedSessionStore.Open(options, time, loggers.CreateLogger<EmbeddedSessionStore>(), meters);
@@ -76,9 +81,19 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, TimeProvider 
     public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
     {
         const string Setting = "storage.embedded.path";
-        return File.Exists(options.Path)
+        List<string> errors = File.Exists(options.Path)
             ? [$"{configuration.SourceOf(Setting).Place}: {Setting}: this is a file: name a folder"]
             : [];
+        try
+        {
+            ListingSecret.Read(configuration.OutOfReach.Contains(ListingSecret.Setting) ? null : listingKeyFile, options.Path);
+        }
+        catch (IOException unusable)
+        {
+            errors.Add($"{configuration.SourceOf(ListingSecret.Setting).Place}: {unusable.Message}");
+        }
+
+        return errors;
     }
 
     private async Task<DateTimeOffset?> ReadLastBackupAsync(CancellationToken cancellationToken)

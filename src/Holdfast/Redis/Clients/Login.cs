@@ -22,6 +22,8 @@ internal sealed class Login(AccessControl? access, string? certificate)
         return access is null || caller is not null;
     }
 
+    public void LogOut() => _token = null;
+
     /// <summary>After a wrong token, the earlier one stays in force.</summary>
     public bool TryLogIn(ReadOnlySpan<byte> token)
     {

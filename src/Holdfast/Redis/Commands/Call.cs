@@ -1,64 +1,94 @@
-using System.Buffers;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
+using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>One command of a client, from its arguments to its reply. A failure of the storage ends it with an error.</summary>
-/// <param name="command">Null if the table has no such command.</param>
-internal sealed class Call(Command? command, Arguments arguments, Client client, SessionService sessions) : IDisposable
+/// <summary>One command of a client: all that its method gets.</summary>
+internal sealed class Call
 {
-    private SessionValue? _read;
+    public Call(Arguments arguments, Client client, RedisServer server)
+        : this(arguments, client, server, new Transaction(server.Sessions, arguments.Size)) { }
 
-    public Command? Command => command;
+    private Call(Arguments arguments, Client client, RedisServer server, Transaction transaction)
+    {
+        (Arguments, Client, Server, Transaction) = (arguments, client, server, transaction);
+        Command = CommandTable.Find(arguments[0].Span);
+        KeyCount = Command?.Takes(arguments.Count) is true ? Command.Keys.CountIn(arguments) : 0;
+    }
 
-    public Arguments Arguments => arguments;
+    /// <summary>Null if the table has no such command. A method never sees that.</summary>
+    public Command? Command { get; }
 
-    public Client Client => client;
+    public Arguments Arguments { get; }
 
-    public SessionService Sessions => sessions;
+    public Client Client { get; }
+
+    public RedisServer Server { get; }
+
+    public Transaction Transaction { get; }
+
+    /// <inheritdoc cref="IEntryStore.IsPlain"/>
+    public bool IsPlain => Server.Sessions.Store.IsPlain;
+
+    public int KeyCount { get; }
 
     /// <summary>The first key.</summary>
     public SessionKey Key => KeyAt(0);
 
-    public int KeyCount { get; } = command?.Takes(arguments.Count) is true ? command.Keys.CountIn(arguments.Count) : 0;
+    public IEnumerable<SessionKey> AllKeys => Enumerable.Range(0, KeyCount).Select(KeyAt);
 
-    /// <summary>How the storage answered last; null if it was not asked.</summary>
-    public Outcome? StoreOutcome { get; private set; }
+    /// <param name="key">0 for the first of the keys that the row names.</param>
+    public ReadOnlyMemory<byte> NameOfKey(int key) => Arguments[Command!.Keys.IndexOf(key)];
 
-    public ReadOnlyMemory<byte> KeyBytesAt(int key) => arguments[command!.Keys.IndexOf(key)];
+    /// <inheritdoc cref="NameOfKey"/>
+    public SessionKey KeyAt(int key) => Databases.KeyOf(Client.Database, NameOfKey(key));
 
-    public SessionKey KeyAt(int key) => new(KeyBytesAt(key));
-
-    /// <summary>Returns null for a missing key. The value stays valid until the next read, or until the reply is written.</summary>
-    public async ValueTask<SessionValue?> ReadAsync(SessionKey key)
+    /// <summary>An argument as a whole number.</summary>
+    /// <param name="error">Null for the usual errors of Redis.</param>
+    public long IntegerAt(int index, long least = long.MinValue, string? error = null)
     {
-        // Not cancelled when the connection closes: a client that has closed only its sending side still waits for its replies.
-        var (outcome, value) = await sessions.ReadAsync(key, CancellationToken.None);
-        _read?.Dispose();
-        _read = value;
-        return Succeeded(outcome) ? value : null;
+        var number = Integers.Parse(Arguments[index].Span) ?? throw new CommandException(error ?? Errors.NotAnInteger);
+        return number >= least
+            ? number
+            : throw new CommandException(error ?? $"ERR value is out of range, value must between {least} and {long.MaxValue}");
     }
 
-    /// <summary>Returns false if the condition does not hold.</summary>
-    public async ValueTask<bool> WriteAsync(
-        SessionKey key,
-        ReadOnlyMemory<byte> value,
-        SessionTtl life,
-        Precondition condition
-    ) => Succeeded(await sessions.WriteAsync(key, new ReadOnlySequence<byte>(value), life, condition));
-
-    /// <summary>Returns false for a key that is missing or exists, as the operation has it.</summary>
-    /// <exception cref="CommandException">The storage failed.</exception>
-    public bool Succeeded(Outcome outcome)
+    /// <summary>Reads an entry that must be of one kind. Returns null for a missing key.</summary>
+    public async ValueTask<Item?> ReadAsync(SessionKey key, EntryKind kind)
     {
-        StoreOutcome = outcome;
-        return outcome is Outcome.Done or Outcome.Missing or Outcome.Exists
-            ? outcome == Outcome.Done
-            : throw Errors.StorageFailed(outcome);
+        var item = await Transaction.ReadAsync(key);
+        return item is null || item.Kind == kind ? item : throw Errors.WrongKind();
     }
 
-    public void Dispose() => _read?.Dispose();
+    /// <summary>Runs another command within this one's transaction, with all checks. Its error is its reply.</summary>
+    /// <param name="arguments">Must not change until the transaction is disposed.</param>
+    /// <param name="admit">May refuse the command, after the usual checks, with a <see cref="CommandException"/>.</param>
+    /// <exception cref="OperationException">The whole transaction has to end.</exception>
+    public async ValueTask<Reply> RunNestedAsync(Arguments arguments, Action<Command, Operation>? admit = null)
+    {
+        try
+        {
+            Call nested = new(arguments, Client, Server, Transaction);
+            var operation = Admission.Check(nested);
+            admit?.Invoke(nested.Command!, operation);
+            return await nested.Command!.RunAsync(nested);
+        }
+        catch (CommandException error)
+        {
+            Report(error.Refusal);
+            return Reply.Error(error.Message);
+        }
+    }
+
+    /// <summary>Tells the operator of a refusal, if there is one.</summary>
+    public void Report(Refusal? refusal)
+    {
+        if (refusal is not null)
+        {
+            Server.Sessions.Refusals.Report(refusal, Client.Address);
+        }
+    }
 }

@@ -3,24 +3,55 @@ using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>One row of the table of commands. Rights, the order in a pipeline and the metrics all follow from it.</summary>
+/// <summary>Where a command may run, if that differs from the usual.</summary>
+[Flags]
+internal enum Traits
+{
+    None = 0,
+
+    /// <summary>It also works on a plain store, such as Kask's table.</summary>
+    Plain = 1,
+    BeforeLogin = 2,
+
+    /// <summary>It runs at once between MULTI and EXEC.</summary>
+    NeverQueued = 4,
+    NotInScripts = 8,
+
+    /// <summary>Within MULTI, it ends that and all watches, whatever its reply.</summary>
+    EndsTransaction = 16,
+
+    /// <summary>It runs alone in a pipeline even with one key, because it changes the connection or touches other keys.</summary>
+    Alone = 32,
+}
+
+/// <summary>One row of the table of commands. Rights, the order in a pipeline, the metrics and the manual all follow from it.</summary>
 /// <param name="Name">In capitals.</param>
 /// <param name="Arity">As in Redis: the number of strings with the name, or minus their least number.</param>
 /// <param name="Operation">What it does to each of its keys, and so the rights that it needs.</param>
-/// <param name="RunAsync">Runs after the checks of the login, the arity, the keys and the rights.</param>
-internal sealed record Command(string Name, int Arity, Keys Keys, Operation Operation, Func<Call, ValueTask<Reply>> RunAsync)
+/// <param name="RunAsync">
+/// Runs in a transaction, after the checks of the login, the arity and the rights. After a conflict it runs again. It throws a
+/// <see cref="CommandException"/> before its first change, or not at all.
+/// </param>
+internal sealed record Command(
+    string Name,
+    int Arity,
+    Keys Keys,
+    Operation Operation,
+    Func<Call, ValueTask<Reply>> RunAsync,
+    Traits Traits = Traits.None
+)
 {
     /// <summary>For a command that never waits.</summary>
-    public Command(string name, int arity, Keys keys, Operation operation, Func<Call, Reply> run)
-        : this(name, arity, keys, operation, call => new ValueTask<Reply>(run(call))) { }
+    public Command(string name, int arity, Keys keys, Operation operation, Func<Call, Reply> run, Traits traits = Traits.None)
+        : this(name, arity, keys, operation, call => new ValueTask<Reply>(run(call)), traits) { }
 
     /// <summary>For a command whose arguments decide what it does. <see cref="Operation"/> is then the usual case.</summary>
     public Func<Arguments, Operation>? OperationOf { get; init; }
 
-    public bool WorksBeforeLogin { get; init; }
-
     /// <summary>The position in <see cref="CommandTable.All"/>.</summary>
     public int Index { get; init; }
+
+    public bool Has(Traits trait) => (Traits & trait) != 0;
 
     public bool Takes(int count) => Arity >= 0 ? count == Arity : count >= -Arity;
 }

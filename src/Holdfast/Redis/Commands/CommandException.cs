@@ -2,9 +2,13 @@ using Holdfast.Operations;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>Ends a command with an error reply.</summary>
+/// <summary>Ends one command with an error reply. The other commands of its transaction go on, as in Redis.</summary>
 /// <param name="message">The reply. It starts with a code, such as <c>ERR</c>, and never contains a key or a value.</param>
-internal sealed class CommandException(string message, Outcome outcome = Outcome.Invalid) : Exception(message)
+/// <param name="refusal">Null for an error that Redis gives too.</param>
+internal sealed class CommandException(string message, Outcome outcome = Outcome.Invalid, Refusal? refusal = null)
+    : Exception(message)
 {
     public Outcome Outcome => outcome;
+
+    public Refusal? Refusal => refusal;
 }

@@ -8,12 +8,23 @@ internal static class CommandTable
 {
     private const int LongestName = 32;
 
-    public static IReadOnlyList<Command> All { get; } =
+    public static IReadOnlyList<(string Name, Command[] Rows)> Families { get; } =
     [
-        .. new[] { ConnectionCommands.Rows, StringCommands.Rows, KeyCommands.Rows, HashCommands.Rows }
-            .SelectMany(family => family)
-            .Select((command, index) => command with { Index = index }),
+        ("strings", StringCommands.Rows),
+        ("counters", CounterCommands.Rows),
+        ("keys", KeyCommands.Rows),
+        ("lives", LifeCommands.Rows),
+        ("hashes", HashCommands.Rows),
+        ("sets", SetCommands.Rows),
+        ("lists", ListCommands.Rows),
+        ("databases", DatabaseCommands.Rows),
+        ("transactions", TransactionCommands.Rows),
+        ("connection", ConnectionCommands.Rows),
+        ("server", ServerCommands.Rows),
     ];
+
+    public static IReadOnlyList<Command> All { get; } =
+    [.. Families.SelectMany(family => family.Rows).Select((command, index) => command with { Index = index })];
 
     private static readonly FrozenDictionary<string, Command>.AlternateLookup<ReadOnlySpan<char>> s_byName =
         All.ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase)

@@ -1,21 +1,23 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
+using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
 /// <summary>The handshakes of clients.</summary>
 internal static class ConnectionCommands
 {
+    private const Traits Handshake = Traits.Plain | Traits.BeforeLogin | Traits.NotInScripts;
+
     public static readonly Command[] Rows =
     [
-        new("AUTH", -2, Keys.None, Operation.None, Auth) { WorksBeforeLogin = true },
-        new("HELLO", -1, Keys.None, Operation.None, Hello) { WorksBeforeLogin = true },
-        new("QUIT", -1, Keys.None, Operation.None, Quit) { WorksBeforeLogin = true },
-        new("PING", -1, Keys.None, Operation.None, Ping),
-        new("ECHO", 2, Keys.None, Operation.None, Echo),
-        new("SELECT", 2, Keys.None, Operation.None, Select),
-        new("CLIENT", -2, Keys.None, Operation.None, Client),
-        new("INFO", -1, Keys.None, Operation.None, Info),
+        new("AUTH", -2, Keys.None, Operation.None, Auth, Handshake),
+        new("HELLO", -1, Keys.None, Operation.None, Hello, Handshake),
+        new("QUIT", -1, Keys.None, Operation.None, Quit, Handshake | Traits.NeverQueued),
+        new("RESET", 1, Keys.None, Operation.None, Reset, Handshake | Traits.NeverQueued),
+        new("PING", -1, Keys.None, Operation.None, Ping, Traits.Plain),
+        new("ECHO", 2, Keys.None, Operation.None, Echo, Traits.Plain),
+        new("CLIENT", -2, Keys.None, Operation.None, Client, Traits.Plain | Traits.NotInScripts),
     ];
 
     private static readonly string s_version = BuildInfo.Version.Split('+')[0];
@@ -32,7 +34,7 @@ internal static class ConnectionCommands
     {
         var (arguments, client) = (call.Arguments, call.Client);
         var version =
-            arguments.Count > 1 ? Lives.NumberOf(arguments[1])
+            arguments.Count > 1 ? Integers.Parse(arguments[1].Span)
             : client.IsResp3 ? 3
             : 2;
         if (version is not (2 or 3))
@@ -53,7 +55,7 @@ internal static class ConnectionCommands
             ("server", Reply.String("holdfast")),
             ("version", Reply.String(s_version)),
             ("proto", Reply.Integer(version.Value)),
-            ("id", Reply.Integer(1)),
+            ("id", Reply.Integer(client.Id)),
             ("mode", Reply.String("standalone")),
             ("role", Reply.String("master")),
             ("modules", Reply.Array()),
@@ -77,29 +79,38 @@ internal static class ConnectionCommands
 
     private static Reply Echo(Call call) => Reply.String(call.Arguments[1]);
 
-    private static Reply Select(Call call) =>
-        Lives.NumberOf(call.Arguments[1]) == 0
-            ? Reply.Ok
-            : throw new CommandException("ERR DB index is out of range: there is only database 0");
+    private static Reply Reset(Call call)
+    {
+        var client = call.Client;
+        client.Pending.Clear();
+        client.Login.LogOut();
+        (client.Database, client.IsResp3, client.Name) = (0, false, null);
+        return Reply.Status("RESET");
+    }
 
     private static Reply Client(Call call) =>
         call.Arguments.Count > 2 && (call.Arguments.Is(1, "SETNAME"u8) || call.Arguments.Is(1, "SETINFO"u8))
             ? Reply.Ok
-            : throw Errors.Unknown(call.Arguments[0].Span);
-
-    private static Reply Info(Call call) => Reply.String($"# Server\r\nholdfast_version:{s_version}\r\n");
+            : throw UnknownCommands.ErrorFor(call.Arguments);
 
     private static void LogIn(Call call, ReadOnlyMemory<byte> token)
     {
         var login = call.Client.Login;
         if (!login.TakesTokens)
         {
-            throw new CommandException("ERR Holdfast has no password: remove the password from the client's settings");
+            throw new CommandException(
+                "ERR Holdfast has no password: remove the password from the client's settings",
+                refusal: new(
+                    RefusalKind.Right,
+                    "it has a password, but access.file is not set",
+                    "Remove the password, or set access.file."
+                )
+            );
         }
 
         if (!login.TryLogIn(token.Span))
         {
-            throw new CommandException("WRONGPASS invalid token", Outcome.NotLoggedIn);
+            throw new CommandException("WRONGPASS invalid token", Outcome.NotLoggedIn, Refusal.NotLoggedIn);
         }
     }
 }

@@ -1,58 +1,100 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
+using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>The commands for keys of any kind, and for their lives.</summary>
+/// <summary>The commands for keys of any kind.</summary>
 internal static class KeyCommands
 {
+    private const Operation Move = Operation.Read | Operation.Write | Operation.Delete;
+
     public static readonly Command[] Rows =
     [
-        new("EXISTS", 2, Keys.First, Operation.Read, ExistsAsync),
-        new("TTL", 2, Keys.First, Operation.Read, TtlAsync),
-        new("DEL", -2, Keys.All, Operation.Delete, DeleteAsync),
-        new("UNLINK", -2, Keys.All, Operation.Delete, DeleteAsync),
-        new("EXPIRE", 3, Keys.First, Operation.Renew, call => ExpireAsync(call, isMilliseconds: false))
-        {
-            OperationOf = RenewOrDelete,
-        },
-        new("PEXPIRE", 3, Keys.First, Operation.Renew, call => ExpireAsync(call, isMilliseconds: true))
-        {
-            OperationOf = RenewOrDelete,
-        },
+        new("EXISTS", -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync), Traits.Plain),
+        new("TOUCH", -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync)),
+        new("TYPE", 2, Keys.First, Operation.Read, TypeAsync),
+        new("DEL", -2, Keys.All, Operation.Delete, call => CountAsync(call, call.Transaction.DeleteAsync), Traits.Plain),
+        new("UNLINK", -2, Keys.All, Operation.Delete, call => CountAsync(call, call.Transaction.DeleteAsync), Traits.Plain),
+        new("RENAME", 3, Keys.FirstTwo, Move, RenameAsync),
+        new("RENAMENX", 3, Keys.FirstTwo, Move, async call => Reply.Integer(await MoveAsync(call, replaces: false))),
+        new("COPY", -3, Keys.FirstTwo, Operation.Read | Operation.Write, CopyAsync),
     ];
 
-    private static async ValueTask<Reply> ExistsAsync(Call call) => Reply.Integer(await call.ReadAsync(call.Key) is not null);
+    /// <summary>What TYPE answers.</summary>
+    public static string TypeOf(Item? item) =>
+        item?.Kind switch
+        {
+            null => "none",
+            EntryKind.Bytes => DistributedCacheText.Unpack(item.Bytes) is null ? "string" : "hash",
+            EntryKind.Hash => "hash",
+            EntryKind.Set => "set",
+            _ => "list",
+        };
 
-    private static async ValueTask<Reply> TtlAsync(Call call) =>
-        Reply.Integer(
-            await call.ReadAsync(call.Key) switch
-            {
-                null => -2,
-                { TtlSecondsLeft: 0 } => -1,
-                var value => value.TtlSecondsLeft,
-            }
-        );
-
-    /// <summary>A key that fails does not keep the others from being deleted.</summary>
-    private static async ValueTask<Reply> DeleteAsync(Call call)
+    private static async ValueTask<Reply> CountAsync(Call call, Func<SessionKey, ValueTask<bool>> holdsFor)
     {
-        var outcome = Outcome.Done;
+        var count = 0;
         for (var key = 0; key < call.KeyCount; key++)
         {
-            var next = await call.Sessions.DeleteAsync(call.KeyAt(key), Precondition.None);
-            outcome = outcome == Outcome.Done ? next : outcome;
+            count += await holdsFor(call.KeyAt(key)) ? 1 : 0;
         }
 
-        call.Succeeded(outcome);
-        return Reply.Integer(call.KeyCount); // the store does not tell whether they existed
+        return Reply.Integer(count);
     }
 
-    private static async ValueTask<Reply> ExpireAsync(Call call, bool isMilliseconds) =>
-        RenewOrDelete(call.Arguments) == Operation.Delete
-            ? await DeleteAsync(call)
-            : Reply.Integer(call.Succeeded(await call.Sessions.RenewAsync(call.Key, Lives.Parse(call, 2, isMilliseconds))));
+    private static async ValueTask<Reply> TypeAsync(Call call) =>
+        Reply.Status(TypeOf(await call.Transaction.ReadAsync(call.Key)));
 
-    private static Operation RenewOrDelete(Arguments arguments) =>
-        Lives.NumberOf(arguments[2]) <= 0 ? Operation.Delete : Operation.Renew;
+    private static async ValueTask<Reply> RenameAsync(Call call)
+    {
+        await MoveAsync(call, replaces: true);
+        return Reply.Ok;
+    }
+
+    private static async ValueTask<bool> MoveAsync(Call call, bool replaces)
+    {
+        var (from, to) = (call.Key, call.KeyAt(1));
+        var item = await call.Transaction.ReadAsync(from) ?? throw Errors.NoSuchKey();
+        return from != to && await TryPutAsync(call, to, item, replaces) && await call.Transaction.DeleteAsync(from);
+    }
+
+    private static async ValueTask<Reply> CopyAsync(Call call)
+    {
+        var arguments = call.Arguments;
+        var (database, replaces) = (call.Client.Database, false);
+        for (var index = 3; index < arguments.Count; index++)
+        {
+            if (arguments.Is(index, "DB"u8) && index + 1 < arguments.Count)
+            {
+                database = DatabaseCommands.DatabaseAt(call, ++index);
+            }
+            else
+            {
+                replaces = arguments.Is(index, "REPLACE"u8) ? true : throw Errors.Syntax();
+            }
+        }
+
+        var to = Databases.KeyOf(database, call.NameOfKey(1));
+        if (to == call.Key)
+        {
+            throw new CommandException("ERR source and destination objects are the same");
+        }
+
+        return Reply.Integer(
+            await call.Transaction.ReadAsync(call.Key) is { } item && await TryPutAsync(call, to, item, replaces)
+        );
+    }
+
+    private static async ValueTask<bool> TryPutAsync(Call call, SessionKey key, Item item, bool replaces)
+    {
+        if (!replaces && await call.Transaction.ExistsAsync(key))
+        {
+            return false;
+        }
+
+        call.Transaction.Put(key, item.Kind, item.Bytes, item.EndsAtMs);
+        return true;
+    }
 }

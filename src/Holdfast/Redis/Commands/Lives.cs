@@ -1,32 +1,56 @@
-using System.Globalization;
+using Holdfast.Operations;
 using Holdfast.Sessions;
+using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>Reads the arguments that give a life.</summary>
+/// <summary>How an argument gives the end of a life.</summary>
+internal readonly record struct TimeUnit(int Milliseconds, bool IsFromNow)
+{
+    public static TimeUnit Seconds => new(1000, IsFromNow: true);
+
+    public static TimeUnit Millis => new(1, IsFromNow: true);
+
+    public static TimeUnit UnixSeconds => new(1000, IsFromNow: false);
+
+    public static TimeUnit UnixMillis => new(1, IsFromNow: false);
+}
+
+/// <summary>Turns arguments into the ends of lives.</summary>
 internal static class Lives
 {
-    public static long? NumberOf(ReadOnlyMemory<byte> argument) =>
-        long.TryParse(argument.Span, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
-
-    /// <summary>Milliseconds are rounded up to whole seconds.</summary>
-    public static SessionTtl Parse(Call call, int index, bool isMilliseconds)
+    /// <summary>Returns the end in milliseconds since the Unix epoch. It is never 0, which would stand for no end.</summary>
+    /// <param name="mustBePositive">True for the commands that write or read a value. For the others, a time of 0 or less is in the past.</param>
+    public static long EndAt(Call call, int index, TimeUnit unit, bool mustBePositive)
     {
-        if (NumberOf(call.Arguments[index]) is not (> 0 and var time))
+        var time = call.IntegerAt(index);
+        var nowMs = call.Transaction.NowMs;
+        var span = (Int128)time * unit.Milliseconds;
+        if (
+            (mustBePositive && time <= 0)
+            || span != (long)span
+            || Integers.Add((long)span, unit.IsFromNow ? nowMs : 0) is not { } end
+        )
         {
-            throw new CommandException("ERR invalid expire time: it must be a whole number above 0");
+            throw new CommandException($"ERR invalid expire time in '{call.Command!.Name.ToLowerInvariant()}' command");
         }
 
-        var seconds = isMilliseconds ? ((time - 1) / 1000) + 1 : time;
-        var limits = call.Sessions.Limits;
-        if (limits.RefusesLife(seconds))
+        var seconds = end > nowMs ? ((end - nowMs - 1) / 1000) + 1 : 0;
+        var limit = call.Server.Sessions.Limits.CommandLifeSeconds;
+        if (limit.Refuses(seconds))
         {
-            var limit = limits.LifeSeconds;
-            throw new CommandException(
-                $"ERR the expire time is longer than {limit.Setting} ({limit.Most} seconds): raise that setting of Holdfast"
+            throw new OperationException(
+                $"the expire time is longer than {limit.Setting} ({limit.Most} seconds): raise that setting of Holdfast",
+                Outcome.Invalid,
+                limit.Refusal
             );
         }
 
-        return new SessionTtl((int)seconds);
+        return call.IsPlain && seconds > SessionTtl.MaxSeconds
+            ? throw Errors.NotOnPlainStore("a life of more than twenty years")
+            : Math.Max(end, 1);
     }
+
+    /// <summary>The end of a string that is written without a time; 0 for never.</summary>
+    public static long DefaultEnd(Call call) => call.Server.Sessions.DefaultLife.EndFrom(call.Transaction.NowMs);
 }

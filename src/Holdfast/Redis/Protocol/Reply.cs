@@ -1,11 +1,13 @@
 using System.Text;
-using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Protocol;
 
 internal enum ReplyKind
 {
     Null,
+
+    /// <summary>Version 2 of the protocol has a second way to say nothing, for commands that otherwise answer an array.</summary>
+    NullArray,
     Status,
     Error,
     Integer,
@@ -14,22 +16,30 @@ internal enum ReplyKind
 
     /// <summary>Names and values in turn. Version 2 of the protocol sends them as an array.</summary>
     Map,
+
+    /// <summary>Version 2 of the protocol sends it as an array.</summary>
+    Set,
 }
 
 /// <summary>What a command answers, in no version of the protocol yet.</summary>
 internal readonly struct Reply
 {
-    private readonly object? _content;
+    /// <summary>The memory of a reply that is an item of another.</summary>
+    public const int OverheadBytes = 48;
 
-    private Reply(ReplyKind kind, long number = 0, ReadOnlyMemory<byte> bytes = default, object? content = null)
+    private readonly Reply[]? _items;
+
+    private Reply(ReplyKind kind, long number = 0, ReadOnlyMemory<byte> bytes = default, Reply[]? items = null)
     {
         Kind = kind;
         Number = number;
         Bytes = bytes;
-        _content = content;
+        _items = items;
     }
 
     public static Reply Null => default;
+
+    public static Reply NullArray => new(ReplyKind.NullArray);
 
     public static Reply Ok { get; } = Status("OK");
 
@@ -39,13 +49,10 @@ internal readonly struct Reply
 
     public ReadOnlyMemory<byte> Bytes { get; }
 
-    /// <summary>A string that is still in the store's memory. It stands in place of <see cref="Bytes"/>.</summary>
-    public SessionValue? Stored => _content as SessionValue;
+    public Reply[] Items => _items ?? [];
 
-    public Reply[] Items => _content as Reply[] ?? [];
-
-    /// <summary>About as many bytes as the reply has on the wire.</summary>
-    public long Size => _content is Reply[] items ? items.Sum(item => item.Size + 8) : Stored?.Length ?? Bytes.Length;
+    /// <summary>About as many bytes as the reply takes, in memory and on the wire.</summary>
+    public long Size => _items?.Sum(item => item.Size + OverheadBytes) ?? Bytes.Length;
 
     public static Reply Status(string text) => new(ReplyKind.Status, bytes: Encoding.Latin1.GetBytes(text));
 
@@ -60,9 +67,14 @@ internal readonly struct Reply
 
     public static Reply String(string text) => String(Encoding.Latin1.GetBytes(text));
 
-    public static Reply StringOrNull(SessionValue? value) => value is null ? Null : new(ReplyKind.String, content: value);
+    public static Reply StringOrNull(ReadOnlyMemory<byte>? bytes) => bytes is { } found ? String(found) : Null;
 
-    public static Reply Array(params Reply[] items) => new(ReplyKind.Array, content: items);
+    public static Reply Array(params Reply[] items) => new(ReplyKind.Array, items: items);
 
-    public static Reply Map(params Reply[] namesAndValues) => new(ReplyKind.Map, content: namesAndValues);
+    public static Reply Strings(IEnumerable<ReadOnlyMemory<byte>> strings, ReplyKind kind = ReplyKind.Array) =>
+        new(kind, items: [.. strings.Select(String)]);
+
+    public static Reply Map(params Reply[] namesAndValues) => new(ReplyKind.Map, items: namesAndValues);
+
+    public static Reply Set(params Reply[] members) => new(ReplyKind.Set, items: members);
 }

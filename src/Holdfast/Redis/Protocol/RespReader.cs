@@ -1,19 +1,22 @@
-using System.Buffers.Text;
+using Holdfast.Values;
 
 namespace Holdfast.Redis.Protocol;
 
 /// <summary>
-/// Reads the commands of a Redis client (https://redis.io/docs/latest/develop/reference/protocol-spec/). A command is an array of strings.
-/// The inline form, a line of text, is malformed here: otherwise a web page could send commands in the lines of an HTTP request.
+/// Reads the commands of a Redis client (https://redis.io/docs/latest/develop/reference/protocol-spec/). A command is an array of strings, or
+/// an <see cref="InlineCommand"/>.
 /// </summary>
 /// <remarks>The reader remembers how far it got in an incomplete command, so it looks at each byte once.</remarks>
 /// <param name="maxArgumentBytes">Commands with a longer argument are skipped and not buffered.</param>
 internal sealed class RespReader(long maxArgumentBytes)
 {
-    public const int MaxArguments = 64;
+    public const int MaxArguments = 1024 * 1024;
 
-    /// <summary>A marker, nine digits, CR and LF.</summary>
-    private const int MaxHeaderBytes = 12;
+    /// <summary>As in Redis. A longer string is no mistake of an application any more, so it is not even skipped.</summary>
+    public const int MaxStringBytes = 512 * 1024 * 1024;
+
+    /// <summary>A marker, a number of 64 bits, CR and LF.</summary>
+    private const int MaxHeaderBytes = 23;
 
     private readonly List<Range> _arguments = [];
     private int _argumentsLeft;
@@ -24,6 +27,12 @@ internal sealed class RespReader(long maxArgumentBytes)
     /// <summary>The result of the command that is being skipped.</summary>
     private RespResult? _skipping;
     private long _bytesToSkip;
+
+    /// <summary>Why the input is malformed. It has nothing of the input but a marker.</summary>
+    public string Problem { get; private set; } = "";
+
+    /// <summary>The memory that the incomplete command takes besides its bytes.</summary>
+    public long OverheadBytes => (long)_arguments.Count * Arguments.OverheadBytes;
 
     /// <summary>Reads one command.</summary>
     /// <param name="input">Afterwards it starts with the first byte that is still needed. Pass these bytes again with those that follow.</param>
@@ -39,15 +48,21 @@ internal sealed class RespReader(long maxArgumentBytes)
         var bytes = input.Span;
         if (_position == 0)
         {
+            if (bytes is [not (byte)'*', ..])
+            {
+                return ReadInline(ref input, out arguments);
+            }
+
             var result = ReadLength(bytes, (byte)'*', ref _position, out _argumentsLeft);
             if (result != RespResult.Command)
             {
                 return result;
             }
 
-            if (_argumentsLeft is 0 or > MaxArguments)
+            if (_argumentsLeft == 0)
             {
-                return RespResult.Malformed;
+                ForgetCommand(ref input);
+                return RespResult.Empty;
             }
         }
 
@@ -72,7 +87,7 @@ internal sealed class RespReader(long maxArgumentBytes)
 
             if (!bytes[(start + length)..].StartsWith("\r\n"u8))
             {
-                return RespResult.Malformed;
+                return Malformed("expected a line end after a string");
             }
 
             _arguments.Add(start..(start + length));
@@ -91,31 +106,65 @@ internal sealed class RespReader(long maxArgumentBytes)
     }
 
     /// <summary>Skips the incomplete command that the input starts with. It ends as <see cref="RespResult.Dropped"/>.</summary>
-    public RespResult Drop(ref ReadOnlyMemory<byte> input) => BeginSkipping(ref input, RespResult.Dropped);
+    /// <remarks>Without a complete first line there is little to drop, and nothing tells where the command ends. That input stays.</remarks>
+    public RespResult Drop(ref ReadOnlyMemory<byte> input) =>
+        _position == 0 ? RespResult.Incomplete : BeginSkipping(ref input, RespResult.Dropped);
+
+    private RespResult ReadInline(ref ReadOnlyMemory<byte> input, out Arguments arguments)
+    {
+        arguments = default;
+        var end = input.Span[..Math.Min(input.Length, InlineCommand.MaxBytes)].IndexOf((byte)'\n');
+        if (end < 0)
+        {
+            return input.Length >= InlineCommand.MaxBytes ? Malformed("too big inline request") : RespResult.Incomplete;
+        }
+
+        if (InlineCommand.Split(input.Span[..end]) is not { } words)
+        {
+            return Malformed("unbalanced quotes in request");
+        }
+
+        if (InlineCommand.IsHttp(words))
+        {
+            return Malformed("this port is for Redis clients, not for HTTP");
+        }
+
+        input = input[(end + 1)..];
+        arguments = new Arguments([.. words]);
+        return words.Count == 0 ? RespResult.Empty : RespResult.Command;
+    }
 
     /// <summary>Reads a line such as <c>*3</c> or <c>$1024</c>, and moves the position behind it.</summary>
-    private static RespResult ReadLength(ReadOnlySpan<byte> bytes, byte marker, ref int position, out int length)
+    private RespResult ReadLength(ReadOnlySpan<byte> bytes, byte marker, ref int position, out int length)
     {
         length = 0;
         var header = bytes.Slice(position, Math.Min(bytes.Length - position, MaxHeaderBytes));
         if (!header.IsEmpty && header[0] != marker)
         {
-            return RespResult.Malformed;
+            return Malformed($"expected '{(char)marker}', got '{(char)header[0]}'");
         }
 
         var end = header.IndexOf((byte)'\n');
-        if (end < 0)
+        if (end < 0 && header.Length < MaxHeaderBytes)
         {
-            return header.Length == MaxHeaderBytes ? RespResult.Malformed : RespResult.Incomplete;
+            return RespResult.Incomplete;
         }
 
-        if (end < 3 || header[end - 1] != '\r' || header[1..(end - 1)].ContainsAnyExceptInRange((byte)'0', (byte)'9'))
+        var number = end > 1 && header[end - 1] == '\r' ? Integers.Parse(header[1..(end - 1)]) : null;
+        if (marker == '*' ? number is not <= MaxArguments : number is not (>= 0 and <= MaxStringBytes))
         {
-            return RespResult.Malformed;
+            return Malformed(marker == '*' ? "invalid multibulk length" : "invalid bulk length");
         }
 
         position += end + 1;
-        return Utf8Parser.TryParse(header[1..], out length, out _) ? RespResult.Command : RespResult.Malformed;
+        length = (int)Math.Max(number!.Value, 0);
+        return RespResult.Command;
+    }
+
+    private RespResult Malformed(string problem)
+    {
+        Problem = problem;
+        return RespResult.Malformed;
     }
 
     private void ForgetCommand(ref ReadOnlyMemory<byte> input)
@@ -123,6 +172,7 @@ internal sealed class RespReader(long maxArgumentBytes)
         input = input[_position..];
         _position = 0;
         _arguments.Clear();
+        _arguments.Capacity = Math.Min(_arguments.Capacity, 64);
     }
 
     private RespResult BeginSkipping(ref ReadOnlyMemory<byte> input, RespResult result)

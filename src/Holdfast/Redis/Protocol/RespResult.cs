@@ -8,6 +8,9 @@ internal enum RespResult
     /// <summary>A command was read.</summary>
     Command,
 
+    /// <summary>An empty line or array was read. It gets no reply.</summary>
+    Empty,
+
     /// <summary>A command was skipped, because one of its arguments is too long. The next command can be read.</summary>
     TooLarge,
 

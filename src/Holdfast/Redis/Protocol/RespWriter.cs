@@ -4,7 +4,7 @@ using System.Buffers.Text;
 namespace Holdfast.Redis.Protocol;
 
 /// <summary>Writes replies.</summary>
-/// <param name="isResp3">Whether the client asked for version 3 of the protocol. Version 3 writes missing values and maps differently.</param>
+/// <param name="isResp3">Whether the client asked for version 3 of the protocol. Version 3 writes missing values, maps and sets differently.</param>
 internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
 {
     public void Write(in Reply reply)
@@ -13,6 +13,9 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
         {
             case ReplyKind.Null:
                 output.Write(isResp3 ? "_\r\n"u8 : "$-1\r\n"u8);
+                break;
+            case ReplyKind.NullArray:
+                output.Write(isResp3 ? "_\r\n"u8 : "*-1\r\n"u8);
                 break;
             case ReplyKind.Status:
                 WriteLine('+', reply.Bytes.Span);
@@ -24,13 +27,15 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
                 WriteNumber(':', reply.Number);
                 break;
             case ReplyKind.String:
-                WriteNumber('$', reply.Size);
-                reply.Stored?.CopyTo(output);
+                WriteNumber('$', reply.Bytes.Length);
                 output.Write(reply.Bytes.Span);
                 output.Write("\r\n"u8);
                 break;
             case ReplyKind.Map when isResp3:
                 WriteItems('%', reply.Items.Length / 2, reply.Items);
+                break;
+            case ReplyKind.Set when isResp3:
+                WriteItems('~', reply.Items.Length, reply.Items);
                 break;
             default:
                 WriteItems('*', reply.Items.Length, reply.Items);

@@ -122,6 +122,14 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
             return await other.SendAsync(method.ToUpperInvariant(), TestServer.Base + "foo", method is "post" or "put" ? [1] : null);
         }
 
+        if (code == "409")
+        {
+            await using var other = await Redis.EmbeddedServer.StartAsync();
+            await using var client = await other.ConnectAsync();
+            await client.AskAsync("SADD", "foo", "member");
+            return await other.SendAsync(method.ToUpperInvariant(), "foo");
+        }
+
         if (code == "200" && method is "get" or "head")
         {
             await _server.SendAsync("POST", TestServer.Base + "foo", [1]);

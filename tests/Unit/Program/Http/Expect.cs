@@ -16,6 +16,7 @@ internal static class Expect
         [401] = ("not_authorized", "Not authorized", "Unable to authorize request"),
         [403] = ("forbidden", "Forbidden", "Web pages may not send requests to this service"),
         [404] = ("not_found", "Not found", "The value you requested was not found"),
+        [409] = ("wrong_kind", "Wrong kind of value", "The key has a hash, set or list, which only Redis clients can read"),
         [412] = ("precondition_failed", "Precondition failed", "The condition in If-Match or If-None-Match does not hold"),
         [413] = ("value_too_large", "Value too large", "The value is larger than this service accepts"),
         [500] = ("server_error", "Internal server error", "The server encountered an error with your request"),

@@ -38,7 +38,7 @@ public sealed class RedisAccessTests
         Assert.Equal(0, server.Store.Count);
         var metrics = (await server.AdminAsync("/metrics")).Text;
         Assert.Contains("code=\"401\",method=\"_OTHER\"} 22", metrics, StringComparison.Ordinal);
-        Assert.DoesNotContain("token", server.Log, StringComparison.Ordinal);
+        Assert.DoesNotMatch("(?i)wiki-token|guess", server.Log);
         Assert.Equal(Ok, await client.AskAsync("QUIT"));
     }
 

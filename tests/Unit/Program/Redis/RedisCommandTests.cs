@@ -6,11 +6,14 @@ using Xunit;
 
 namespace Holdfast.Tests.Redis;
 
-/// <summary>Each command with its reply, byte for byte, as docs/redis.md and real clients have them.</summary>
+/// <summary>Each command of a plain store, such as Kask's table, with its reply, byte for byte.</summary>
 public sealed class RedisCommandTests
 {
     private const string Ok = "+OK\r\n";
     private const string Missing = "$-1\r\n";
+
+    private static string NotOnKask(string what) =>
+        $"-ERR Kask's table on Cassandra cannot serve {what}. Turn that off in the application, or use the embedded store.\r\n";
 
     [Fact]
     public async Task Sessions_are_written_read_renewed_and_deleted()
@@ -37,7 +40,7 @@ public sealed class RedisCommandTests
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
         await AssertAsync(client,
             ("PING", "+PONG\r\n"), ("PING x", "$1\r\nx\r\n"), ("ECHO x", "$1\r\nx\r\n"), ("SELECT 0", Ok),
-            ("SELECT 1", "-ERR DB index is out of range: there is only database 0\r\n"),
+            ("SELECT 1", NotOnKask("other databases than 0")),
             ("CLIENT SETINFO LIB-NAME x", Ok), ("client setname x", Ok), ("HELLO 4", "-NOPROTO unsupported protocol version\r\n"),
             ("AUTH x", "-ERR Holdfast has no password: remove the password from the client's settings\r\n"),
             ("HELLO 3 AUTH default x", "-ERR Holdfast has no password: remove the password from the client's settings\r\n"));
@@ -55,14 +58,14 @@ public sealed class RedisCommandTests
     {
         await using var server = await StartAsync();
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
-        const string WrongType = "-WRONGTYPE the value of this key was not written with HMSET\r\n";
+        const string WrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value\r\n";
         await AssertAsync(client,
             ("HMGET k absexp sldexp data", "*3\r\n$-1\r\n$-1\r\n$-1\r\n"),
             ("HMSET k absexp -1 sldexp 6000000000 data v", Ok), ("TTL k", ":660\r\n"), ("EXPIRE k 600", ":1\r\n"), ("TTL k", ":660\r\n"),
             ("HMGET k absexp sldexp data", "*3\r\n$2\r\n-1\r\n$10\r\n6000000000\r\n$1\r\nv\r\n"),
             ("HMGET k sldexp other absexp", "*3\r\n$10\r\n6000000000\r\n$-1\r\n$2\r\n-1\r\n"),
             ("SET s v", Ok), ("HMGET s data", WrongType), ("SET s $6", Ok), ("HMGET s data", WrongType), ("DEL k s", ":2\r\n"),
-            ("HMSET k a b", "-ERR HMSET needs the fields absexp, sldexp and data of .NET's distributed cache, in this order\r\n"));
+            ("HMSET k a b", NotOnKask("other fields than absexp, sldexp and data of .NET's distributed cache, in this order")));
         Assert.Equal(Ok, await client.AskAsync("HMSET", "k", "absexp", "-1", "sldexp", "1", "data", ""));
         Assert.Equal("*1\r\n$0\r\n\r\n", await client.AskAsync("HMGET", "k", "data"));
         Assert.Equal("$6\r\nabsexp\r\n$2\r\n-1\r\n$6\r\nsldexp\r\n$1\r\n1\r\n$4\r\ndata\r\n$0\r\n\r\n", (await server.SendAsync("GET", TestServer.Base + "k")).Text);
@@ -73,27 +76,28 @@ public sealed class RedisCommandTests
     {
         var options = Options();
         options.Limits.MaxKeyBytes = 5;
-        options.Limits.MaxTtl = new SessionTtl(100_000);
+        options.Redis.MaxTtl = new SessionTtl(100_000);
         await using var server = await StartAsync(options);
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
-        const string Time = "-ERR invalid expire time: it must be a whole number above 0\r\n";
+        const string NoNumber = "-ERR value is not an integer or out of range\r\n";
         const string LongTime = "-ERR the expire time is longer than limits.max_ttl (100000 seconds): raise that setting of Holdfast\r\n";
-        const string Options3 = "-ERR syntax error: Holdfast takes the options EX, PX and NX only\r\n";
-        const string Lock = "-ERR Holdfast has no locks: set redis.session.locking_enabled=0 in php.ini\r\n";
+        const string Syntax = "-ERR syntax error\r\n";
+        const string Arity = "-ERR wrong number of arguments for 'get' command\r\n";
+        var otherOption = NotOnKask("other options than EX, PX and NX");
         await AssertAsync(client,
-            ("GET", "-ERR wrong number of arguments for 'GET'\r\n"), ("GET a b", "-ERR wrong number of arguments for 'GET'\r\n"),
-            ("EVALSHA x 1 k", "-ERR unknown command 'EVALSHA': Holdfast has no scripts and no locks\r\n"),
-            ("scan 0", "-ERR unknown command 'scan': Holdfast does not list sessions\r\n"),
-            ("MULTI", "-ERR unknown command 'MULTI': Holdfast has no transactions\r\n"),
+            ("GET", Arity), ("GET a b", Arity),
+            ("scan 0", NotOnKask("SCAN")), ("MULTI", NotOnKask("MULTI")), ("INCR k", NotOnKask("INCR")),
+            ("zadd k 1 a", "-ERR unknown command 'zadd': Holdfast has no sorted sets\r\n"),
             ($"{new string('x', 99)}\r\n\u00ff k", $"-ERR unknown command '{new string('x', 32)}': Holdfast has only the commands for sessions\r\n"),
             ("a\r\n+OK k", "-ERR unknown command 'a___OK': Holdfast has only the commands for sessions\r\n"),
-            ("SET k v EX 0", Time), ("SET k v EX x", Time), ("SETEX k -1 v", Time), ("EXPIRE k 1.5", Time), ("SET k v PX 99999999999999999999999", Time),
+            ("SET k v EX 0", "-ERR invalid expire time in 'set' command\r\n"), ("SETEX k -1 v", "-ERR invalid expire time in 'setex' command\r\n"),
+            ("SET k v EX x", NoNumber), ("EXPIRE k 1.5", NoNumber), ("SET k v PX 99999999999999999999999", NoNumber),
             ("SET k v EX 100001", LongTime), ("EXPIRE k 100001", LongTime), ("PSETEX k 100000001 v", LongTime),
-            ("SET k v XX", Options3), ("SET k v EX", Options3), ("SET k v KEEPTTL", Options3), ("GETEX k NX", Options3), ("GETEX k PERSIST", Options3),
-            ("GET longer", "-ERR the key is longer than limits.max_key_bytes (5)\r\n"),
-            ("SET _LOCK x NX PX 1000", Lock), ("SETNX _LOCK x", Lock));
+            ("SET k v EX", Syntax), ("GETEX k NX", Syntax), ("EXPIRE k 5 NX", NotOnKask("the options of EXPIRE")),
+            ("SET k v XX", otherOption), ("SET k v KEEPTTL", otherOption), ("GETEX k PERSIST", otherOption),
+            ("GET longer", Missing), ("SET longer v", "-ERR the key is longer than limits.max_key_bytes (5)\r\n"));
         Assert.Equal(0, server.Store.Count);
-        Assert.Contains("redis.session.locking_enabled=0", server.Log);
+        await Eventually.TrueAsync(() => server.Log.Contains("cannot serve MULTI", StringComparison.Ordinal), "the refusal in the log");
         var metrics = (await server.AdminAsync("/metrics")).Text;
         Assert.Contains("holdfast_limit_hits_total{limit=\"max_ttl\"} 3", metrics);
         Assert.Contains("holdfast_limit_hits_total{limit=\"max_key_bytes\"} 1", metrics);
@@ -116,7 +120,7 @@ public sealed class RedisCommandTests
             ["EXPIRE", key, "5"], ["PEXPIRE", key, "5"], ["EXPIRE", key, "0"], ["DEL", key], ["DEL", "k", key], ["UNLINK", key], ["HMGET", key, "data"],
             ["HMSET", key, "absexp", "-1", "sldexp", "-1", "data", "v"]])
         {
-            Assert.Equal("-ERR the key is empty, has a NUL or is not UTF-8\r\n", await client.AskAsync(command));
+            Assert.Equal(NotOnKask("a key that is empty, has a NUL or is not UTF-8"), await client.AskAsync(command));
         }
 
         Assert.Empty(asked);

@@ -77,7 +77,7 @@ public sealed class RedisListenerTests
         server.Store.Intercept = _ => new(WriteResult.OutOfSpace("1 MiB left"));
         Assert.Equal("-ERR the storage has no room for more values\r\n", await client.AskAsync("SET", "MARKER", "MARKER"));
         await client.AskAsync("MARKER", "MARKER");
-        await client.SendAsync("MARKER\r\n");
+        await client.SendAsync("*MARKER\r\n");
         Assert.StartsWith("-ERR Protocol error", await client.ReadReplyAsync());
         Assert.Contains("The store failed in an operation", server.Log);
         var metrics = (await server.AdminAsync("/metrics")).Text;
@@ -93,9 +93,7 @@ public sealed class RedisListenerTests
         Assert.Equal(Ok, await client.AskAsync("SET", "k", "value"));
         server.Store.FailsCopying = true;
 
-        await client.SendAsync(RedisSocket.Encode("GET", "k"));
-
-        Assert.True(await client.IsClosedAsync());
+        Assert.Equal("-ERR internal error, see the log of Holdfast\r\n", await client.AskAsync("GET", "k"));
     }
 
     [Fact]

@@ -52,12 +52,8 @@ public sealed class RespProtocolTests
 
     [Theory]
     [InlineData("GET / HTTP/1.1\r\n")]
-    [InlineData("PING\r\n")]
-    [InlineData("\r\n")]
-    [InlineData("*0\r\n")]
-    [InlineData("*-1\r\n")]
     [InlineData("*\r\n")]
-    [InlineData("*65\r\n")]
+    [InlineData("*1048577\r\n")]
     [InlineData("*9999999999\r\n")]
     [InlineData("*1\r\n:5\r\n")]
     [InlineData("*1\r\n$-1\r\n")]
@@ -65,7 +61,7 @@ public sealed class RespProtocolTests
     [InlineData("*1\r\n$4\r\nPINGxx")]
     [InlineData("*1\n$4\nPING\n")]
     [InlineData("*1\r\n*1\r\n$4\r\nPING\r\n")]
-    public void Anything_but_an_array_of_strings_is_malformed(string bytes)
+    public void Anything_but_an_array_of_strings_or_a_line_of_words_is_malformed(string bytes)
     {
         Assert.Empty(Read(bytes, new Random(TestRun.Seed), out var last));
         Assert.Equal(RespResult.Malformed, last);
@@ -118,8 +114,13 @@ public sealed class RespProtocolTests
         {
             end = Math.Min(bytes.Length, end + random.Next(1, random.Next(2, 200)));
             var buffer = Bytes(bytes[start..end]);
-            while ((last = reader.Read(ref buffer, out var arguments)) is RespResult.Command or RespResult.TooLarge)
+            while ((last = reader.Read(ref buffer, out var arguments)) is RespResult.Command or RespResult.TooLarge or RespResult.Empty)
             {
+                if (last == RespResult.Empty)
+                {
+                    continue;
+                }
+
                 commands.Add(last == RespResult.TooLarge ? null
                     : string.Join('|', Enumerable.Range(0, arguments.Count).Select(index => Encoding.Latin1.GetString(arguments[index].Span))));
             }

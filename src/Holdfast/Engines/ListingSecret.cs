@@ -1,0 +1,57 @@
+namespace Holdfast.Engines;
+
+/// <summary>Reads <c>listing.key_file</c>.</summary>
+internal static class ListingSecret
+{
+    public const string Setting = "listing.key_file";
+
+    private const int LeastBytes = 32;
+    private const int MostBytes = 1024 * 1024;
+
+    /// <summary>Returns no bytes without a file.</summary>
+    /// <param name="dataFolder">The file must lie outside, or a stolen disk or backup would have it too.</param>
+    /// <exception cref="IOException">The file cannot be used. The message says why.</exception>
+    public static byte[] Read(string? path, string dataFolder)
+    {
+        if (path is null)
+        {
+            return [];
+        }
+
+        var bytes = new byte[MostBytes + 1]; // the length of a device is unknown
+        int length;
+        try
+        {
+            using var file = File.OpenRead(path);
+            length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException($"{Setting}: the file cannot be read: {failure.Message}", failure);
+        }
+
+        if (length is < LeastBytes or > MostBytes)
+        {
+            throw new IOException(
+                $"{Setting}: {path} must have from {LeastBytes} bytes to 1 MiB. 'head -c 32 /dev/urandom > FILE' makes such a file."
+            );
+        }
+
+        if (Directory.Exists(dataFolder) && Resolve(path).StartsWith($"{Resolve(dataFolder)}/", StringComparison.Ordinal))
+        {
+            throw new IOException(
+                $"{Setting}: {path} lies in the data folder, so whoever has the data could list the keys. Move it elsewhere."
+            );
+        }
+
+        return bytes[..length];
+    }
+
+    /// <summary>The absolute path without links.</summary>
+    private static string Resolve(string path)
+    {
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        var target = new FileInfo(full).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? full;
+        return Path.GetDirectoryName(target) is { } parent ? Path.Combine(Resolve(parent), Path.GetFileName(target)) : target;
+    }
+}

@@ -1,0 +1,31 @@
+namespace Holdfast.Operations;
+
+/// <summary>Ends a whole transaction, because of a limit or a failure of the storage. No script can catch it.</summary>
+/// <param name="message">For the client. It never contains a key or a value.</param>
+internal sealed class OperationException(string message, Outcome outcome, Refusal? refusal = null) : Exception(message)
+{
+    public Outcome Outcome => outcome;
+
+    /// <summary>What the operator is told; null for a failure that has been logged.</summary>
+    public Refusal? Refusal => refusal;
+
+    public static OperationException TooLong(string what, Limit limit, Outcome outcome = Outcome.Invalid) =>
+        new($"the {what} is longer than {limit.Setting} ({limit.Most})", outcome, limit.Refusal);
+
+    public static OperationException Busy(Limit limit) =>
+        new($"{limit.Setting} is used up, try again", Outcome.Busy, limit.Refusal);
+
+    /// <summary>For a limit that has no setting.</summary>
+    /// <param name="cause">Has nothing that a client sent.</param>
+    public static OperationException Beyond(string cause, string remedy) =>
+        new(cause, Outcome.Invalid, new(RefusalKind.Limit, cause, remedy));
+
+    /// <summary>An error, and never a missing value: clients would log their users out.</summary>
+    public static OperationException StorageFailed(Outcome outcome) =>
+        outcome switch
+        {
+            Outcome.OutOfSpace => new("the storage has no room for more values", outcome),
+            Outcome.Unavailable => new("storage unavailable, try again", outcome),
+            _ => new("internal error, see the log of Holdfast", Outcome.Fault),
+        };
+}

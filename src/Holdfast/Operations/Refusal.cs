@@ -1,0 +1,27 @@
+using Holdfast.Access;
+
+namespace Holdfast.Operations;
+
+internal enum RefusalKind
+{
+    /// <summary>Holdfast, or its engine or configuration, does not offer what was asked for.</summary>
+    UnknownCommand,
+    Limit,
+    Right,
+}
+
+/// <summary>Something that an operator must hear of, because most frameworks swallow the errors of their store.</summary>
+/// <param name="Cause">Made of Holdfast's own words. It has nothing that a client sent, so there are few different ones.</param>
+/// <param name="Remedy">A sentence that says what to do.</param>
+internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
+{
+    public static Refusal NotLoggedIn { get; } =
+        new(RefusalKind.Right, "it has no valid token or certificate", "Give the application a token from the access file.");
+
+    public static Refusal Forbidden(Caller caller, Rights missing) =>
+        new(
+            RefusalKind.Right,
+            $"the caller {caller.Name} may not {AccessList.ToText(missing)} this key",
+            "Check the rights and the key prefixes in its line of the access file."
+        );
+}

@@ -1,0 +1,312 @@
+using System.Runtime.CompilerServices;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Operations;
+
+/// <summary>
+/// Reads entries, collects changes, and commits them if nothing that it read has changed. Otherwise it runs again. It serves one command, a
+/// queue of commands, or a script. Use it from one thread at a time.
+/// </summary>
+/// <remarks>
+/// The first attempt takes no lock, so a plain read or write is one call of the store. After a conflict, the transaction takes turns with the
+/// others of this instance. Limits and failures of the storage end it with an <see cref="OperationException"/>.
+/// </remarks>
+/// <param name="borrowedBytes">The size of the request, which the budget has counted already.</param>
+internal sealed class Transaction(SessionService service, long borrowedBytes) : IDisposable
+{
+    /// <summary>It gives up only when both are used up, so that a machine that has stood still tries again.</summary>
+    private const int Attempts = 8;
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2.5);
+
+    /// <summary>A slot, its item, its change, and their places in the dictionary and the commit.</summary>
+    private const int SlotBytes = 400;
+
+    private readonly Dictionary<SessionKey, KeySlot> _slots = [];
+    private int _flushed; // a bit for each database
+    private long _heldBytes;
+    private long _writtenBytes;
+    private long _reserved;
+    private bool _isStale;
+    private bool _needsCommit;
+
+    public SessionService Service => service;
+
+    /// <summary>The one time of all commands of an attempt.</summary>
+    public long NowMs { get; private set; }
+
+    /// <summary>What the attempt has asked of the store so far.</summary>
+    public Operation Done { get; private set; }
+
+    /// <summary>Whether any read has found an entry.</summary>
+    public bool HasFound { get; private set; }
+
+    /// <summary>Runs the work until its changes are committed. The work must have no other effect that matters if it is repeated.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<TResult> RunAsync<TState, TResult>(TState state, Func<TState, ValueTask<TResult>> work)
+    {
+        IDisposable? turn = null;
+        long firstConflict = 0;
+        try
+        {
+            for (var attempt = 1; ; attempt++)
+            {
+                Clear();
+                NowMs = service.Store.NowMs;
+                var result = await work(state);
+                if (!_isStale && await TryCommitAsync(hasTurn: turn is not null))
+                {
+                    return result;
+                }
+
+                firstConflict = attempt == 1 ? service.Time.GetTimestamp() : firstConflict;
+                if (attempt >= Attempts && service.Time.GetElapsedTime(firstConflict) > s_patience)
+                {
+                    const string Reason = "other writers keep changing the keys of a transaction";
+                    throw OperationException.StorageFailed(
+                        service.Failures.Judge(StoreOperation.Write, StoreStatus.Unavailable, Reason, default)
+                    );
+                }
+
+                turn?.Dispose();
+                turn = await service.Turns.TakeAsync(_slots.Keys);
+            }
+        }
+        finally
+        {
+            turn?.Dispose();
+        }
+    }
+
+    /// <summary>Returns null for a missing key. A key beyond the limit is missing too, because keys come from cookies.</summary>
+    public ValueTask<Item?> ReadAsync(SessionKey key) => FindAsync(key, needsValue: true);
+
+    /// <summary>As <see cref="ReadAsync"/>, but it keeps no value in memory.</summary>
+    public async ValueTask<bool> ExistsAsync(SessionKey key) => await FindAsync(key, needsValue: false) is not null;
+
+    /// <summary>The version and the end that the store has for a key; null for nothing.</summary>
+    public async ValueTask<(long Version, long EndsAtMs)?> ReadStampAsync(SessionKey key) =>
+        await ExistsAsync(key) && _slots[key].Basis is { } basis ? (basis.Version, basis.EndsAtMs) : null;
+
+    /// <summary>Replaces what the key has. An end in the past deletes it.</summary>
+    /// <param name="bytes">Must not change until the transaction is disposed.</param>
+    public void Put(SessionKey key, EntryKind kind, ReadOnlyMemory<byte> bytes, long endsAtMs)
+    {
+        if (service.Limits.KeyBytes.Refuses(Databases.NameOf(key).Length))
+        {
+            throw OperationException.TooLong("key", service.Limits.KeyBytes);
+        }
+
+        CheckValueSize(bytes.Length);
+        Done |= Operation.Write;
+        Change(SlotOf(key), IsOver(endsAtMs) ? null : new Item(kind, bytes, endsAtMs), ChangeKind.Put);
+    }
+
+    /// <summary>Gives another end to an entry that <see cref="ReadAsync"/> has found. An end in the past deletes it.</summary>
+    /// <param name="isOptional">True if the client must get the value that it read, even if the renewal fails.</param>
+    public void Renew(SessionKey key, long endsAtMs, bool isOptional = false)
+    {
+        var slot = _slots[key];
+        var neededCommit = _needsCommit;
+        Done |= Operation.Renew;
+        Change(
+            slot,
+            IsOver(endsAtMs) ? null : slot.Current! with { EndsAtMs = endsAtMs },
+            slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew
+        );
+        _needsCommit = neededCommit || !isOptional || IsOver(endsAtMs);
+    }
+
+    /// <summary>Returns whether the key had an entry. A plain store is not asked, so that a logout needs no read, and the answer is true.</summary>
+    public async ValueTask<bool> DeleteAsync(SessionKey key)
+    {
+        if (IsTooLong(key) || (!service.Store.IsPlain && !await ExistsAsync(key)))
+        {
+            return false;
+        }
+
+        Done |= Operation.Delete;
+        Change(SlotOf(key), null, ChangeKind.Delete);
+        return true;
+    }
+
+    public void Flush(int database)
+    {
+        Done |= Operation.Delete;
+        _flushed |= 1 << database;
+        _needsCommit = true;
+        foreach (var slot in SlotsIn(database))
+        {
+            Change(slot, null, ChangeKind.Delete);
+        }
+    }
+
+    public bool IsFlushed(int database) => (_flushed & (1 << database)) != 0;
+
+    public IEnumerable<KeySlot> SlotsIn(int database) =>
+        _slots.Values.Where(slot => Databases.DatabaseOf(slot.Key.Utf8.Span) == database);
+
+    /// <summary>Call this before a large value is built.</summary>
+    public void CheckValueSize(long bytes)
+    {
+        if (service.Limits.CommandValueBytes.Refuses(bytes))
+        {
+            throw OperationException.TooLong("value", service.Limits.CommandValueBytes, Outcome.ValueTooLarge);
+        }
+    }
+
+    /// <summary>Counts memory in the budget that the work keeps until the attempt ends.</summary>
+    public void Hold(long bytes)
+    {
+        _heldBytes += bytes;
+        Cover(0);
+    }
+
+    /// <summary>Makes sure that the budget has room for an answer. Before the commit, so that no change loses its answer.</summary>
+    public void Cover(long answerBytes)
+    {
+        var bytes = Math.Max(answerBytes, _heldBytes + Math.Max(0, _writtenBytes - borrowedBytes));
+        if (!service.Limits.Buffers.TryCover(ref _reserved, bytes))
+        {
+            throw OperationException.Busy(service.Limits.BufferedBytes);
+        }
+    }
+
+    /// <summary>Hands the reservation in the budget to the caller, who releases it when the answer has left.</summary>
+    public long TakeReservation() => Interlocked.Exchange(ref _reserved, 0);
+
+    public void Dispose()
+    {
+        Clear();
+        service.Limits.Buffers.Release(TakeReservation());
+    }
+
+    private bool IsOver(long endsAtMs) => endsAtMs != 0 && endsAtMs <= NowMs;
+
+    private bool IsTooLong(SessionKey key) => Databases.NameOf(key).Length > service.Limits.KeyBytes.Most;
+
+    private KeySlot SlotOf(SessionKey key)
+    {
+        if (!_slots.TryGetValue(key, out var slot))
+        {
+            Hold(_slots.Count == 0 ? 0 : SlotBytes);
+            _slots.Add(key, slot = new KeySlot(key));
+        }
+
+        return slot;
+    }
+
+    private void Change(KeySlot slot, Item? item, ChangeKind kind)
+    {
+        _writtenBytes -= slot.Change == ChangeKind.Put ? slot.Current!.Bytes.Length : 0;
+        slot.Current = item;
+        slot.Change = item is null ? ChangeKind.Delete : kind;
+        _writtenBytes += slot.Change == ChangeKind.Put ? item!.Bytes.Length : 0;
+        _needsCommit = true;
+        Cover(0);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<Item?> FindAsync(SessionKey key, bool needsValue)
+    {
+        Done |= Operation.Read;
+        if (IsTooLong(key))
+        {
+            return null;
+        }
+
+        var slot = SlotOf(key);
+        var isKnown = slot.Change != ChangeKind.Check || (slot.IsRead && (slot.Basis is null || slot.HoldsValue || !needsValue));
+        if (isKnown || (_flushed != 0 && IsFlushed(Databases.DatabaseOf(key.Utf8.Span)!.Value)))
+        {
+            return slot.Current;
+        }
+
+        var entry = Found(await service.ReadAsync(key, CancellationToken.None));
+        _isStale |= slot.IsRead && !slot.IsSameAs(entry);
+        (slot.IsRead, slot.Basis, slot.HoldsValue, slot.Current) = (true, entry, entry is not null, null);
+        if (entry is { } found)
+        {
+            HasFound = true;
+            Hold(needsValue ? found.Value.Length : 0);
+            slot.Current = new Item(found.Kind, needsValue ? found.Value.ToMemory() : default, found.EndsAtMs);
+        }
+
+        if (!needsValue)
+        {
+            slot.ReleaseValue();
+        }
+
+        return slot.Current;
+    }
+
+    private static Entry? Found((Outcome Outcome, Entry? Entry) read) =>
+        read.Outcome is Outcome.Done or Outcome.Missing ? read.Entry : throw OperationException.StorageFailed(read.Outcome);
+
+    /// <summary>Returns false after a conflict.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<bool> TryCommitAsync(bool hasTurn)
+    {
+        var isPlain = service.Store.IsPlain;
+        if ((Done & ~Operation.Read) == Operation.None)
+        {
+            return _slots.Count <= 1 || isPlain || await AreReadsCurrentAsync();
+        }
+
+        var changes = new Change[int.PopCount(_flushed) + _slots.Count];
+        var count = 0;
+        for (var database = 0; _flushed >> database != 0; database++)
+        {
+            if (IsFlushed(database))
+            {
+                changes[count++] = new Change(ChangeKind.Flush, Databases.KeyOf(database, default));
+            }
+        }
+
+        foreach (var slot in _slots.Values)
+        {
+            if (!hasTurn && service.Turns.IsTaken(slot.Key))
+            {
+                return false;
+            }
+
+            changes[count++] = slot.ToChange(isPlain);
+        }
+
+        var outcome = await service.CommitAsync(changes);
+        if (outcome is Outcome.Missing or Outcome.Exists)
+        {
+            return false;
+        }
+
+        return outcome == Outcome.Done || !_needsCommit ? true : throw OperationException.StorageFailed(outcome);
+    }
+
+    /// <summary>If a second read of each key finds the same, all were so at one moment. That needs no write, so it works on a full disk.</summary>
+    private async ValueTask<bool> AreReadsCurrentAsync()
+    {
+        foreach (var slot in _slots.Values)
+        {
+            var entry = Found(await service.ReadAsync(slot.Key, CancellationToken.None));
+            entry?.Value.Dispose();
+            if (!slot.IsSameAs(entry))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private void Clear()
+    {
+        foreach (var slot in _slots.Values)
+        {
+            slot.ReleaseValue();
+        }
+
+        _slots.Clear();
+        (_flushed, _heldBytes, _writtenBytes, _isStale, _needsCommit) = (0, 0, 0, false, false);
+        (Done, HasFound) = (Operation.None, false);
+    }
+}

@@ -1,0 +1,63 @@
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Operations;
+
+/// <summary>Counts and lists a database as a transaction sees it: what the store has, with the changes so far.</summary>
+/// <remarks>The commit does not demand that no other key has come or gone meanwhile.</remarks>
+internal static class TransactionListing
+{
+    public static async ValueTask<long> CountAsync(this Transaction transaction, int database)
+    {
+        var service = transaction.Service;
+        var isFlushed = transaction.IsFlushed(database);
+        var count = isFlushed ? default : await ListingOf(service).CountAsync(database, CancellationToken.None);
+        ThrowIfFailed(service, count.Result);
+        var keys = count.Keys;
+        foreach (var slot in ChangedIn(transaction, database))
+        {
+            var (outcome, stored) = isFlushed
+                ? (Outcome.Missing, null)
+                : await service.ReadAsync(slot.Key, CancellationToken.None);
+            stored?.Value.Dispose();
+            keys += outcome is Outcome.Done or Outcome.Missing
+                ? (slot.Current is null ? 0 : 1) - (stored is null ? 0 : 1)
+                : throw OperationException.StorageFailed(outcome);
+        }
+
+        return keys;
+    }
+
+    /// <inheritdoc cref="IKeyListing.ListAsync"/>
+    public static async ValueTask<KeyPage> ListAsync(this Transaction transaction, int database, long cursor, int count)
+    {
+        var service = transaction.Service;
+        var page = transaction.IsFlushed(database)
+            ? new KeyPage(WriteResult.Ok, [])
+            : await ListingOf(service).ListAsync(database, cursor, count, CancellationToken.None);
+        ThrowIfFailed(service, page.Result);
+        if (page.Unlisted > 0)
+        {
+            service.Logger.KeysUnlisted();
+        }
+
+        var changed = ChangedIn(transaction, database).ToDictionary(slot => slot.Key, slot => slot.Current);
+        var written = from slot in changed where cursor == 0 && slot.Value is not null select (slot.Key, slot.Value!.Kind);
+        return page with { Keys = [.. page.Keys.Where(listed => !changed.ContainsKey(listed.Key)), .. written] };
+    }
+
+    private static IEnumerable<KeySlot> ChangedIn(Transaction transaction, int database) =>
+        transaction.SlotsIn(database).Where(slot => slot.Change != ChangeKind.Check);
+
+    private static IKeyListing ListingOf(SessionService service) => service.Store.GetFeature<IKeyListing>()!;
+
+    private static void ThrowIfFailed(SessionService service, WriteResult result)
+    {
+        if (
+            service.Failures.Judge(StoreOperation.Read, result.Status, result.Reason, default) is var outcome and not Outcome.Done
+        )
+        {
+            throw OperationException.StorageFailed(outcome);
+        }
+    }
+}

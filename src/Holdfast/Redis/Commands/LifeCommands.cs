@@ -1,0 +1,115 @@
+using Holdfast.Operations;
+using Holdfast.Redis.Protocol;
+using Holdfast.Values;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>The commands that read or change when an entry ends.</summary>
+internal static class LifeCommands
+{
+    public static readonly Command[] Rows =
+    [
+        new("TTL", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.Seconds), Traits.Plain),
+        new("PTTL", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.Millis)),
+        new("EXPIRETIME", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.UnixSeconds)),
+        new("PEXPIRETIME", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.UnixMillis)),
+        Expire("EXPIRE", TimeUnit.Seconds, Traits.Plain),
+        Expire("PEXPIRE", TimeUnit.Millis, Traits.Plain),
+        Expire("EXPIREAT", TimeUnit.UnixSeconds),
+        Expire("PEXPIREAT", TimeUnit.UnixMillis),
+        new("PERSIST", 2, Keys.First, Operation.Renew, PersistAsync),
+    ];
+
+    private static Command Expire(string name, TimeUnit unit, Traits traits = Traits.None) =>
+        new(name, -3, Keys.First, Operation.Renew, call => ExpireAsync(call, unit), traits)
+        {
+            OperationOf = arguments => Integers.Parse(arguments[2].Span) <= 0 ? Operation.Delete : Operation.Renew,
+        };
+
+    private static async ValueTask<Reply> ReadAsync(Call call, TimeUnit unit)
+    {
+        var item = await call.Transaction.ReadAsync(call.Key);
+        if (item is null or { EndsAtMs: 0 })
+        {
+            return Reply.Integer(item is null ? -2 : -1);
+        }
+
+        var (whole, rest) = Math.DivRem(item.EndsAtMs - (unit.IsFromNow ? call.Transaction.NowMs : 0), unit.Milliseconds);
+        return Reply.Integer(rest * 2 >= unit.Milliseconds ? whole + 1 : whole);
+    }
+
+    private static async ValueTask<Reply> ExpireAsync(Call call, TimeUnit unit)
+    {
+        var options = ParseOptions(call);
+        var end = Lives.EndAt(call, 2, unit, mustBePositive: false);
+        var transaction = call.Transaction;
+        if (options is null && end <= transaction.NowMs)
+        {
+            return Reply.Integer(await transaction.DeleteAsync(call.Key));
+        }
+
+        if (
+            await transaction.ReadAsync(call.Key) is not { } item
+            || options?.TrueForAll(option => Allows(option, item.EndsAtMs, end)) is false
+        )
+        {
+            return Reply.Integer(0);
+        }
+
+        transaction.Renew(call.Key, end);
+        return Reply.Integer(1);
+    }
+
+    /// <param name="old">0 for no end, which is later than every other.</param>
+    private static bool Allows(string option, long old, long end) =>
+        option switch
+        {
+            "NX" => old == 0,
+            "XX" => old != 0,
+            "GT" => old != 0 && end > old,
+            _ => old == 0 || end < old,
+        };
+
+    /// <summary>Returns null without options.</summary>
+    private static List<string>? ParseOptions(Call call)
+    {
+        var arguments = call.Arguments;
+        if (arguments.Count == 3)
+        {
+            return null;
+        }
+
+        List<string> options = [];
+        for (var index = 3; index < arguments.Count; index++)
+        {
+            options.Add(
+                arguments.WordAt(index) is ("NX" or "XX" or "GT" or "LT") and var option
+                    ? option
+                    : throw new CommandException($"ERR Unsupported option {UnknownCommands.Printable(arguments[index].Span)}")
+            );
+        }
+
+        if (options.Contains("NX") && options.Exists(option => option != "NX"))
+        {
+            throw new CommandException("ERR NX and XX, GT or LT options at the same time are not compatible");
+        }
+
+        if (options.Contains("GT") && options.Contains("LT"))
+        {
+            throw new CommandException("ERR GT and LT options at the same time are not compatible");
+        }
+
+        return call.IsPlain ? throw Errors.NotOnPlainStore("the options of EXPIRE") : options;
+    }
+
+    private static async ValueTask<Reply> PersistAsync(Call call)
+    {
+        var hasEnd = await call.Transaction.ReadAsync(call.Key) is { EndsAtMs: not 0 };
+        if (hasEnd)
+        {
+            call.Transaction.Renew(call.Key, 0);
+        }
+
+        return Reply.Integer(hasEnd);
+    }
+}

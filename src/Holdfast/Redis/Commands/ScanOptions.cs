@@ -1,0 +1,66 @@
+using System.Globalization;
+using Holdfast.Operations;
+using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
+using Holdfast.Values;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>The options of SCAN, HSCAN and SSCAN.</summary>
+/// <param name="Pattern">Null for everything.</param>
+/// <param name="Type">In capitals; null for all.</param>
+internal record struct ScanOptions(ReadOnlyMemory<byte>? Pattern, long Count, string? Type)
+{
+    /// <summary>A pattern is tried at each byte of each name, so its length bounds the work.</summary>
+    private const int LongestPattern = 4 * 1024;
+
+    public static long CursorAt(Call call, int index) =>
+        ulong.TryParse(call.Arguments[index].Span, NumberStyles.None, CultureInfo.InvariantCulture, out var cursor)
+            ? long.CreateSaturating(cursor)
+            : throw new CommandException("ERR invalid cursor");
+
+    public static ReadOnlyMemory<byte> PatternAt(Call call, int index) =>
+        call.Arguments[index].Length <= LongestPattern
+            ? call.Arguments[index]
+            : throw OperationException.Beyond(
+                $"a pattern may have at most {LongestPattern} bytes",
+                "Use a shorter one in the application."
+            );
+
+    public static ScanOptions Parse(Call call, int first, bool takesType)
+    {
+        var arguments = call.Arguments;
+        ScanOptions options = default;
+        for (var index = first; index < arguments.Count; index += 2)
+        {
+            options = (index + 1 < arguments.Count ? arguments.WordAt(index) : "") switch
+            {
+                "MATCH" => options with { Pattern = PatternAt(call, index + 1) },
+                "COUNT" when call.IntegerAt(index + 1) is > 0 and var count => options with { Count = count },
+                "TYPE" when takesType => options with { Type = arguments.WordAt(index + 1) },
+                _ => throw Errors.Syntax(),
+            };
+        }
+
+        return options;
+    }
+
+    public static Reply Page(long cursor, IEnumerable<ReadOnlyMemory<byte>> found) =>
+        Reply.Array(Reply.String(Integers.Format(cursor)), Reply.Strings(found));
+
+    /// <summary>Answers HSCAN or SSCAN. A collection is one entry, so its first page has everything, as that of a small one in Redis.</summary>
+    /// <param name="width">The items that belong to each name.</param>
+    public static async ValueTask<Reply> ScanAsync(Call call, EntryKind kind, int width)
+    {
+        CursorAt(call, 2);
+        var collection = await Collection.ReadAsync(call, call.Key, kind);
+        var options = collection.IsMissing ? default : Parse(call, 3, takesType: false);
+        return Page(0, collection.Items.Chunk(width).Where(items => options.Matches(items[0].Span)).SelectMany(items => items));
+    }
+
+    /// <summary>As in Redis, an empty name matches a single star, and no other pattern of stars.</summary>
+    public readonly bool Matches(ReadOnlySpan<byte> name) =>
+        Pattern is not { Span: var pattern }
+        || pattern is [(byte)'*']
+        || ((!name.IsEmpty || pattern.IsEmpty) && Glob.Matches(pattern, name));
+}

@@ -1,0 +1,87 @@
+using Holdfast.Operations;
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>The commands that gather other commands into one transaction.</summary>
+internal static class TransactionCommands
+{
+    private const Traits Control = Traits.NeverQueued | Traits.NotInScripts;
+
+    public static readonly Command[] Rows =
+    [
+        new("MULTI", 1, Keys.None, Operation.None, Multi, Control),
+        new("EXEC", 1, Keys.None, Operation.None, ExecAsync, Control | Traits.EndsTransaction),
+        new("DISCARD", 1, Keys.None, Operation.None, Discard, Control | Traits.EndsTransaction),
+        new("WATCH", -2, Keys.All, Operation.Read, WatchAsync, Control | Traits.Alone),
+        new("UNWATCH", 1, Keys.None, Operation.None, Unwatch, Traits.NotInScripts),
+    ];
+
+    private static Reply Multi(Call call)
+    {
+        if (call.Client.Pending.Queued is not null)
+        {
+            throw new CommandException("ERR MULTI calls can not be nested");
+        }
+
+        call.Client.Pending.Begin();
+        return Reply.Ok;
+    }
+
+    private static async ValueTask<Reply> ExecAsync(Call call)
+    {
+        var pending = call.Client.Pending;
+        var queued = pending.Queued ?? throw new CommandException("ERR EXEC without MULTI");
+        if (pending.IsSpoiled)
+        {
+            throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
+        }
+
+        foreach (var watch in pending.Watches)
+        {
+            if (!watch.IsRead || watch.IsWritten || await call.Transaction.ReadStampAsync(watch.Key) != watch.Seen)
+            {
+                return Reply.NullArray;
+            }
+        }
+
+        var replies = new Reply[queued.Count];
+        for (var index = 0; index < replies.Length; index++)
+        {
+            replies[index] = await call.RunNestedAsync(queued[index]);
+            call.Transaction.Hold(replies[index].Size);
+        }
+
+        return Reply.Array(replies);
+    }
+
+    private static Reply Discard(Call call) =>
+        call.Client.Pending.Queued is null ? throw new CommandException("ERR DISCARD without MULTI") : Reply.Ok;
+
+    private static async ValueTask<Reply> WatchAsync(Call call)
+    {
+        if (call.Client.Pending.Queued is not null)
+        {
+            throw new CommandException("ERR WATCH inside MULTI is not allowed");
+        }
+
+        foreach (var watch in call.AllKeys.Select(call.Client.Pending.Watch).Where(watch => !watch.IsRead))
+        {
+            watch.Seen = await call.Transaction.ReadStampAsync(watch.Key);
+            watch.IsRead = true;
+        }
+
+        return Reply.Ok;
+    }
+
+    /// <summary>Within EXEC there is nothing to do: the watches have been checked, and end with it.</summary>
+    private static Reply Unwatch(Call call)
+    {
+        if (call.Client.Pending.Queued is null)
+        {
+            call.Client.Pending.Clear();
+        }
+
+        return Reply.Ok;
+    }
+}

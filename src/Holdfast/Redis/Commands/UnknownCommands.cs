@@ -1,0 +1,75 @@
+using System.Text;
+using Holdfast.Operations;
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>The commands of Redis that Holdfast does not offer. The log may name only these: any other first word could be a credential.</summary>
+internal static class UnknownCommands
+{
+    private const string Elsewhere =
+        "Holdfast keeps sessions. Give the part of the application that needs this a Redis of its own.";
+
+    public static IReadOnlyList<(string Family, string Names)> NotOffered { get; } =
+    [
+        (
+            "publish and subscribe",
+            "PUBLISH SUBSCRIBE UNSUBSCRIBE PSUBSCRIBE PUNSUBSCRIBE PUBSUB SPUBLISH SSUBSCRIBE SUNSUBSCRIBE"
+        ),
+        (
+            "sorted sets",
+            "ZADD ZCARD ZCOUNT ZDIFF ZDIFFSTORE ZINCRBY ZINTER ZINTERCARD ZINTERSTORE ZLEXCOUNT ZMPOP ZMSCORE ZPOPMAX ZPOPMIN ZRANDMEMBER "
+                + "ZRANGE ZRANGEBYLEX ZRANGEBYSCORE ZRANGESTORE ZRANK ZREM ZREMRANGEBYLEX ZREMRANGEBYRANK ZREMRANGEBYSCORE ZREVRANGE "
+                + "ZREVRANGEBYLEX ZREVRANGEBYSCORE ZREVRANK ZSCAN ZSCORE ZUNION ZUNIONSTORE GEOADD GEODIST GEOHASH GEOPOS GEOSEARCH"
+        ),
+        ("streams", "XACK XADD XAUTOCLAIM XCLAIM XDEL XGROUP XINFO XLEN XPENDING XRANGE XREAD XREADGROUP XREVRANGE XSETID XTRIM"),
+        ("bitmaps", "BITCOUNT BITFIELD BITFIELD_RO BITOP BITPOS GETBIT SETBIT PFADD PFCOUNT PFMERGE"),
+        ("blocking commands", "BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN"),
+        ("replication", "FAILOVER PSYNC REPLCONF REPLICAOF SLAVEOF SYNC WAIT"),
+        ("functions", "FCALL FCALL_RO FUNCTION"),
+        (
+            "commands to manage a Redis server",
+            "ACL BGREWRITEAOF BGSAVE DEBUG LASTSAVE MEMORY MODULE MONITOR OBJECT SAVE SHUTDOWN"
+        ),
+        ("commands that sessions do not need", "DUMP LCS LOLWUT MIGRATE MOVE RANDOMKEY RESTORE SORT SORT_RO SWAPDB"),
+    ];
+
+    private static readonly Dictionary<string, string> s_families = NotOffered
+        .SelectMany(family => family.Names.Split(' ').Select(name => (name, family.Family)))
+        .ToDictionary();
+
+    /// <summary>The error starts as that of Redis, because clients look for these words before they fall back.</summary>
+    public static CommandException ErrorFor(Arguments arguments)
+    {
+        var name = arguments.WordAt(0);
+        var start = $"ERR unknown command '{Printable(arguments[0].Span)}'";
+        if (!s_families.TryGetValue(name, out var family))
+        {
+            Refusal refusal = new(
+                RefusalKind.UnknownCommand,
+                "it is no command of Redis 7.0",
+                "Check which client this is, and its version."
+            );
+            return new($"{start}: Holdfast has only the commands for sessions", refusal: IsProbe(arguments) ? null : refusal);
+        }
+
+        return new(
+            $"{start}: Holdfast has no {family}",
+            refusal: IsProbe(arguments)
+                ? null
+                : new(RefusalKind.UnknownCommand, $"Holdfast has no {family}, such as {name}", Elsewhere)
+        );
+    }
+
+    /// <summary>The start of a word of a client, for an error reply.</summary>
+    public static string Printable(ReadOnlySpan<byte> word) =>
+        string.Concat(
+            Encoding
+                .Latin1.GetString(word[..Math.Min(word.Length, 32)])
+                .Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_')
+        );
+
+    /// <summary>StackExchange.Redis sends these on every connection, and works without them. An alert for them would never end.</summary>
+    private static bool IsProbe(Arguments arguments) =>
+        arguments.Is(0, "SENTINEL"u8) || (arguments.Is(0, "SUBSCRIBE"u8) && arguments.Is(1, "__Booksleeve_MasterChanged"u8));
+}

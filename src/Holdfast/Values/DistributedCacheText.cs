@@ -1,0 +1,61 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+
+namespace Holdfast.Values;
+
+/// <summary>
+/// The stored form of one hash: the fields absexp, sldexp and data of .NET's distributed cache, in this order. It is a string in the form in
+/// which a client sends them, <c>$6 absexp $2 -1 …</c>, with a line end after each part. So HTTP can serve a session of ASP.NET Core, and
+/// Kask's table can hold one.
+/// </summary>
+internal static class DistributedCacheText
+{
+    private const int Items = 6;
+
+    /// <param name="items">Fields and values in turn.</param>
+    public static bool Fits(IReadOnlyList<ReadOnlyMemory<byte>> items) =>
+        items.Count == Items
+        && Ascii.EqualsIgnoreCase(items[0].Span, "absexp"u8)
+        && Ascii.EqualsIgnoreCase(items[2].Span, "sldexp"u8)
+        && Ascii.EqualsIgnoreCase(items[4].Span, "data"u8);
+
+    /// <summary>The sliding expiration in whole seconds; 0 or less for none.</summary>
+    public static long SlidingSeconds(IReadOnlyList<ReadOnlyMemory<byte>> items) =>
+        (Integers.Parse(items[3].Span) ?? 0) / TimeSpan.TicksPerSecond;
+
+    public static ReadOnlyMemory<byte> Pack(IReadOnlyList<ReadOnlyMemory<byte>> items)
+    {
+        ArrayBufferWriter<byte> text = new(items.Sum(item => item.Length + 16));
+        foreach (var item in items)
+        {
+            text.Write([(byte)'$', .. Integers.Format(item.Length), .. "\r\n"u8]);
+            text.Write(item.Span);
+            text.Write("\r\n"u8);
+        }
+
+        return text.WrittenMemory;
+    }
+
+    /// <summary>Returns null for any other string.</summary>
+    public static List<ReadOnlyMemory<byte>>? Unpack(ReadOnlyMemory<byte> text)
+    {
+        List<ReadOnlyMemory<byte>> items = [];
+        while (items.Count < Items && text.Span is [(byte)'$', ..] rest && rest.IndexOf("\r\n"u8) is > 1 and var end)
+        {
+            if (
+                !int.TryParse(rest[1..end], NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+                || length > rest.Length - end - 4
+                || !rest[(end + 2 + length)..].StartsWith("\r\n"u8)
+            )
+            {
+                return null;
+            }
+
+            items.Add(text.Slice(end + 2, length));
+            text = text[(end + length + 4)..];
+        }
+
+        return text.IsEmpty && Fits(items) ? items : null;
+    }
+}

@@ -1,0 +1,50 @@
+using Holdfast.Configuration;
+using Holdfast.Engines;
+using Holdfast.Hosting;
+using Holdfast.Tests.Http;
+
+namespace Holdfast.Tests.Redis;
+
+/// <summary>A real server with both doors on a new embedded store that can list, with its log at hand.</summary>
+internal sealed class EmbeddedServer : IAsyncDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly LogCapture _log = new();
+
+    private EmbeddedServer(Action<HoldfastOptions>? change, TimeProvider time)
+    {
+        var options = RedisCommandTests.Options();
+        options.Storage.Embedded.Path = _folder.Combine("data");
+        options.Storage.Embedded.MinFreeBytes = 0;
+        options.Storage.Embedded.Durability = Embedded.Durability.Relaxed;
+        options.ListingKeyFile = _folder.Combine("listing.key");
+        File.WriteAllBytes(options.ListingKeyFile, new byte[32]);
+        change?.Invoke(options);
+        Server = new HoldfastServer(options, EngineChoice.For(options, time), time, null, _log);
+    }
+
+    public HoldfastServer Server { get; }
+
+    public string Log => _log.Text;
+
+    public static async Task<EmbeddedServer> StartAsync(Action<HoldfastOptions>? change = null, TimeProvider? time = null)
+    {
+        EmbeddedServer server = new(change, time ?? TimeProvider.System);
+        await server.Server.StartAsync(CancellationToken.None);
+        return server;
+    }
+
+    public Task<RedisSocket> ConnectAsync() => RedisSocket.ConnectAsync(Server.RedisAddress!);
+
+    public Task<RawResponse> SendAsync(string method, string key, byte[]? body = null, params string[] headers) =>
+        RawClient.SendOnceAsync(Server.Address, method, TestServer.Base + key, body, headers);
+
+    public async Task<string> AdminAsync(string target) =>
+        (await RawClient.SendOnceAsync(Server.AdminAddress!, "GET", target)).Text;
+
+    public async ValueTask DisposeAsync()
+    {
+        await Server.DisposeAsync();
+        _folder.Dispose();
+    }
+}
