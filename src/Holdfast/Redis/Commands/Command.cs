@@ -3,27 +3,6 @@ using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>Where a command may run, if that differs from the usual.</summary>
-[Flags]
-internal enum Traits
-{
-    None = 0,
-
-    /// <summary>It also works on a plain store, such as Kask's table.</summary>
-    Plain = 1,
-    BeforeLogin = 2,
-
-    /// <summary>It runs at once between MULTI and EXEC.</summary>
-    NeverQueued = 4,
-    NotInScripts = 8,
-
-    /// <summary>Within MULTI, it ends that and all watches, whatever its reply.</summary>
-    EndsTransaction = 16,
-
-    /// <summary>It runs alone in a pipeline even with one key, because it changes the connection or touches other keys.</summary>
-    Alone = 32,
-}
-
 /// <summary>One row of the table of commands. Rights, the order in a pipeline, the metrics and the manual all follow from it.</summary>
 /// <param name="Name">In capitals.</param>
 /// <param name="Arity">As in Redis: the number of strings with the name, or minus their least number.</param>
