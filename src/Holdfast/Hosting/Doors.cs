@@ -32,7 +32,8 @@ internal sealed class Doors
         SessionService service = new(options, store as IEntryStore ?? new PlainEntryStore(store, time), meters, time, logger);
         Limits = service.Limits;
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
-        CommandRunner commands = new(new RedisServer(service), new CommandMetrics(meters), new EquivalentRequests(Metrics), time);
+        RedisServer redis = new(service, new CommandMetrics(meters));
+        CommandRunner commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
         Redis = connection => RedisConnection.ServeAsync(commands, access, time, connection);
     }
 

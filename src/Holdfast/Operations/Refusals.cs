@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Operations;
@@ -44,6 +45,10 @@ internal sealed class Refusals
             RefusalKind.Limit => "limit",
             _ => "right",
         };
+
+    /// <summary>A client's address for the operator. The same IPv4 client has one name on all listeners.</summary>
+    public static string NameOf(IPAddress? client) =>
+        (client is { IsIPv4MappedToIPv6: true } ? client.MapToIPv4() : client)?.ToString() ?? "an unknown address";
 
     /// <param name="client">The address of the client.</param>
     public void Report(Refusal refusal, string client)

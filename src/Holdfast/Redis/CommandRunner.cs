@@ -38,6 +38,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
                 hasRun = true;
                 reply = await call.Transaction.RunAsync((call, database), AttemptAsync);
                 outcome = OutcomeOf(call.Transaction, operation);
+                metrics.CountLookups(call, operation);
             }
         }
         catch (Exception failure)
@@ -146,7 +147,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
 
     private void Count(Command? command, Operation operation, Outcome outcome, TimeSpan duration)
     {
-        metrics.Count(command, outcome);
+        metrics.Count(command, outcome, duration);
         if (operation != Operation.None || outcome != Outcome.Done) // a PING is no request for a session
         {
             requests.Count(operation, outcome, duration);

@@ -46,8 +46,8 @@ internal sealed class RedisConnection : IDisposable
         _output = connection.Transport.Output;
         _reader = new RespReader(_limits.CommandValueBytes.Most);
         var certificate = AccessList.CredentialOf(connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate);
-        var address = (connection.RemoteEndPoint as IPEndPoint)?.Address.ToString() ?? "an unknown address";
-        _client = new Client(runner.Server.NextClientId(), address, new Login(access, certificate), runner.Server.Sessions);
+        var remote = connection.RemoteEndPoint as IPEndPoint;
+        _client = new Client(runner.Server.Clients, remote, new Login(access, certificate), runner.Server.Sessions);
         _pipeline = new Pipeline(runner, _client, _output);
     }
 

@@ -1,15 +1,23 @@
+using System.Net;
 using Holdfast.Operations;
 
 namespace Holdfast.Redis.Clients;
 
 /// <summary>What a connection remembers from one command to the next. Only commands that run alone change it.</summary>
-/// <param name="id">Different for each connection of the process.</param>
-/// <param name="address">For the log.</param>
-internal sealed class Client(long id, string address, Login login, SessionService sessions) : IDisposable
+/// <param name="counts">Counts the client until it is disposed.</param>
+internal sealed class Client(ClientCounts counts, IPEndPoint? remote, Login login, SessionService sessions) : IDisposable
 {
-    public long Id => id;
+    private readonly long _connected = sessions.Time.GetTimestamp();
 
-    public string Address => address;
+    /// <summary>Different for each connection of the process.</summary>
+    public long Id { get; } = counts.Add();
+
+    public IPEndPoint? Remote => remote;
+
+    /// <summary>For the log.</summary>
+    public string Address => field ??= Refusals.NameOf(remote?.Address);
+
+    public TimeSpan Age => sessions.Time.GetElapsedTime(_connected);
 
     public Login Login => login;
 
@@ -22,8 +30,16 @@ internal sealed class Client(long id, string address, Login login, SessionServic
     /// <summary>What the client calls itself; null for nothing.</summary>
     public string? Name { get; set; }
 
+    public string? LibraryName { get; set; }
+
+    public string? LibraryVersion { get; set; }
+
     /// <summary>The connection closes after the reply.</summary>
     public bool HasQuit { get; set; }
 
-    public void Dispose() => Pending.Clear();
+    public void Dispose()
+    {
+        Pending.Clear();
+        counts.Remove();
+    }
 }

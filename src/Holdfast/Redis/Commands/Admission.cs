@@ -46,7 +46,8 @@ internal static class Admission
 
         if (missing != Rights.None)
         {
-            throw Errors.Forbidden(caller, missing);
+            var error = Errors.Forbidden(caller, missing);
+            throw Probes.Include(call.Arguments) ? new CommandException(error.Message, error.Outcome) : error;
         }
     }
 

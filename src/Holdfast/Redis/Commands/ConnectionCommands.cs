@@ -1,6 +1,5 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
@@ -17,7 +16,7 @@ internal static class ConnectionCommands
         new("RESET", 1, Keys.None, Operation.None, Reset, Handshake | Traits.NeverQueued),
         new("PING", -1, Keys.None, Operation.None, Ping, Traits.Plain),
         new("ECHO", 2, Keys.None, Operation.None, Echo, Traits.Plain),
-        new("CLIENT", -2, Keys.None, Operation.None, Client, Traits.Plain | Traits.NotInScripts),
+        new("CLIENT", -2, Keys.None, Operation.None, ClientSubcommands.Table.Run, Traits.Plain | Traits.NotInScripts),
     ];
 
     private static readonly string s_version = BuildInfo.Version.Split('+')[0];
@@ -33,34 +32,63 @@ internal static class ConnectionCommands
     private static Reply Hello(Call call)
     {
         var (arguments, client) = (call.Arguments, call.Client);
-        var version =
-            arguments.Count > 1 ? Integers.Parse(arguments[1].Span)
-            : client.IsResp3 ? 3
-            : 2;
+        long version = client.IsResp3 ? 3 : 2;
+        if (arguments.Count > 1)
+        {
+            version = call.IntegerAt(1, error: "ERR Protocol version is not an integer or out of range");
+        }
+
         if (version is not (2 or 3))
         {
             throw new CommandException("NOPROTO unsupported protocol version");
         }
 
-        if (arguments.Count > 4 && arguments.Is(2, "AUTH"u8))
+        var (token, name) = ReadHelloOptions(arguments, client.Name);
+        if (token is { } given)
         {
-            LogIn(call, arguments[4]);
+            LogIn(call, given);
         }
 
         client.IsResp3 = client.Login.IsComplete ? version == 3 : throw Errors.NotLoggedIn();
+        client.Name = name;
 
         // Clients need all of these entries.
         (string Name, Reply Value)[] entries =
         [
             ("server", Reply.String("holdfast")),
             ("version", Reply.String(s_version)),
-            ("proto", Reply.Integer(version.Value)),
+            ("proto", Reply.Integer(version)),
             ("id", Reply.Integer(client.Id)),
             ("mode", Reply.String("standalone")),
             ("role", Reply.String("master")),
             ("modules", Reply.Array()),
         ];
         return Reply.Map([.. entries.SelectMany(entry => new[] { Reply.String(entry.Name), entry.Value })]);
+    }
+
+    /// <param name="name">The client's name so far.</param>
+    private static (ReadOnlyMemory<byte>? Token, string? Name) ReadHelloOptions(Arguments arguments, string? name)
+    {
+        ReadOnlyMemory<byte>? token = null;
+        for (var index = 2; index < arguments.Count; index++)
+        {
+            if (arguments.Is(index, "AUTH"u8) && index + 2 < arguments.Count)
+            {
+                token = arguments[index += 2];
+            }
+            else if (arguments.Is(index, "SETNAME"u8) && index + 1 < arguments.Count)
+            {
+                name = ClientSubcommands.ParseName(arguments[++index].Span);
+            }
+            else
+            {
+                throw new CommandException(
+                    $"ERR Syntax error in HELLO option '{UnknownCommands.Printable(arguments[index].Span)}'"
+                );
+            }
+        }
+
+        return (token, name);
     }
 
     private static Reply Quit(Call call)
@@ -87,11 +115,6 @@ internal static class ConnectionCommands
         (client.Database, client.IsResp3, client.Name) = (0, false, null);
         return Reply.Status("RESET");
     }
-
-    private static Reply Client(Call call) =>
-        call.Arguments.Count > 2 && (call.Arguments.Is(1, "SETNAME"u8) || call.Arguments.Is(1, "SETINFO"u8))
-            ? Reply.Ok
-            : throw UnknownCommands.ErrorFor(call.Arguments);
 
     private static void LogIn(Call call, ReadOnlyMemory<byte> token)
     {

@@ -7,7 +7,7 @@ namespace Holdfast.Redis.Commands;
 /// <summary>The commands of Redis that Holdfast does not offer. The log may name only these: any other first word could be a credential.</summary>
 internal static class UnknownCommands
 {
-    private const string Elsewhere =
+    public const string Elsewhere =
         "Holdfast keeps sessions. Give the part of the application that needs this a Redis of its own.";
 
     public static IReadOnlyList<(string Family, string Names)> NotOffered { get; } =
@@ -27,10 +27,7 @@ internal static class UnknownCommands
         ("blocking commands", "BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN"),
         ("replication", "FAILOVER PSYNC REPLCONF REPLICAOF SLAVEOF SYNC WAIT"),
         ("functions", "FCALL FCALL_RO FUNCTION"),
-        (
-            "commands to manage a Redis server",
-            "ACL BGREWRITEAOF BGSAVE DEBUG LASTSAVE MEMORY MODULE MONITOR OBJECT SAVE SHUTDOWN"
-        ),
+        ("commands to manage a Redis server", "ACL BGREWRITEAOF BGSAVE DEBUG LASTSAVE MEMORY MONITOR OBJECT SAVE SHUTDOWN"),
         ("commands that sessions do not need", "DUMP LCS LOLWUT MIGRATE MOVE RANDOMKEY RESTORE SORT SORT_RO SWAPDB"),
     ];
 
@@ -50,12 +47,15 @@ internal static class UnknownCommands
                 "it is no command of Redis 7.0",
                 "Check which client this is, and its version."
             );
-            return new($"{start}: Holdfast has only the commands for sessions", refusal: IsProbe(arguments) ? null : refusal);
+            return new(
+                $"{start}: Holdfast has only the commands for sessions",
+                refusal: Probes.Include(arguments) ? null : refusal
+            );
         }
 
         return new(
             $"{start}: Holdfast has no {family}",
-            refusal: IsProbe(arguments)
+            refusal: Probes.Include(arguments)
                 ? null
                 : new(RefusalKind.UnknownCommand, $"Holdfast has no {family}, such as {name}", Elsewhere)
         );
@@ -68,8 +68,4 @@ internal static class UnknownCommands
                 .Latin1.GetString(word[..Math.Min(word.Length, 32)])
                 .Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_')
         );
-
-    /// <summary>StackExchange.Redis sends these on every connection, and works without them. An alert for them would never end.</summary>
-    private static bool IsProbe(Arguments arguments) =>
-        arguments.Is(0, "SENTINEL"u8) || (arguments.Is(0, "SUBSCRIBE"u8) && arguments.Is(1, "__Booksleeve_MasterChanged"u8));
 }

@@ -1,10 +1,9 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Operations;
-using Holdfast.Redis.Commands;
 using Holdfast.Sessions.Counting;
 using Holdfast.Telemetry;
 
-namespace Holdfast.Redis;
+namespace Holdfast.Redis.Commands;
 
 /// <summary>Counts commands by name and result. Names come from the table, so a client cannot add series.</summary>
 internal sealed class CommandMetrics
@@ -15,6 +14,8 @@ internal sealed class CommandMetrics
     private static readonly string[] s_results = ["ok", "refused", "failed"];
 
     private readonly StripedCounters _counts = new(s_names.Length * s_results.Length);
+    private readonly StripedCounters _ticks = new(s_names.Length);
+    private readonly StripedCounters _lookups = new(2);
 
     public CommandMetrics(IMeterFactory meters) =>
         meters
@@ -26,12 +27,17 @@ internal sealed class CommandMetrics
                 "Redis commands by name and result: ok, refused for what the client sent, or failed in Holdfast or its storage."
             );
 
+    /// <summary>The keys that reading commands have found.</summary>
+    public long Hits => _lookups.Read(1);
+
+    public long Misses => _lookups.Read(0);
+
     /// <summary>Whether the cause lies in Holdfast or its storage.</summary>
     public static bool IsFailure(Outcome outcome) =>
         outcome is Outcome.Busy or Outcome.Unavailable or Outcome.OutOfSpace or Outcome.Fault;
 
     /// <param name="command">Null for one that the table does not have.</param>
-    public void Count(Command? command, Outcome outcome)
+    public void Count(Command? command, Outcome outcome, TimeSpan duration)
     {
         var result = outcome switch
         {
@@ -39,8 +45,41 @@ internal sealed class CommandMetrics
             _ when IsFailure(outcome) => 2,
             _ => 1,
         };
-        _counts.Add(((command?.Index ?? s_names.Length - 1) * s_results.Length) + result, 1);
+        var name = command?.Index ?? s_names.Length - 1;
+        _counts.Add((name * s_results.Length) + result, 1);
+        _ticks.Add(name, duration.Ticks);
     }
+
+    /// <summary>Counts the keys that a finished command has looked up. As in Redis, a command that writes has neither hits nor misses.</summary>
+    public void CountLookups(Call call, Operation operation)
+    {
+        var transaction = call.Transaction;
+        if (
+            (transaction.Done & Operation.Read) == 0
+            || ((operation | transaction.Done) & (Operation.Write | Operation.Delete)) != 0
+        )
+        {
+            return;
+        }
+
+        if (call.KeyCount == 1)
+        {
+            _lookups.Add(transaction.HasFound ? 1 : 0, 1);
+            return;
+        }
+
+        foreach (var slot in transaction.SlotsIn(call.Client.Database))
+        {
+            _lookups.Add(slot.Basis is null ? 0 : 1, 1);
+        }
+    }
+
+    /// <summary>How often a command was answered, also with an error.</summary>
+    public long ReadCalls(Command command) =>
+        Enumerable.Range(command.Index * s_results.Length, s_results.Length).Sum(_counts.Read);
+
+    /// <summary>The time of all calls of a command, with their waits for the storage.</summary>
+    public TimeSpan ReadTime(Command command) => TimeSpan.FromTicks(_ticks.Read(command.Index));
 
     /// <summary>A command has series from its first use on, and unknown commands from the start.</summary>
     private IEnumerable<Measurement<long>> Observe()

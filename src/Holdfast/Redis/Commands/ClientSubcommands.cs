@@ -1,0 +1,81 @@
+using System.Text;
+using Holdfast.Operations;
+using Holdfast.Redis.Protocol;
+using static System.FormattableString;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary><c>CLIENT</c>: what a connection says and learns about itself.</summary>
+internal static class ClientSubcommands
+{
+    private const int LongestName = 1024;
+
+    public static Subcommands Table { get; } =
+        new(
+            [
+                new("ID", 2, call => Reply.Integer(call.Client.Id)),
+                new("GETNAME", 2, call => call.Client.Name is { } name ? Reply.String(name) : Reply.Null),
+                new("SETNAME", 3, SetName),
+                new("SETINFO", 4, SetInfo),
+                new("INFO", 2, Info),
+            ],
+            "CACHING GETREDIR KILL LIST NO-EVICT PAUSE REPLY TRACKING TRACKINGINFO UNBLOCK UNPAUSE",
+            "Turn that off in the client or the tool."
+        );
+
+    /// <summary>Returns null for the empty name. A name has no spaces, because they separate the fields of <c>CLIENT INFO</c>.</summary>
+    /// <param name="what">For the error.</param>
+    public static string? ParseName(ReadOnlySpan<byte> name, string what = "Client names")
+    {
+        if (name.ContainsAnyExceptInRange((byte)'!', (byte)'~'))
+        {
+            throw new CommandException($"ERR {what} cannot contain spaces, newlines or special characters.");
+        }
+
+        if (name.Length > LongestName)
+        {
+            throw OperationException.Beyond(
+                $"the name of a client or its library may have at most {LongestName} bytes",
+                "Shorten it in the application."
+            );
+        }
+
+        return name.IsEmpty ? null : Encoding.ASCII.GetString(name);
+    }
+
+    private static Reply SetName(Call call)
+    {
+        call.Client.Name = ParseName(call.Arguments[2].Span);
+        return Reply.Ok;
+    }
+
+    private static Reply SetInfo(Call call)
+    {
+        var text = call.Arguments[3].Span;
+        switch (call.Arguments.WordAt(2))
+        {
+            case "LIB-NAME":
+                call.Client.LibraryName = ParseName(text, "lib-name");
+                return Reply.Ok;
+            case "LIB-VER":
+                call.Client.LibraryVersion = ParseName(text, "lib-ver");
+                return Reply.Ok;
+            default:
+                throw new CommandException($"ERR Unrecognized option '{UnknownCommands.Printable(call.Arguments[2].Span)}'");
+        }
+    }
+
+    private static Reply Info(Call call)
+    {
+        var client = call.Client;
+        client.Login.TryFindCaller(out var caller);
+        string[] fields =
+        [
+            Invariant($"id={client.Id} addr={client.Remote} name={client.Name} age={(long)client.Age.TotalSeconds} idle=0"),
+            Invariant($"db={client.Database} sub=0 psub=0 ssub=0 multi={client.Pending.Queued?.Count ?? -1} cmd=client|info"),
+            Invariant($"user={caller?.Name ?? "default"} resp={(client.IsResp3 ? 3 : 2)}"),
+            $"lib-name={client.LibraryName} lib-ver={client.LibraryVersion}",
+        ];
+        return Reply.String($"{string.Join(' ', fields)}\n");
+    }
+}
