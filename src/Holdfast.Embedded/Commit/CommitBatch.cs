@@ -26,6 +26,9 @@ internal sealed class CommitBatch(
 
     public bool IsEmpty => _changed.Count == 0 && _flushed.Count == 0;
 
+    /// <summary>A flush must be on the disk before its files are dropped. Otherwise a power cut could uncover older entries below them.</summary>
+    public bool NeedsSync => _flushed.Count > 0;
+
     /// <summary>The size of the values so far.</summary>
     public long Bytes { get; private set; }
 

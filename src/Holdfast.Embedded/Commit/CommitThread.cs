@@ -181,7 +181,7 @@ internal sealed class CommitThread(
         {
             if (database is not null && !batch.IsEmpty)
             {
-                database.Write(batch.Writes, sync);
+                database.Write(batch.Writes, sync || batch.NeedsSync);
                 metrics.Committed(DiskClock.GetElapsedTime(began), _decided.Count);
             }
         }
