@@ -49,6 +49,11 @@ internal static class ConfigCommand
         }
 
         var list = AccessFile.Read(path, out var errors);
+        if (!File.Exists(path))
+        {
+            errors = [.. errors.Select(error => $"{configuration.SourceOf("access.file").Place}: access.file: {error}")];
+        }
+
         Print(terminal, list?.Warnings.Select(warning => $"warning: {path}:{warning.Line}: {warning.Message}") ?? errors);
         return list is not null;
     }

@@ -79,7 +79,8 @@ internal static class ConfigurationRules
         if (limits.MaxBufferedBytes < limits.MaxValueBytes)
         {
             yield return (["limits.max_buffered_bytes", "limits.max_value_bytes"],
-                "limits.max_buffered_bytes is less than limits.max_value_bytes: the largest values could never be stored");
+                $"limits.max_buffered_bytes ({limits.MaxBufferedBytes}) is less than limits.max_value_bytes ({limits.MaxValueBytes}): "
+                + "the largest values could never be stored");
         }
 
         (string Path, TimeSpan Interval)[] intervals =

@@ -64,7 +64,8 @@ internal static class SettingFormat
         value => value.ToString("0.################", CultureInfo.InvariantCulture));
 
     public static SettingFormat<long> Bytes(long minimum, long maximum) => Scalar<long>(
-        $"bytes from {WithUnit(minimum, s_byteUnits, "0")} to {WithUnit(maximum, s_byteUnits, "0")}, such as 1048576 or 256MiB",
+        $"bytes from {WithUnit(minimum, s_byteUnits, "0")} to {WithUnit(maximum, s_byteUnits, "0")}"
+            + (maximum > 256 * 1024 * 1024 ? ", such as 1048576 or 256MiB" : ""),
         (text, out value) => IsWithin(Amounts.ParseBytes(text), minimum, maximum, out value),
         value => WithUnit(value, s_byteUnits, "0"),
         explain: Amounts.ExplainBytes);
