@@ -19,6 +19,7 @@ internal static class CommandTable
         ("lists", ListCommands.Rows),
         ("databases", DatabaseCommands.Rows),
         ("transactions", TransactionCommands.Rows),
+        ("scripts", ScriptCommands.Rows),
         ("connection", ConnectionCommands.Rows),
         ("server", ServerCommands.Rows),
     ];

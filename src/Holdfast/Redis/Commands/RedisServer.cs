@@ -1,5 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
+using Holdfast.Scripting;
 using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Commands;
@@ -10,6 +11,10 @@ internal sealed class RedisServer(SessionService sessions, CommandMetrics metric
     private readonly long _started = sessions.Time.GetTimestamp();
 
     public SessionService Sessions => sessions;
+
+    public ScriptCache Scripts { get; } = new();
+
+    public ScriptThreads ScriptThreads { get; } = new(sessions.Time);
 
     public CommandMetrics Metrics => metrics;
 

@@ -19,6 +19,16 @@ internal enum ReplyKind
 
     /// <summary>Version 2 of the protocol sends it as an array.</summary>
     Set,
+
+    /// <summary>Version 2 of the protocol sends it as an integer.</summary>
+    Boolean,
+
+    /// <summary>Version 2 of the protocol sends it as a string, as it does the next two.</summary>
+    Double,
+    BigNumber,
+
+    /// <summary>Three letters for the format, a colon, and the text. Version 2 of the protocol sends only the text.</summary>
+    Verbatim,
 }
 
 /// <summary>What a command answers, in no version of the protocol yet.</summary>
@@ -66,6 +76,11 @@ internal readonly struct Reply
     public static Reply String(ReadOnlyMemory<byte> bytes) => new(ReplyKind.String, bytes: bytes);
 
     public static Reply String(string text) => String(Encoding.Latin1.GetBytes(text));
+
+    public static Reply Boolean(bool isTrue) => new(ReplyKind.Boolean, isTrue ? 1 : 0);
+
+    /// <summary>For any kind that has only bytes.</summary>
+    public static Reply Text(ReplyKind kind, ReadOnlyMemory<byte> bytes) => new(kind, bytes: bytes);
 
     public static Reply StringOrNull(ReadOnlyMemory<byte>? bytes) => bytes is { } found ? String(found) : Null;
 

@@ -23,13 +23,20 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
             case ReplyKind.Error:
                 WriteLine('-', reply.Bytes.Span);
                 break;
-            case ReplyKind.Integer:
+            case ReplyKind.Boolean when isResp3:
+                WriteLine('#', reply.Number == 0 ? "f"u8 : "t"u8);
+                break;
+            case ReplyKind.Integer or ReplyKind.Boolean:
                 WriteNumber(':', reply.Number);
                 break;
-            case ReplyKind.String:
-                WriteNumber('$', reply.Bytes.Length);
-                output.Write(reply.Bytes.Span);
-                output.Write("\r\n"u8);
+            case ReplyKind.Double or ReplyKind.BigNumber when isResp3:
+                WriteLine(reply.Kind == ReplyKind.Double ? ',' : '(', reply.Bytes.Span);
+                break;
+            case ReplyKind.String or ReplyKind.Double or ReplyKind.BigNumber:
+                WriteString('$', reply.Bytes.Span);
+                break;
+            case ReplyKind.Verbatim:
+                WriteString(isResp3 ? '=' : '$', reply.Bytes.Span[(isResp3 ? 0 : "txt:".Length)..]);
                 break;
             case ReplyKind.Map when isResp3:
                 WriteItems('%', reply.Items.Length / 2, reply.Items);
@@ -41,6 +48,13 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
                 WriteItems('*', reply.Items.Length, reply.Items);
                 break;
         }
+    }
+
+    private void WriteString(char marker, ReadOnlySpan<byte> bytes)
+    {
+        WriteNumber(marker, bytes.Length);
+        output.Write(bytes);
+        output.Write("\r\n"u8);
     }
 
     private void WriteItems(char marker, int count, Reply[] items)

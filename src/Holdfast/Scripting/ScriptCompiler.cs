@@ -1,0 +1,27 @@
+using Lua;
+using Lua.Runtime;
+
+namespace Holdfast.Scripting;
+
+/// <summary>Turns a text into code that any number of runs can share. It never loads bytecode.</summary>
+internal static class ScriptCompiler
+{
+    /// <param name="source">A character is a byte.</param>
+    /// <exception cref="ScriptError">The text is not Lua.</exception>
+    public static Prototype Compile(string source, string chunk)
+    {
+        if (source.Length > ScriptLimits.SourceBytes)
+        {
+            throw ScriptLimits.TooLong();
+        }
+
+        try
+        {
+            return Detours.Add(LuaState.Create().Load(Literals.Normalize(source).AsSpan(), chunk).Proto);
+        }
+        catch (LuaCompileException error)
+        {
+            throw new ScriptError(new SourceLine(chunk, error.Position.Line).Prefix + error.MessageWithNearToken);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Runtime.ExceptionServices;
+using Holdfast.Scripting.Libraries;
+using Lua;
+using Lua.Runtime;
+using Lua.Standard;
+
+namespace Holdfast.Scripting;
+
+/// <summary>One run of a script, from start to end on one thread. It shares only read-only tables with other runs.</summary>
+internal sealed class ScriptRun
+{
+    private static readonly LuaFunction s_setAnyMetatable = new(DebugLibrary.Instance.SetMetatable);
+    private static readonly LuaFunction s_hook = new(
+        (context, _) =>
+        {
+            Current.Meter.Check();
+            return new(context.Return());
+        }
+    );
+
+    [ThreadStatic]
+    private static ScriptRun? s_current;
+
+    private int _depth;
+
+    public ScriptRun(IScriptHost host, ScriptMeter meter, LuaTable keys, LuaTable arguments)
+    {
+        (Host, Meter) = (host, meter);
+        Globals = Libraries.Globals.For(keys, arguments);
+    }
+
+    public static ScriptRun Current => s_current!;
+
+    public IScriptHost Host { get; }
+
+    public ScriptMeter Meter { get; }
+
+    public LuaState State { get; } = LuaState.Create();
+
+    public LuaTable Globals { get; }
+
+    /// <summary>What <c>redis.setresp</c> has chosen.</summary>
+    public bool IsResp3 { get; set; }
+
+    /// <summary>The state of <c>math.random</c>; null before its first use.</summary>
+    public long? Seed { get; set; }
+
+    /// <summary>Returns the first result of the script, or its error.</summary>
+    /// <exception cref="Operations.OperationException">A limit was reached, or the storage failed.</exception>
+    public (LuaValue Result, ScriptError? Error) Run(Prototype script)
+    {
+        s_current = this;
+        try
+        {
+            Call(s_setAnyMetatable, "", Libraries.Globals.StringMetatable);
+            State.SetHook(s_hook, "", ScriptMeter.InstructionsPerCheck);
+            var error = Protect(new LuaClosure(State, script, Globals), [], out var results);
+            return (results.FirstOrDefault(), error);
+        }
+        finally
+        {
+            s_current = null;
+        }
+    }
+
+    /// <summary>Calls a function, and returns its first result.</summary>
+    public LuaValue Call(LuaValue function, params ReadOnlySpan<LuaValue> arguments)
+    {
+        var start = State.Stack.Count;
+        Invoke(function, arguments);
+        var result = State.Stack.Count > start ? State.Stack[start] : LuaValue.Nil;
+        State.Stack.PopUntil(start);
+        return result;
+    }
+
+    /// <summary>The only place that catches errors. It lets everything pass that is no ordinary error of Lua.</summary>
+    public ScriptError? Protect(LuaValue function, ReadOnlySpan<LuaValue> arguments, out LuaValue[] results)
+    {
+        var start = State.Stack.Count;
+        Exception? failure = null;
+        results = [];
+        try
+        {
+            Invoke(function, arguments);
+            results = State.Stack.AsSpan()[start..].ToArray();
+        }
+        catch (Exception caught)
+        {
+            failure = caught; // a throw from within this block would keep the deep stack of the first one
+        }
+
+        State.Stack.PopUntil(start);
+        if (failure is null)
+        {
+            return null;
+        }
+
+        var cause = InterpreterErrors.Translate(failure);
+        if (cause is not ScriptError)
+        {
+            ExceptionDispatchInfo.Throw(cause);
+        }
+
+        Meter.Check();
+        return (ScriptError)cause;
+    }
+
+    private void Invoke(LuaValue function, ReadOnlySpan<LuaValue> arguments)
+    {
+        if (_depth == ScriptLimits.Depth)
+        {
+            throw ScriptLimits.TooDeep();
+        }
+
+        var start = State.Stack.Count;
+        State.Stack.Push(function);
+        State.Stack.PushRange(arguments);
+        _depth++;
+        try
+        {
+            Blocking.Wait(State.CallAsync(start));
+        }
+        finally
+        {
+            _depth--;
+        }
+    }
+}
