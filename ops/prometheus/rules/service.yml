@@ -117,6 +117,14 @@ groups:
           summary: 'The disk of {{ $labels.instance }} will be full within three days, as it fills now'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/runbook.md#diskfilling
+      # Most frameworks swallow the errors of their store, so one refusal is enough. What client libraries only probe is not counted.
+      - alert: RequestsRefused
+        expr: increase(holdfast_refusals_total[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Instance {{ $labels.instance }} refused {{ printf "%.0f" $value }} requests in an hour ({{ $labels.kind }}): the application may not show it'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#requestsrefused
       - alert: LogErrors
         expr: sum by (job, instance) (increase(holdfast_log_messages_total{level=~"ERROR|FATAL"}[5m])) > 30
         for: 1m

@@ -190,3 +190,16 @@ tests:
     promql_expr_test:
       - { eval_time: 15m, expr: 'ALERTS{alertname="LogErrors", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="LogErrors", alertstate="firing"}', exp_samples: [] }
+
+  - name: one refusal is told with its kind, for an hour
+    interval: 1m
+    input_series:
+      - { series: 'holdfast_refusals_total{job="holdfast", instance="a", kind="limit"}', values: "0x10 1x80" }
+      - { series: 'holdfast_refusals_total{job="holdfast", instance="a", kind="right"}', values: "7x90" }
+    promql_expr_test:
+      - { eval_time: 10m, expr: 'ALERTS{alertname="RequestsRefused", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 12m
+        expr: ALERTS{alertname="RequestsRefused", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="RequestsRefused", alertstate="firing", instance="a", job="holdfast", kind="limit", severity="ticket"}', value: 1 }
+      - { eval_time: 75m, expr: 'ALERTS{alertname="RequestsRefused", alertstate="firing"}', exp_samples: [] }

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Http;
+using Holdfast.Operations;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;
@@ -18,11 +19,11 @@ internal static class StatusEndpoints
 
     public static IEnumerable<AdminEndpoint> Create(
         IEngine engine, Func<InstanceView> instance, StatusHistory history, RecentEvents events, Func<RequestReport> requests,
-        Depooling depooling, Func<CanaryReport> canaries, TimeProvider time, ILogger logger) =>
+        Depooling depooling, Func<CanaryReport> canaries, Refusals refusals, TimeProvider time, ILogger logger) =>
     [
         new("GET", StatusPath, async context =>
             await AdminHttp.AnswerAsync(
-                context, await ReadAsync(instance(), engine, canaries(), context.RequestAborted),
+                context, await ReadAsync(instance(), engine, canaries(), RefusalView.ReadRecent(refusals, time), context.RequestAborted),
                 AdminJson.Default.StatusView)),
         new("GET", "/", async context =>
         {
@@ -56,7 +57,7 @@ internal static class StatusEndpoints
     ];
 
     private static async Task<StatusView> ReadAsync(
-        InstanceView instance, IEngine engine, CanaryReport canaries, CancellationToken cancellation)
+        InstanceView instance, IEngine engine, CanaryReport canaries, List<RefusalView> refusals, CancellationToken cancellation)
     {
         var status = await engine.ReadStatusAsync(cancellation);
         StatusView view = new(status.Health, status.Summary, status.MayHostStop, instance)
@@ -64,6 +65,7 @@ internal static class StatusEndpoints
             DataCenter = status.DataCenter,
             Hosts = status.Hosts,
             Embedded = status.Disk,
+            Refusals = refusals,
         };
         return new StatusFindings(status.WriteProblem, status.Warnings, canaries).AddTo(view);
     }
@@ -83,6 +85,9 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
     /// <summary>What can lose sessions or undo logouts, checks that could not run, and failing canaries.</summary>
     /// <remarks>A server of an older version sends none.</remarks>
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
+
+    /// <summary>What this instance has refused lately, the latest first. A server of an older version sends none.</summary>
+    public IReadOnlyList<RefusalView> Refusals { get; init => field = value ?? []; } = [];
 }
 
 /// <param name="Address">Where it serves sessions.</param>

@@ -118,6 +118,18 @@ internal static class StatusCommand
             console.WriteLine();
             console.WriteLine($"warning: {warning}", new Style(Color.Yellow));
         }
+
+        foreach (var refusal in status.Refusals)
+        {
+            var count = refusal.Count == 1 ? "1 request" : Invariant($"{refusal.Count} requests");
+            console.WriteLine();
+            console.WriteLine(
+                $"refused: {count}, the last at {Time(refusal.Last)} from {refusal.LastClient}",
+                new Style(Color.Yellow)
+            );
+            console.WriteLine($"cause:   {refusal.Cause}");
+            console.WriteLine($"remedy:  {refusal.Remedy}");
+        }
     }
 
     private static string Size(long bytes) =>

@@ -14,7 +14,7 @@ internal static class TokenCommand
         Argument<string> name = new("NAME") { Description = "The name of the caller, such as the application's." };
         Option<string> rights = new("--rights")
         {
-            Description = "read, write and delete, with commas between.",
+            Description = "read, write, delete, list and flush, with commas between.",
             HelpName = "RIGHTS",
             Required = true,
         };

@@ -40,6 +40,12 @@ internal sealed record LoadedConfiguration(
             var value = setting.Show(Options);
             var shown = value is null ? "" : setting.IsSecret ? " \"********\"" : $" {value}";
             yield return ($"{Indent(setting.Path)}:{shown}", $"  # {(value is null ? "not set" : SourceOf(setting.Path).Place)}");
+            if (!SourceOf(setting.Path).IsExplicit && ConfigurationRules.DescribeRedisDefault(setting.Path, Options) is { } other)
+            {
+                var margin = new string(' ', 2 * setting.Sections.Count());
+                yield return (margin, $"# Redis clients: {other}.");
+                yield return (margin, $"# In a file, the line of {setting.Key} holds for them too.");
+            }
         }
 
         static string Indent(string path) => new string(' ', 2 * path.Count(letter => letter == '.')) + path[(path.LastIndexOf('.') + 1)..];

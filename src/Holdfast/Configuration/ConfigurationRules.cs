@@ -39,6 +39,16 @@ internal static class ConfigurationRules
         }
     }
 
+    /// <summary>What holds for Redis clients while a setting is not set; null if that is the same as for HTTP.</summary>
+    public static string? DescribeRedisDefault(string path, HoldfastOptions options) => path switch
+    {
+        "limits.max_value_bytes" => $"{options.Redis.MaxValueBytes / 1024 / 1024}MiB",
+        "limits.max_ttl" => "any life",
+        "default_ttl" when options.Redis.DefaultTtl is null && options.Storage.Engine == StorageEngine.Embedded =>
+            "no expiry, unless version 0.2 or older made the store",
+        _ => null,
+    };
+
     /// <summary>Returns an error for each broken rule, with the settings of that rule. The loader reports it at the first one that was set.</summary>
     /// <param name="unread">The secrets that are set, but whose files were not read.</param>
     public static IEnumerable<(string[] Paths, string Message)> Check(HoldfastOptions options, IReadOnlyList<string> unread)

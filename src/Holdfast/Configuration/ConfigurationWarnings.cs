@@ -25,6 +25,11 @@ internal static class ConfigurationWarnings
             unused.Add(("storage.embedded", "sessions are in Cassandra: remove it"));
         }
 
+        if (options.Storage.Engine == StorageEngine.Cassandra && options.ListingKeyFile is not null)
+        {
+            unused.Add(("listing.key_file", "Holdfast cannot list the keys of Kask's table on Cassandra: remove it"));
+        }
+
         if (options.Redis.ListenPort is null)
         {
             unused.Add(("redis", "redis.listen_port is not set: set it to serve Redis clients"));

@@ -16,8 +16,8 @@ namespace Holdfast.Hosting;
 /// would use up the files that this process may open, and .NET ends a process that can open no file.
 /// </remarks>
 /// <param name="limits">May be lowered until the listener is bound.</param>
-/// <param name="counted">Where refusals are counted; null for nowhere.</param>
-internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, Func<Limits?> counted)
+/// <param name="counted">Where refusals are counted and reported; null for nowhere.</param>
+internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, Func<SessionService?> counted)
 {
     private readonly Dictionary<IPAddress, int> _clients = [];
     private int _open;
@@ -80,7 +80,7 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
         {
             if (_open >= limits.MaxConnections)
             {
-                counted()?.Connections.CountRefusal();
+                Refuse(client, all => all.Connections);
                 return false;
             }
 
@@ -89,7 +89,7 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
                 var count = _clients.GetValueOrDefault(client);
                 if (count >= limits.MaxConnectionsPerClient)
                 {
-                    counted()?.ConnectionsPerClient.CountRefusal();
+                    Refuse(client, all => all.ConnectionsPerClient);
                     return false;
                 }
 
@@ -98,6 +98,16 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
 
             _open++;
             return true;
+        }
+    }
+
+    private void Refuse(IPAddress? client, Func<Limits, Limit> choose)
+    {
+        if (counted() is { } sessions)
+        {
+            var limit = choose(sessions.Limits);
+            limit.CountRefusal();
+            sessions.Refusals.Report(limit.Refusal, Refusals.NameOf(client));
         }
     }
 

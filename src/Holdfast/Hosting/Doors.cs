@@ -30,7 +30,7 @@ internal sealed class Doors
     {
         Metrics = new RequestMetrics(meters);
         SessionService service = new(options, store as IEntryStore ?? new PlainEntryStore(store, time), meters, time, logger);
-        Limits = service.Limits;
+        Sessions = service;
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
         RedisServer redis = new(service, new CommandMetrics(meters));
         CommandRunner commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
@@ -39,7 +39,7 @@ internal sealed class Doors
 
     public RequestMetrics Metrics { get; }
 
-    public Limits Limits { get; }
+    public SessionService Sessions { get; }
 
     public SessionEndpoint Http { get; }
 

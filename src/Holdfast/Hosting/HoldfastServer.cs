@@ -104,8 +104,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         Doors doors = new(_options, _store, _access, _health, meters, _time, _logger);
         var hosts = _engine.GetFeature<IHosts>();
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
-        HttpRouter router = new(_options, doors.Http, Operators(), Actions(history, doors.Metrics), _kestrel.IsAdmin, _logger);
-        _kestrel.Limits = doors.Limits;
+        HttpRouter router = new(_options, doors.Http, Operators(), Actions(history, doors), _kestrel.IsAdmin, _logger);
+        _kestrel.Sessions = doors.Sessions;
         _kestrel.ServeRedis(doors.Redis);
         _gate.Open(router.HandleAsync);
         _logger.Serving($"{Address}{_options.Service.BaseUri.TrimStart('/')}", string.Join(' ', new[] { Address, AdminAddress, RedisAddress }.OfType<Uri>()));
@@ -226,16 +226,17 @@ internal sealed class HoldfastServer : IAsyncDisposable
     }
 
     /// <summary>The endpoints of the admin listener, each behind the guard.</summary>
-    private IEnumerable<AdminEndpoint> Actions(StatusHistory history, RequestMetrics metrics)
+    private IEnumerable<AdminEndpoint> Actions(StatusHistory history, Doors doors)
     {
         var status = StatusEndpoints.Create(
             _engine,
             () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current),
             history,
             _events,
-            () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, metrics.ReadCounts()),
+            () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, doors.Metrics.ReadCounts()),
             _depooling,
             () => _canary?.Report() ?? CanaryReport.None,
+            doors.Sessions.Refusals,
             _time,
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);

@@ -44,7 +44,7 @@ internal sealed class KestrelConfiguration
         _options = options;
         _runsInline = runsInline;
         _adminConnections = new ConnectionLimits(s_adminLimits, time, () => null);
-        _mainConnections = new ConnectionLimits(options.Limits, time, () => Limits);
+        _mainConnections = new ConnectionLimits(options.Limits, time, () => Sessions);
 
         // Some proxies do not end a line at a bare line feed. Such a proxy would see other headers than Kestrel.
         AppContext.SetSwitch("Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators", true);
@@ -55,7 +55,7 @@ internal sealed class KestrelConfiguration
     }
 
     /// <summary>Counts the connections that the main listener refuses; null until the metrics have started.</summary>
-    public Limits? Limits { get; set; }
+    public SessionService? Sessions { get; set; }
 
     /// <summary>Of the main listener; null without TLS.</summary>
     public ServerCertificate? Certificate { get; }

@@ -9,7 +9,13 @@ namespace Holdfast.Http;
 
 /// <summary>Finds the reason to refuse a request for a session, before the storage is asked.</summary>
 /// <param name="access">Null to let everybody do everything.</param>
-internal sealed class RequestChecks(ServiceOptions options, Limits limits, AccessControl? access, ILogger logger)
+internal sealed class RequestChecks(
+    ServiceOptions options,
+    Limits limits,
+    Refusals refusals,
+    AccessControl? access,
+    ILogger logger
+)
 {
     /// <summary>Returns <see cref="Operation.None"/> for a method that sessions do not have.</summary>
     public static Operation OperationOf(HttpRequest request)
@@ -52,10 +58,11 @@ internal sealed class RequestChecks(ServiceOptions options, Limits limits, Acces
         var caller = access?.Find(context);
         if (access is not null && caller is null)
         {
+            Report(context, Refusal.NotLoggedIn);
             return ProblemDetails.NotAuthorized;
         }
 
-        if (FindPathProblem(path) is { } problem)
+        if (FindPathProblem(context, path) is { } problem)
         {
             return problem;
         }
@@ -76,19 +83,33 @@ internal sealed class RequestChecks(ServiceOptions options, Limits limits, Acces
             );
             if (missing != Rights.None)
             {
+                Report(context, Refusal.Forbidden(caller, missing));
                 return ProblemDetails.MissingRight(missing);
             }
         }
 
-        return operation != Operation.Delete && TtlHeader.Parse(headers, limits, out life) is { } error
-            ? ProblemDetails.BadRequestFor(error)
-            : null;
+        if (operation == Operation.Delete || TtlHeader.Parse(headers, limits, out life, out var isBeyondLimit) is not { } error)
+        {
+            return null;
+        }
+
+        if (isBeyondLimit)
+        {
+            Report(context, limits.LifeSeconds.Refusal);
+        }
+
+        return ProblemDetails.BadRequestFor(error);
     }
+
+    /// <summary>Tells the operator of a refusal for a limit or a right.</summary>
+    public void Report(HttpContext context, Refusal refusal) =>
+        refusals.Report(refusal, Refusals.NameOf(context.Connection.RemoteIpAddress));
 
     public ProblemDetails? FindBodyProblem(HttpContext context, in RequestBody body)
     {
         if (body.Refusal is { } refusal)
         {
+            Report(context, (refusal == ProblemDetails.TooLarge ? limits.ValueBytes : limits.BufferedBytes).Refusal);
             CloseAfterAnswer(context);
             return refusal;
         }
@@ -119,7 +140,7 @@ internal sealed class RequestChecks(ServiceOptions options, Limits limits, Acces
         context.Response.Headers.Connection = HeaderValues.Close;
     }
 
-    private ProblemDetails? FindPathProblem(in RequestPath path)
+    private ProblemDetails? FindPathProblem(HttpContext context, in RequestPath path)
     {
         if (path.IsMalformed)
         {
@@ -138,8 +159,12 @@ internal sealed class RequestChecks(ServiceOptions options, Limits limits, Acces
         }
 
         var limit = limits.KeyBytes;
-        return limit.Refuses(key.Length)
-            ? ProblemDetails.BadRequestFor($"the key has {key.Length} bytes and exceeds {limit.Setting} {limit.Most}")
-            : null;
+        if (!limit.Refuses(key.Length))
+        {
+            return null;
+        }
+
+        Report(context, limit.Refusal);
+        return ProblemDetails.BadRequestFor($"the key has {key.Length} bytes and exceeds {limit.Setting} {limit.Most}");
     }
 }

@@ -19,7 +19,7 @@ internal sealed class SessionEndpoint(
 {
     private static readonly Func<object, string> s_requestId = context => RequestIds.Of(((HttpContext)context).Request);
 
-    private readonly RequestChecks _checks = new(options, sessions.Limits, access, logger);
+    private readonly RequestChecks _checks = new(options, sessions.Limits, sessions.Refusals, access, logger);
     private readonly RequestTracing _spans = new(options.BaseUri);
     private readonly Limits _limits = sessions.Limits;
 
@@ -101,6 +101,7 @@ internal sealed class SessionEndpoint(
             if (status == StatusCodes.Status413PayloadTooLarge)
             {
                 _limits.ValueBytes.CountRefusal();
+                _checks.Report(context, _limits.ValueBytes.Refusal);
             }
 
             logger.BodyUnreadable(status, RequestIds.Of(request));
@@ -180,6 +181,7 @@ internal sealed class SessionEndpoint(
         var hasBody = context.Request.Method != HttpMethods.Head;
         if (hasBody && !_limits.Buffers.TryCover(ref unsentBytes, value.Length))
         {
+            _checks.Report(context, _limits.BufferedBytes.Refusal);
             return WriteProblem(context, path, ProblemDetails.For(Outcome.Busy));
         }
 

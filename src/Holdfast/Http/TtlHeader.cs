@@ -10,9 +10,10 @@ internal static class TtlHeader
 {
     /// <summary>Returns the error if the header is malformed, is given twice, or is beyond the limit.</summary>
     /// <param name="life">Null if the request has no such header.</param>
-    public static string? Parse(IHeaderDictionary headers, Limits limits, out SessionTtl? life)
+    public static string? Parse(IHeaderDictionary headers, Limits limits, out SessionTtl? life, out bool isBeyondLimit)
     {
         life = null;
+        isBeyondLimit = false;
         if (!headers.TryGetValue(HeaderValues.Ttl, out var header))
         {
             return null;
@@ -37,6 +38,7 @@ internal static class TtlHeader
             return null;
         }
 
+        isBeyondLimit = true;
         var limit = limits.LifeSeconds;
         if (seconds == 0)
         {

@@ -13,9 +13,7 @@ internal sealed class Refusals
     /// <summary>Causes name callers, and an access file can have many.</summary>
     private const int CausesMax = 1024;
 
-    private static readonly TimeSpan s_logInterval = TimeSpan.FromMinutes(1);
-
-    private readonly Dictionary<Refusal, (RefusalReport Report, long LoggedAt)> _seen = [];
+    private readonly Dictionary<Refusal, (RefusalReport Report, OnceAMinute Log)> _seen = [];
     private readonly Counter<long> _counter;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -63,9 +61,10 @@ internal sealed class Refusals
                 _seen.Remove(_seen.MinBy(other => other.Value.Report.Last).Key);
             }
 
-            isDue = !isKnown || _time.GetElapsedTime(seen.LoggedAt) >= s_logInterval;
+            var log = isKnown ? seen.Log : new OnceAMinute(_time);
+            isDue = log.TryTake();
             RefusalReport report = new(refusal, (seen.Report?.Count ?? 0) + 1, _time.GetUtcNow(), client);
-            _seen[refusal] = (report, isDue ? _time.GetTimestamp() : seen.LoggedAt);
+            _seen[refusal] = (report, log);
         }
 
         if (isDue)

@@ -36,6 +36,9 @@ internal sealed class SessionService(
 
     public DefaultLife DefaultLife { get; } = new(options.Redis.DefaultTtl, options.Service.DefaultTtl, store, logger);
 
+    /// <summary>For the warning that a list leaves out keys, which each of its pages would give.</summary>
+    public OnceAMinute UnlistedWarning { get; } = new(time);
+
     public KeyTurns Turns { get; } = new();
 
     public Watches Watches { get; } = new();

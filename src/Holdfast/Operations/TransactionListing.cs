@@ -36,7 +36,7 @@ internal static class TransactionListing
             ? new KeyPage(WriteResult.Ok, [])
             : await ListingOf(service).ListAsync(database, cursor, count, CancellationToken.None);
         ThrowIfFailed(service, page.Result);
-        if (page.Unlisted > 0)
+        if (page.Unlisted > 0 && service.UnlistedWarning.TryTake())
         {
             service.Logger.KeysUnlisted();
         }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Cluster;
 using Holdfast.Testing.Incidents.Plans;
@@ -32,6 +33,22 @@ public sealed class StatusPageTests
         await using HoldfastProcess holdfast = await HoldfastProcess.StartAsync(folder.Combine("data"));
 
         await UntilShownAsync(holdfast, @"Takes writes\. [\d.]+ [GM]iB of [\d.]+ GiB free\. Last backup: never");
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task It_shows_a_refusal()
+    {
+        ForeignProgram.SkipUnlessInstalled(Browser);
+        using TemporaryFolder folder = new();
+        string access = folder.Write("access", $"wiki sha256:{Convert.ToHexStringLower(SHA256.HashData("token"u8))} read *");
+        await using HoldfastProcess holdfast = await HoldfastProcess.StartAsync(
+            folder.Combine("data"), environment: [("HOLDFAST__REDIS__LISTEN_PORT", "0"), ("HOLDFAST__ACCESS__FILE", access)]);
+        await using RedisSocket redis = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        await redis.AskAsync("AUTH", "token");
+        await redis.AskAsync("DEL", "k");
+
+        await UntilShownAsync(holdfast, @"1 refused, the last from 127\.0\.0\.1: the caller wiki may not delete", "Check the rights");
     }
 
     private static Task UntilShownAsync(HoldfastProcess holdfast, params string[] patterns) => Eventually.TrueAsync(

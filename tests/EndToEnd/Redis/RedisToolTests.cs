@@ -11,7 +11,7 @@ public sealed class RedisToolTests : IAsyncLifetime
     private const string Cli = "/usr/bin/redis-cli";
 
     private readonly TemporaryFolder _folder = new();
-    private readonly HttpClient _http = new() { Timeout = Eventually.Limit };
+    private readonly HttpClient _http = new();
     private HoldfastProcess _store = null!;
 
     private string Port => _store.Redis!.Port.ToString(CultureInfo.InvariantCulture);

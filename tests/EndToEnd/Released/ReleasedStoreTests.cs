@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Holdfast.Embedded;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -77,6 +79,76 @@ public sealed class ReleasedStoreTests : IDisposable
 
         Assert.InRange((DateTimeOffset)status["embedded"]!["lastBackup"]!, s_written, s_written.AddMinutes(1));
     }
+
+    [Theory]
+    [InlineData("format-1-data")]
+    [InlineData("format-1-backup")]
+    [InlineData("format-2-data")]
+    [InlineData("format-2-backup")]
+    public async Task A_write_without_a_time_keeps_its_life_and_the_format_stays_until_an_entry_needs_more(string store)
+    {
+        await InstallAsync(store);
+        await using HoldfastProcess server = await StartAsync();
+        await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
+
+        await redis.AskAsync("SET", "text", "v");
+        await redis.AskAsync("HMSET", "fields", "absexp", "-1", "sldexp", "-1", "data", "v");
+        Assert.InRange(NumberIn(await redis.AskAsync("TTL", "text")), 80_000, 86_400);
+        Assert.InRange(NumberIn(await redis.AskAsync("TTL", "fields")), 80_000, 86_400);
+        Assert.EndsWith("format 2\n", File.ReadAllText(Path.Combine(Data, "FORMAT")), StringComparison.Ordinal);
+
+        await redis.AskAsync("RPUSH", "key-ring", "v");
+        Assert.Equal(":-1\r\n", await redis.AskAsync("TTL", "key-ring"));
+        Assert.EndsWith("format 3\n", File.ReadAllText(Path.Combine(Data, "FORMAT")), StringComparison.Ordinal);
+        await Eventually.TrueAsync(
+            () => server.Output.Contains("has format 3", StringComparison.Ordinal),
+            "the new format in the log"
+        );
+        Assert.Equal(1, Regex.Count(server.Output, "without a time. It expires after 86400 s"));
+    }
+
+    [Fact]
+    public async Task Old_entries_are_counted_and_flushed_and_those_of_the_service_are_not()
+    {
+        await InstallAsync("format-2-data");
+        await using HoldfastProcess server = await HoldfastProcess.StartAsync(
+            Data,
+            environment:
+            [
+                ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
+                ("HOLDFAST__SESSION_LOSS__SENTINEL_INTERVAL", "1s"),
+                HoldfastProcess.LongDeadline,
+            ]
+        );
+        await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
+        Assert.Equal("+hash\r\n", await redis.AskAsync("TYPE", "aspnetcore"));
+        Assert.StartsWith("*6\r\n", await redis.AskAsync("HGETALL", "aspnetcore"), StringComparison.Ordinal);
+        await redis.AskAsync("DEL", "one-day"); // whether it lives depends on the date
+        await Eventually.TrueAsync(async () => await SentinelReadsAsync("found") > 0, "a sentinel");
+
+        Assert.Equal(":26\r\n", await redis.AskAsync("DBSIZE"));
+        Assert.Equal("+OK\r\n", await redis.AskAsync("FLUSHDB"));
+
+        Assert.Equal(":0\r\n", await redis.AskAsync("DBSIZE"));
+        Assert.Null(await GetTextAsync(server, "first-0"));
+        Assert.Contains(
+            "lastBackup\": \"2026",
+            await _http.GetStringAsync(new Uri(server.Admin, "admin/status")),
+            StringComparison.Ordinal
+        );
+        Assert.EndsWith("format 2\n", File.ReadAllText(Path.Combine(Data, "FORMAT")), StringComparison.Ordinal);
+        long before = await SentinelReadsAsync("found");
+        await Eventually.TrueAsync(async () => await SentinelReadsAsync("found") > before + 2, "more reads of sentinels");
+        Assert.Equal(0, await SentinelReadsAsync("missing"));
+
+        async Task<long> SentinelReadsAsync(string result)
+        {
+            string metrics = await _http.GetStringAsync(new Uri(server.Admin, "metrics"));
+            return NumberIn(Regex.Match(metrics, $"sentinel_reads_total{{result=\"{result}\"}} \\d+").Value);
+        }
+    }
+
+    private static long NumberIn(string text) => long.Parse(Regex.Match(text, @"-?\d+").Value, CultureInfo.InvariantCulture);
 
     private async Task InstallAsync(string store)
     {

@@ -16,22 +16,24 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
     private static readonly TimeSpan s_shortestReuse = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_longestReuse = TimeSpan.FromMinutes(1);
 
-    private readonly Task<Counted>?[] _latest = new Task<Counted>?[Databases.Count];
+    private readonly Task<KeyCount>?[] _latest = new Task<KeyCount>?[Databases.Count];
+
+    /// <summary>For each database, the timestamp from which its latest count is too old.</summary>
+    private readonly long[] _staleFrom = new long[Databases.Count];
 
     /// <summary>Callers that come during a count share it.</summary>
-    public async Task<KeyCount> ReadAsync(int database)
+    public Task<KeyCount> ReadAsync(int database)
     {
-        Task<Counted>? counting;
         lock (_latest)
         {
-            counting = _latest[database];
-            if (counting is null || (counting.IsCompleted && !IsReusable(counting)))
+            var latest = _latest[database];
+            if (latest is null || (latest.IsCompleted && time.GetTimestamp() >= _staleFrom[database]))
             {
-                _latest[database] = counting = CountAsync(database);
+                _latest[database] = latest = CountAsync(database);
             }
-        }
 
-        return (await counting).Count;
+            return latest;
+        }
     }
 
     private static TimeSpan ReuseFor(KeyCount count, TimeSpan took) =>
@@ -39,15 +41,12 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
             ? TimeSpan.FromTicks(Math.Clamp(took.Ticks * RestFactor, s_shortestReuse.Ticks, s_longestReuse.Ticks))
             : TimeSpan.Zero;
 
-    private bool IsReusable(Task<Counted> counted) =>
-        counted.IsCompletedSuccessfully && time.GetElapsedTime(counted.Result.At) < counted.Result.Reuse;
-
-    private async Task<Counted> CountAsync(int database)
+    private async Task<KeyCount> CountAsync(int database)
     {
         var started = time.GetTimestamp();
         var count = await listing.CountAsync(database, CancellationToken.None);
-        return new Counted(count, time.GetTimestamp(), ReuseFor(count, time.GetElapsedTime(started)));
+        var reuse = ReuseFor(count, time.GetElapsedTime(started));
+        _staleFrom[database] = time.GetTimestamp() + (long)(reuse.TotalSeconds * time.TimestampFrequency);
+        return count;
     }
-
-    private sealed record Counted(KeyCount Count, long At, TimeSpan Reuse);
 }

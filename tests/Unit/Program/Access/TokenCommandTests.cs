@@ -25,6 +25,17 @@ public sealed class TokenCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task It_gives_the_rights_to_list_and_to_flush()
+    {
+        var (exitCode, output, _) = await HoldfastProcess.RunAsync(_folder.Path, ["token", "admin", "--rights", "list,flush"]);
+
+        Assert.Equal(0, exitCode);
+        var lines = output.TrimEnd().Split('\n');
+        var caller = AccessList.Parse(lines[1..], []).Find(AccessList.CredentialOf(Encoding.ASCII.GetBytes(lines[0])))!;
+        Assert.Equal(Rights.List | Rights.Flush, caller.Rights);
+    }
+
+    [Fact]
     public async Task With_a_file_it_adds_the_hash_and_prints_only_the_token()
     {
         var (exitCode, output, _) =

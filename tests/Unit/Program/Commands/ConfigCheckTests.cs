@@ -26,6 +26,9 @@ public sealed class ConfigCheckTests : IDisposable
     [InlineData("cassandra.tls: {ca: cert, cert: cert, key: absent}", "f.yaml:1: cassandra.tls.key: the file cannot be read")]
     [InlineData($"tls: {{cert: absent, key: {Credential}}}", "f.yaml:1: tls.cert: the file cannot be read")]
     [InlineData("storage.embedded.path: key", "this is a file")]
+    [InlineData("listing.key_file: absent", "f.yaml:1: listing.key_file: the file cannot be read")]
+    [InlineData("listing.key_file: /dev/null", "must have from 32 bytes")]
+    [InlineData("{listing.key_file: key, storage.embedded.path: .}", "lies in the data folder")]
     public async Task A_file_that_the_server_could_not_use_is_an_error(string yaml, string expected)
     {
         var (exitCode, output, error) = await CheckAsync(yaml);

@@ -64,6 +64,23 @@ public sealed class StatusCommandTests
         var status = JsonSerializer.Deserialize("""{"health": "healthy", "summary": "Well."}""", AdminJson.Default.StatusView);
 
         Assert.Empty(status!.Warnings);
+        Assert.Empty(status.Refusals);
+    }
+
+    [Fact]
+    public void A_refusal_has_its_count_client_cause_and_remedy_as_text()
+    {
+        RefusalView refusal = new("right", "the caller [red]wiki may not read this key", "Check it.", 12, s_longAgo, "10.0.1.7");
+
+        var lines = Write(new(StatusHealth.Healthy, "All sessions are served.", true, s_instance) { Refusals = [refusal] });
+
+        Assert.Equal(
+            [
+                "refused: 12 requests, the last at 2026-01-31 23:50Z from 10.0.1.7",
+                "cause:   the caller [red]wiki may not read this key",
+                "remedy:  Check it.",
+            ],
+            lines[^3..]);
     }
 
     private static string[] Write(StatusView status)

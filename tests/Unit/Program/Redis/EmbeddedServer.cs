@@ -30,8 +30,16 @@ internal sealed class EmbeddedServer : IAsyncDisposable
     public static async Task<EmbeddedServer> StartAsync(Action<HoldfastOptions>? change = null, TimeProvider? time = null)
     {
         EmbeddedServer server = new(change, time ?? TimeProvider.System);
-        await server.Server.StartAsync(CancellationToken.None);
-        return server;
+        try
+        {
+            await server.Server.StartAsync(CancellationToken.None);
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
     }
 
     public Task<RedisSocket> ConnectAsync() => RedisSocket.ConnectAsync(Server.RedisAddress!);
