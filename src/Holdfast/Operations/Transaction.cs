@@ -135,7 +135,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
         Done |= Operation.Delete;
         _flushed |= 1 << database;
         _needsCommit = true;
-        foreach (var slot in SlotsIn(database))
+        foreach (var slot in SlotsIn(database).Where(slot => slot.Current is not null)) // a watch of a missing key holds
         {
             Change(slot, null, ChangeKind.Delete);
         }

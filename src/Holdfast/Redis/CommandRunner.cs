@@ -47,7 +47,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
             client.Database = database;
             if (!hasRun)
             {
-                client.Pending.Spoil();
+                reply = TransactionCommands.NoteRefused(call, reply);
             }
         }
 

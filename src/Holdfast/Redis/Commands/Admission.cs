@@ -22,6 +22,11 @@ internal static class Admission
             throw Errors.WrongArity(command);
         }
 
+        if (call.Arguments.Count > 1)
+        {
+            command.Subcommands?.Find(call);
+        }
+
         var operation = command.OperationOf?.Invoke(call.Arguments) ?? command.Operation;
         if (caller is not null)
         {

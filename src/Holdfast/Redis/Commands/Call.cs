@@ -51,9 +51,7 @@ internal sealed class Call
     public long IntegerAt(int index, long least = long.MinValue, string? error = null)
     {
         var number = Integers.Parse(Arguments[index].Span) ?? throw new CommandException(error ?? Errors.NotAnInteger);
-        return number >= least
-            ? number
-            : throw new CommandException(error ?? $"ERR value is out of range, value must between {least} and {long.MaxValue}");
+        return number >= least ? number : throw new CommandException(error ?? Errors.OutOfRange(least, long.MaxValue));
     }
 
     /// <summary>Reads an entry that must be of one kind. Returns null for a missing key.</summary>

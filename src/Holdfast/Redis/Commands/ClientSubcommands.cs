@@ -76,6 +76,6 @@ internal static class ClientSubcommands
             Invariant($"user={caller?.Name ?? "default"} resp={(client.IsResp3 ? 3 : 2)}"),
             $"lib-name={client.LibraryName} lib-ver={client.LibraryVersion}",
         ];
-        return Reply.String($"{string.Join(' ', fields)}\n");
+        return Reply.Verbatim($"{string.Join(' ', fields)}\n");
     }
 }

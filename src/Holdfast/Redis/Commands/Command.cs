@@ -24,6 +24,13 @@ internal sealed record Command(
     public Command(string name, int arity, Keys keys, Operation operation, Func<Call, Reply> run, Traits traits = Traits.None)
         : this(name, arity, keys, operation, call => new ValueTask<Reply>(run(call)), traits) { }
 
+    /// <summary>For a command whose first argument says what it does, and that has no keys.</summary>
+    public Command(string name, Subcommands subcommands, Traits traits = Traits.None)
+        : this(name, -2, Keys.None, Operation.None, subcommands.RunAsync, traits) => Subcommands = subcommands;
+
+    /// <summary>Their names and arities are checked before the command is queued, as its own.</summary>
+    public Subcommands? Subcommands { get; init; }
+
     /// <summary>For a command whose arguments decide what it does. <see cref="Operation"/> is then the usual case.</summary>
     public Func<Arguments, Operation>? OperationOf { get; init; }
 

@@ -8,19 +8,21 @@ internal static class CommandDescriptions
 {
     private const Operation Changes = Operation.Write | Operation.Delete | Operation.Renew | Operation.Flush;
 
-    private static readonly Subcommands s_subcommands = new(
-        [
-            new("COUNT", 2, _ => Reply.Integer(CommandTable.All.Count)),
-            new("INFO", -2, Info),
-            new("LIST", -2, List),
-            new("DOCS", -2, Docs),
-            new("GETKEYS", -3, GetKeys),
-        ],
-        "GETKEYSANDFLAGS",
-        "Use COMMAND GETKEYS."
-    );
+    public static Subcommands Subcommands { get; } =
+        new(
+            [
+                new("COUNT", 2, _ => Reply.Integer(CommandTable.All.Count)),
+                new("INFO", -2, Info),
+                new("LIST", -2, List),
+                new("DOCS", -2, Docs),
+                new("GETKEYS", -4, GetKeys),
+            ],
+            "GETKEYSANDFLAGS",
+            "Use COMMAND GETKEYS."
+        );
 
-    public static Reply Answer(Call call) => call.Arguments.Count == 1 ? Info(call) : s_subcommands.Run(call);
+    public static ValueTask<Reply> AnswerAsync(Call call) =>
+        call.Arguments.Count == 1 ? new(Info(call)) : Subcommands.RunAsync(call);
 
     /// <summary>The commands that the arguments name, or else all. Null stands for an unknown name.</summary>
     private static IEnumerable<Command?> NamedBy(Call call) =>

@@ -25,9 +25,15 @@ internal static class DatabaseCommands
     ];
 
     public static int DatabaseAt(Call call, int index) =>
-        call.IntegerAt(index) is >= 0 and < Databases.Count and var database
-            ? (int)database
-            : throw new CommandException("ERR DB index is out of range", refusal: s_noSuchDatabase);
+        call.IntegerAt(index) switch
+        {
+            >= 0 and < Databases.Count and var database => (int)database,
+            >= int.MinValue and <= int.MaxValue => throw new CommandException(
+                "ERR DB index is out of range",
+                refusal: s_noSuchDatabase
+            ),
+            _ => throw new CommandException(Errors.OutOfRange(int.MinValue, int.MaxValue), refusal: s_noSuchDatabase),
+        };
 
     /// <summary>phpredis ignores this error, and goes on in the database that it had.</summary>
     private static readonly Refusal s_noSuchDatabase = new(

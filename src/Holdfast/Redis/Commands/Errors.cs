@@ -8,6 +8,8 @@ internal static class Errors
 {
     public const string NotAnInteger = "ERR value is not an integer or out of range";
 
+    public static string OutOfRange(long least, long most) => $"ERR value is out of range, value must between {least} and {most}";
+
     public static CommandException Syntax() => new("ERR syntax error");
 
     public static CommandException WrongKind() => new("WRONGTYPE Operation against a key holding the wrong kind of value");

@@ -14,10 +14,20 @@ internal record struct ScanOptions(ReadOnlyMemory<byte>? Pattern, long Count, st
     /// <summary>A pattern is tried at each byte of each name, so its length bounds the work.</summary>
     private const int LongestPattern = 4 * 1024;
 
-    public static long CursorAt(Call call, int index) =>
-        ulong.TryParse(call.Arguments[index].Span, NumberStyles.None, CultureInfo.InvariantCulture, out var cursor)
-            ? long.CreateSaturating(cursor)
+    /// <summary>As Redis reads it: an empty one, which clients send for a null, is 0, and one below 0 wraps around.</summary>
+    public static long CursorAt(Call call, int index)
+    {
+        var text = call.Arguments[index].Span;
+        if (text.IsEmpty)
+        {
+            return 0;
+        }
+
+        var digits = text[0] is (byte)'-' or (byte)'+' ? text[1..] : text;
+        return ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var cursor)
+            ? long.CreateSaturating(text[0] == '-' ? unchecked(0 - cursor) : cursor)
             : throw new CommandException("ERR invalid cursor");
+    }
 
     public static ReadOnlyMemory<byte> PatternAt(Call call, int index) =>
         call.Arguments[index].Length <= LongestPattern

@@ -11,6 +11,12 @@ internal static class ScriptCommands
 {
     private const int DigestLength = 40;
 
+    private static readonly Subcommands s_subcommands = new(
+        [new("LOAD", 3, LoadAsync), new("EXISTS", -3, Exist), new("FLUSH", -2, Flush), new("KILL", 2, Kill)],
+        "DEBUG",
+        "Debug scripts on a Redis."
+    );
+
     public static readonly Command[] Rows =
     [
         new(
@@ -45,7 +51,7 @@ internal static class ScriptCommands
             call => EvaluateAsync(call, byDigest: true, isReadOnly: true),
             Traits.NotInScripts
         ),
-        new("SCRIPT", -2, Keys.None, Operation.None, ScriptAsync, Traits.NotInScripts),
+        new("SCRIPT", s_subcommands, Traits.NotInScripts),
     ];
 
     private static async ValueTask<Reply> EvaluateAsync(Call call, bool byDigest, bool isReadOnly)
@@ -73,26 +79,24 @@ internal static class ScriptCommands
     private static Script? Find(Call call, ReadOnlyMemory<byte> digest) =>
         digest.Length == DigestLength ? call.Server.Scripts.Find(Encoding.Latin1.GetString(digest.Span)) : null;
 
-    private static async ValueTask<Reply> ScriptAsync(Call call)
+    private static async ValueTask<Reply> LoadAsync(Call call) =>
+        Reply.String((await ScriptLoader.LoadAsync(call, call.Arguments[2])).Digest);
+
+    private static Reply Exist(Call call) =>
+        Reply.Array([.. call.Arguments.From(2).Select(digest => Reply.Integer(Find(call, digest) is not null))]);
+
+    private static Reply Flush(Call call)
     {
         var arguments = call.Arguments;
-        switch (arguments.WordAt(1))
+        if (arguments.Count > 3 || (arguments.Count == 3 && arguments.WordAt(2) is not ("SYNC" or "ASYNC")))
         {
-            case "LOAD" when arguments.Count == 3:
-                return Reply.String((await ScriptLoader.LoadAsync(call, arguments[2])).Digest);
-            case "EXISTS" when arguments.Count > 2:
-                return Reply.Array([.. arguments.From(2).Select(digest => Reply.Integer(Find(call, digest) is not null))]);
-            case "FLUSH" when arguments.Count == 2 || (arguments.Count == 3 && arguments.WordAt(2) is "SYNC" or "ASYNC"):
-                call.Server.Scripts.Clear();
-                return Reply.Ok;
-            case "FLUSH":
-                throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
-            case "KILL" when arguments.Count == 2: // a script ends by itself at its limit, and blocks nobody until then
-                throw new CommandException("NOTBUSY No scripts in execution right now.");
-            case "LOAD" or "EXISTS" or "KILL":
-                throw Errors.WrongArity(call.Command!, arguments.WordAt(1).ToLowerInvariant());
-            default:
-                throw Errors.NotOffered("SCRIPT has only LOAD, EXISTS, FLUSH and KILL", "Debug scripts on a Redis.");
+            throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         }
+
+        call.Server.Scripts.Clear();
+        return Reply.Ok;
     }
+
+    /// <summary>A script ends by itself at its limit, and blocks nobody until then.</summary>
+    private static Reply Kill(Call call) => throw new CommandException("NOTBUSY No scripts in execution right now.");
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
@@ -19,7 +20,7 @@ internal static class ServerCommands
     );
 
     private static readonly Subcommands s_slowLog = new(
-        [new("GET", -2, _ => Reply.Array()), new("LEN", 2, _ => Reply.Integer(0)), new("RESET", 2, _ => Reply.Ok)],
+        [new("GET", -2, GetSlowLog), new("LEN", 2, _ => Reply.Integer(0)), new("RESET", 2, _ => Reply.Ok)],
         ""
     );
 
@@ -39,13 +40,16 @@ internal static class ServerCommands
     public static readonly Command[] Rows =
     [
         new("INFO", -1, Keys.None, Operation.None, ServerInfo.AnswerAsync, Traits.Plain),
-        new("COMMAND", -1, Keys.None, Operation.None, CommandDescriptions.Answer, Traits.Plain),
+        new("COMMAND", -1, Keys.None, Operation.None, CommandDescriptions.AnswerAsync, Traits.Plain)
+        {
+            Subcommands = CommandDescriptions.Subcommands,
+        },
         new("ROLE", 1, Keys.None, Operation.None, Role, Admin),
         new("TIME", 1, Keys.None, Operation.None, Time, Traits.Plain),
-        new("CONFIG", -2, Keys.None, Operation.None, s_config.Run, Admin),
-        new("SLOWLOG", -2, Keys.None, Operation.None, s_slowLog.Run, Traits.Plain),
-        new("LATENCY", -2, Keys.None, Operation.None, s_latency.Run, Admin),
-        new("MODULE", -2, Keys.None, Operation.None, s_modules.Run, Admin),
+        new("CONFIG", s_config, Admin),
+        new("SLOWLOG", s_slowLog, Traits.Plain),
+        new("LATENCY", s_latency, Admin),
+        new("MODULE", s_modules, Admin),
         new("CLUSTER", -2, Keys.None, Operation.None, NoCluster, Traits.Plain),
         new("READONLY", 1, Keys.None, Operation.None, NoCluster, Traits.Plain),
         new("READWRITE", 1, Keys.None, Operation.None, NoCluster, Traits.Plain),
@@ -58,6 +62,22 @@ internal static class ServerCommands
         var ticks = (call.Server.Sessions.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks;
         var (seconds, rest) = long.DivRem(ticks, TimeSpan.TicksPerSecond);
         return Reply.Array(Reply.String(Text(seconds)), Reply.String(Text(rest / TimeSpan.TicksPerMicrosecond)));
+    }
+
+    private static Reply GetSlowLog(Call call)
+    {
+        if (call.Arguments.Count > 3)
+        {
+            var name = UnknownCommands.Printable(call.Arguments[1].Span);
+            throw new CommandException($"ERR unknown subcommand or wrong number of arguments for '{name}'. Try SLOWLOG HELP.");
+        }
+
+        if (call.Arguments.Count == 3)
+        {
+            call.IntegerAt(2, least: -1, "ERR count should be greater than or equal to -1");
+        }
+
+        return Reply.Array();
     }
 
     private static Reply NoCluster(Call call) => throw new CommandException("ERR This instance has cluster support disabled");
@@ -82,8 +102,18 @@ internal static class ServerCommands
         };
         var patterns = Enumerable.Range(2, call.Arguments.Count - 2).Select(index => NamePattern.At(call, index)).ToList();
         var found = settings.Where(setting => patterns.Exists(pattern => pattern.Matches(setting.Key)));
-        return Reply.Map([.. found.SelectMany(setting => new[] { Reply.String(setting.Key), Reply.String(setting.Value) })]);
+        return Reply.Map([
+            .. found.SelectMany(setting => new[] { SpelledAsAsked(call, setting.Key), Reply.String(setting.Value) }),
+        ]);
     }
+
+    /// <summary>A client looks up the reply by the name that it has sent.</summary>
+    private static Reply SpelledAsAsked(Call call, string name) =>
+        call
+            .Arguments.From(2)
+            .Where(asked => Ascii.EqualsIgnoreCase(asked.Span, name))
+            .Select(Reply.String)
+            .FirstOrDefault(Reply.String(name));
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

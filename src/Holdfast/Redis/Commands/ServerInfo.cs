@@ -44,7 +44,7 @@ internal static class ServerInfo
             Append(text, "Keyspace", await KeyspaceAsync(call.Server, keyspace));
         }
 
-        return Reply.String(text.ToString());
+        return Reply.Verbatim(text.ToString());
     }
 
     private static void Append(StringBuilder text, string section, IEnumerable<string> lines) =>

@@ -5,31 +5,39 @@ namespace Holdfast.Redis.Commands;
 
 /// <param name="Name">In capitals.</param>
 /// <param name="Arity">As <see cref="Command.Arity"/>, with both names.</param>
-internal sealed record Subcommand(string Name, int Arity, Func<Call, Reply> Run);
+internal sealed record Subcommand(string Name, int Arity, Func<Call, ValueTask<Reply>> RunAsync)
+{
+    /// <summary>For one that never waits.</summary>
+    public Subcommand(string name, int arity, Func<Call, Reply> run)
+        : this(name, arity, call => new ValueTask<Reply>(run(call))) { }
+}
 
 /// <summary>Runs a command whose first argument says what it does.</summary>
 /// <param name="notOffered">The other subcommands of Redis 7.0, with spaces between them. Each is a refusal.</param>
 /// <param name="remedy">For such a refusal.</param>
 internal sealed class Subcommands(Subcommand[] offered, string notOffered, string remedy = UnknownCommands.Elsewhere)
 {
-    public Reply Run(Call call)
+    public ValueTask<Reply> RunAsync(Call call) => Find(call).RunAsync(call);
+
+    /// <exception cref="CommandException">There is no such subcommand, or it takes another number of arguments.</exception>
+    public Subcommand Find(Call call)
     {
         var (command, count) = (call.Command!, call.Arguments.Count);
         var name = call.Arguments.WordAt(1);
         if (Array.Find(offered, row => row.Name == name) is { } found)
         {
             var fits = found.Arity >= 0 ? count == found.Arity : count >= -found.Arity;
-            return fits ? found.Run(call) : throw Errors.WrongArity(command, name.ToLowerInvariant());
+            return fits ? found : throw Errors.WrongArity(command, name.ToLowerInvariant());
         }
 
         if (name == "HELP")
         {
             var lines = offered.Select(row => row.Name).Prepend($"Holdfast has these subcommands of {command.Name}:");
-            return Reply.Array([.. lines.Select(Reply.Status)]);
+            return new(name, -2, _ => Reply.Array([.. lines.Select(Reply.Status)]));
         }
 
         var start = $"ERR unknown subcommand '{UnknownCommands.Printable(call.Arguments[1].Span)}'";
-        if (notOffered.Split(' ').Contains(name))
+        if (notOffered.Split(' ', StringSplitOptions.RemoveEmptyEntries).Contains(name))
         {
             Refusal refusal = new(RefusalKind.UnknownCommand, $"Holdfast has no {command.Name} {name}", remedy);
             throw new CommandException($"{start}: {refusal.Cause}", refusal: refusal);

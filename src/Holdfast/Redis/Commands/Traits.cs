@@ -19,4 +19,7 @@ internal enum Traits
 
     /// <summary>It runs alone in a pipeline even with one key, because it changes the connection or touches other keys.</summary>
     Alone = 32,
+
+    /// <summary>If it is refused, the transaction ends too. A client takes any reply to it for that end.</summary>
+    AbortsIfRefused = 64,
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
 
@@ -11,11 +12,25 @@ internal static class TransactionCommands
     public static readonly Command[] Rows =
     [
         new("MULTI", 1, Keys.None, Operation.None, Multi, Control),
-        new("EXEC", 1, Keys.None, Operation.None, ExecAsync, Control | Traits.EndsTransaction),
+        new("EXEC", 1, Keys.None, Operation.None, ExecAsync, Control | Traits.EndsTransaction | Traits.AbortsIfRefused),
         new("DISCARD", 1, Keys.None, Operation.None, Discard, Control | Traits.EndsTransaction),
         new("WATCH", -2, Keys.All, Operation.Read, WatchAsync, Control | Traits.Alone),
         new("UNWATCH", 1, Keys.None, Operation.None, Unwatch, Traits.NotInScripts),
     ];
+
+    /// <summary>Ends or spoils the transaction of a command that could neither run nor be queued. Returns the command's reply.</summary>
+    public static Reply NoteRefused(Call call, Reply error)
+    {
+        if (call.Command?.Has(Traits.AbortsIfRefused) is not true)
+        {
+            call.Client.Pending.Spoil();
+            return error;
+        }
+
+        call.Client.Pending.Clear();
+        var reason = error.Bytes.Span.StartsWith("ERR "u8) ? error.Bytes["ERR ".Length..] : error.Bytes;
+        return Reply.Error($"EXECABORT Transaction discarded because of: {Encoding.Latin1.GetString(reason.Span)}");
+    }
 
     private static Reply Multi(Call call)
     {

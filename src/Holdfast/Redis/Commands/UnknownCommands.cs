@@ -66,6 +66,6 @@ internal static class UnknownCommands
         string.Concat(
             Encoding
                 .Latin1.GetString(word[..Math.Min(word.Length, 32)])
-                .Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_')
+                .Select(letter => letter is >= ' ' and <= '~' ? letter : '_')
         );
 }

@@ -82,6 +82,9 @@ internal readonly struct Reply
     /// <summary>For any kind that has only bytes.</summary>
     public static Reply Text(ReplyKind kind, ReadOnlyMemory<byte> bytes) => new(kind, bytes: bytes);
 
+    /// <summary>Lines for people to read, which a tool prints as they are.</summary>
+    public static Reply Verbatim(string lines) => Text(ReplyKind.Verbatim, Encoding.Latin1.GetBytes($"txt:{lines}"));
+
     public static Reply StringOrNull(ReadOnlyMemory<byte>? bytes) => bytes is { } found ? String(found) : Null;
 
     public static Reply Array(params Reply[] items) => new(ReplyKind.Array, items: items);

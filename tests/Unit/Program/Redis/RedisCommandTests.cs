@@ -89,7 +89,7 @@ public sealed class RedisCommandTests
             ("scan 0", NotOnKask("SCAN")), ("MULTI", NotOnKask("MULTI")), ("INCR k", NotOnKask("INCR")),
             ("zadd k 1 a", "-ERR unknown command 'zadd': Holdfast has no sorted sets\r\n"),
             ($"{new string('x', 99)}\r\n\u00ff k", $"-ERR unknown command '{new string('x', 32)}': Holdfast has only the commands for sessions\r\n"),
-            ("a\r\n+OK k", "-ERR unknown command 'a___OK': Holdfast has only the commands for sessions\r\n"),
+            ("a\r\n+OK k", "-ERR unknown command 'a__+OK': Holdfast has only the commands for sessions\r\n"),
             ("SET k v EX 0", "-ERR invalid expire time in 'set' command\r\n"), ("SETEX k -1 v", "-ERR invalid expire time in 'setex' command\r\n"),
             ("SET k v EX x", NoNumber), ("EXPIRE k 1.5", NoNumber), ("SET k v PX 99999999999999999999999", NoNumber),
             ("SET k v EX 100001", LongTime), ("EXPIRE k 100001", LongTime), ("PSETEX k 100000001 v", LongTime),

@@ -26,8 +26,8 @@ public sealed class ToolCommandTests
     [InlineData("COMMAND INFO madeup ping", "*2 $-1 *10 $4 ping :-1 *0 :0 :0 :0 *0 *0 *0 *0")]
     [InlineData("COMMAND GETKEYS MSET a 1 b 2", "*2 $1 a $1 b")]
     [InlineData("COMMAND GETKEYS LMPOP 1 a LEFT", "*1 $1 a")]
-    [InlineData("COMMAND GETKEYS PING", "-ERR The command has no key arguments")]
-    [InlineData("COMMAND GETKEYS GET", "-ERR Invalid number of arguments specified for command")]
+    [InlineData("COMMAND GETKEYS PING a", "-ERR The command has no key arguments")]
+    [InlineData("COMMAND GETKEYS GET a b", "-ERR Invalid number of arguments specified for command")]
     [InlineData("COMMAND DOCS get madeup", "*2 $3 get *4 $7 summary $33 See https://redis.io/commands/get $5 group $7 strings")]
     public async Task A_command_for_tools_is_answered(string command, string reply)
     {
