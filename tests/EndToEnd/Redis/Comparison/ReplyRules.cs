@@ -1,0 +1,55 @@
+namespace Holdfast.Acceptance.Redis.Comparison;
+
+/// <summary>When two replies count as the same: byte for byte, except for the commands that are named here.</summary>
+internal static class ReplyRules
+{
+    /// <param name="queued">The commands since the last MULTI.</param>
+    /// <param name="lag">The longest time that has passed between a command's arrival at one server and at the other.</param>
+    public static bool AreSame(string name, WireReply ours, WireReply theirs, IReadOnlyList<string> queued, TimeSpan lag)
+    {
+        if (ours.ToString() == theirs.ToString())
+        {
+            return true;
+        }
+
+        if (ours.Kind != theirs.Kind)
+        {
+            return false;
+        }
+
+        if (ours.Kind == '-')
+        {
+            return name == "AUTH"; // its texts say what to do in Holdfast
+        }
+
+        return name switch
+        {
+            "EXEC" => ours.Head == theirs.Head
+                && ours.Items.Index().All(item => AreSame(queued[item.Index], item.Item, theirs.Items[item.Index], [], lag)),
+            "KEYS" or "SMEMBERS" or "SINTER" or "SUNION" or "SDIFF" => Sorted(ours) == Sorted(theirs),
+            "SCAN" or "SSCAN" => ours.Items.Select(Sorted).SequenceEqual(theirs.Items.Select(Sorted)),
+            "SPOP" or "SRANDMEMBER" or "HRANDFIELD" => Outline(ours) == Outline(theirs),
+            "TTL" => AreNear(ours, theirs, 2 * lag.TotalSeconds),
+            "PTTL" => AreNear(ours, theirs, 2 * lag.TotalMilliseconds),
+            "EXPIRETIME" => theirs.Number < CommandGenerator.FirstDate && AreNear(ours, theirs, lag.TotalSeconds),
+            "PEXPIRETIME" => theirs.Number / 1000 < CommandGenerator.FirstDate && AreNear(ours, theirs, lag.TotalMilliseconds),
+
+            // These describe the server.
+            "HELLO" => ours.Head == theirs.Head,
+            "INFO" => true,
+            "TIME" => Outline(ours) == Outline(theirs),
+            _ => false,
+        };
+    }
+
+    private static string Sorted(WireReply reply) =>
+        reply.Head + string.Concat(reply.Items.Select(item => item.ToString()).Order(StringComparer.Ordinal));
+
+    /// <summary>The reply without the content of its strings.</summary>
+    private static string Outline(WireReply reply) =>
+        reply.Kind == '$' && reply.Number >= 0 ? "$" : reply.Head + string.Concat(reply.Items.Select(Outline));
+
+    /// <summary>Each server rounds twice.</summary>
+    private static bool AreNear(WireReply ours, WireReply theirs, double lag) =>
+        ours.Number >= 0 && theirs.Number >= 0 && Math.Abs(ours.Number - theirs.Number) <= lag + 2;
+}
