@@ -1,0 +1,73 @@
+using System.Text;
+using Holdfast.Access;
+using Holdfast.Operations;
+using Holdfast.Redis.Commands;
+using Xunit;
+
+namespace Holdfast.Tests.Redis;
+
+/// <summary>The tables of commands in docs/redis.md follow from the rows of the program.</summary>
+public sealed class CommandPageTests
+{
+    private const string Start = "<!-- commands -->\n";
+    private const string End = "<!-- /commands -->";
+
+    [Fact]
+    public void The_page_lists_the_commands_that_the_program_has()
+    {
+        var path = RepositoryRoot.Combine("docs", "redis.md");
+        var page = File.ReadAllText(path).ReplaceLineEndings("\n");
+        Assert.Contains(Start, page, StringComparison.Ordinal);
+        var start = page.IndexOf(Start, StringComparison.Ordinal) + Start.Length;
+        if (Environment.GetEnvironmentVariable("HOLDFAST_WRITE_PAGES") == "1")
+        {
+            page = page[..start] + Tables() + page[page.IndexOf(End, StringComparison.Ordinal)..];
+            File.WriteAllText(path, page);
+        }
+
+        Assert.Equal(Tables(), page[start..page.IndexOf(End, StringComparison.Ordinal)]);
+    }
+
+    [Fact]
+    public void No_command_is_both_offered_and_not_offered() =>
+        Assert.Empty(
+            UnknownCommands
+                .NotOffered.SelectMany(family => family.Names.Split(' '))
+                .Intersect(CommandTable.All.Select(command => command.Name))
+        );
+
+    private static string Tables()
+    {
+        StringBuilder text = new();
+        text.Append(
+            "<!-- Written by a test: `HOLDFAST_WRITE_PAGES=1 ./test Unit`. It fails when the tables and the program differ. -->\n\n"
+        );
+        text.Append("Commands in **bold** also work on Kask's table, some with fewer options.\n\n");
+        text.Append("| family | rights | commands |\n|---|---|---|\n");
+        foreach (var (family, rows) in CommandTable.Families)
+        {
+            foreach (var (index, group) in rows.GroupBy(RightsOf).Index())
+            {
+                text.Append(Row(index == 0 ? family : "", group.Key, string.Join(", ", group.Select(NameOf))));
+            }
+        }
+
+        var varying = CommandTable.All.Where(command => command.OperationOf is not null).Select(command => $"`{command.Name}`");
+        text.Append("\nThe arguments can change the rights of ").AppendJoin(", ", varying).Append(".\n");
+        text.Append("For example, `SET` with `GET` also reads, and `EXPIRE` with a time of 0 deletes.\n\n");
+        text.Append("| not offered | commands |\n|---|---|\n");
+        foreach (var (family, names) in UnknownCommands.NotOffered)
+        {
+            text.Append(Row(family, string.Join(", ", names.Split(' ').Select(name => $"`{name}`"))));
+        }
+
+        return text.Append('\n').ToString();
+    }
+
+    private static string Row(params string[] cells) => $"| {string.Join(" | ", cells)} |\n";
+
+    private static string NameOf(Command command) => command.Has(Traits.Plain) ? $"**`{command.Name}`**" : $"`{command.Name}`";
+
+    private static string RightsOf(Command command) =>
+        AccessList.ToText(SessionService.RightsFor(command.Operation)).Replace(" and ", ", ", StringComparison.Ordinal);
+}
