@@ -69,22 +69,7 @@ internal sealed class ExampleApplication : IDisposable
     private async Task<ExampleApplication> StartAsync(string program, string[] arguments, params (string, string)[] environment)
     {
         _program = ForeignProgram.Start(_folder.Path, program, arguments, environment);
-        using HttpClient http = new();
-        await Eventually.TrueAsync(
-            async () =>
-            {
-                Assert.False(_program.HasExited, _program.Printed);
-                try
-                {
-                    using HttpResponseMessage page = await http.GetAsync(Address);
-                    return true;
-                }
-                catch (HttpRequestException)
-                {
-                    return false; // not listening yet
-                }
-            },
-            $"an answer of {program}");
+        await _program.WaitForPageAsync(Address);
         return this;
     }
 }

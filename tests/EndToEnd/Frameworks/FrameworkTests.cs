@@ -1,5 +1,5 @@
-using System.Globalization;
 using Holdfast.Acceptance.Cluster;
+using Holdfast.Acceptance.Programs;
 using Holdfast.Testing.Incidents.Plans;
 using Xunit;
 
@@ -69,18 +69,18 @@ public sealed class FrameworkTests
     /// <param name="renewsId">Whether a login gives the session a new id.</param>
     private static async Task StayLoggedInAsync(Func<Uri, Task<ExampleApplication>> start, bool renewsId = true)
     {
-        using TemporaryFolder data = new();
-        await using HoldfastProcess first = await HoldfastProcess.StartAsync(data.Path, environment: (RedisPort, "0"));
-        using ExampleApplication application = await start(first.Redis!);
+        await using KillableHoldfast store = KillableHoldfast.OnEmbeddedStore();
+        await store.StartAsync();
+        using ExampleApplication application = await start(store.Address);
         using Browser browser = new(application.Address);
         Assert.Equal("nobody", await browser.LoadAsync());
         Assert.Equal("ada 0", await browser.PressAsync("login"));
         Assert.Equal("ada 1", await browser.PressAsync("add"));
         Assert.Equal("ada 1", await browser.LoadAsync());
 
-        await KillAsync(first);
+        await store.KillAsync();
         Task<string> withoutStore = browser.LoadAsync();
-        await using HoldfastProcess second = await StartAgainAsync();
+        await store.StartAsync();
         Assert.NotEqual("nobody", await withoutStore);
         Assert.Equal("ada 1", await LoadWithStoreAsync());
         using Browser beforeRenewal = browser.Copy();
@@ -90,13 +90,10 @@ public sealed class FrameworkTests
 
         using Browser beforeLogout = browser.Copy();
         Assert.Equal("nobody", await browser.PressAsync("logout"));
-        await KillAsync(second);
-        await using HoldfastProcess third = await StartAgainAsync();
+        await store.KillAndStartAsync();
         Assert.Equal("nobody", await LoadWithStoreAsync());
         Assert.Equal("nobody", await beforeLogout.LoadAsync());
-
-        Task<HoldfastProcess> StartAgainAsync() => HoldfastProcess.StartAsync(
-            data.Path, environment: (RedisPort, first.Redis!.Port.ToString(CultureInfo.InvariantCulture)));
+        await store.AssertNothingRefusedAsync();
 
         // An error is possible until the application's client has connected again. A wrong page is not.
         async Task<string> LoadWithStoreAsync()
@@ -105,11 +102,5 @@ public sealed class FrameworkTests
             await Eventually.TrueAsync(async () => (page = await browser.LoadAsync()) is not ("500" or "503"), "a page");
             return page;
         }
-    }
-
-    private static async Task KillAsync(HoldfastProcess store)
-    {
-        store.Signal(HoldfastProcess.SigKill);
-        await store.WaitForExitAsync();
     }
 }

@@ -1,0 +1,137 @@
+using System.Security.Cryptography;
+using Holdfast.Acceptance.Frameworks;
+using Xunit;
+
+namespace Holdfast.Acceptance.Programs;
+
+/// <summary>A running web application that uses a store. Those in Applications/ find its address in the variable STORE.</summary>
+internal sealed class Application : IDisposable
+{
+    private const string Python = "/usr/bin/python3"; // Debian's, which has Debian's packages
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly Uri _store;
+    private readonly string _program;
+    private readonly string[] _arguments;
+    private ForeignProgram? _process;
+    private int _starts;
+
+    /// <param name="arguments">The arguments, given the host and port on which it is to listen.</param>
+    private Application(Uri store, string program, Func<string, string[]> arguments)
+    {
+        _store = store;
+        _program = program;
+        _arguments = arguments(Address.Authority);
+    }
+
+    public Uri Address { get; } = new($"http://127.0.0.1:{Ports.Free()}");
+
+    public static async Task<Application> PhpRedisAsync(Uri store)
+    {
+        await ForeignProgram.RequireAsync("php", "--ri", "redis");
+        return Php(store, "phpredis.php");
+    }
+
+    public static async Task<Application> LaravelAsync(Uri store)
+    {
+        await ForeignProgram.RequireAsync("php", "--ri", "redis");
+        await ForeignProgram.RequireAsync("php", "-r", "require 'Illuminate/autoload.php';");
+        return Php(store, "laravel.php");
+    }
+
+    public static async Task<Application> DjangoAsync(Uri store)
+    {
+        await ForeignProgram.RequireAsync(Python, "-c", "import django, django_redis");
+        return new(store, Python, address => [Source("django_site.py"), "runserver", "--noreload", address]);
+    }
+
+    public static async Task<Application> AspNetCoreAsync(Uri store)
+    {
+        Application application = new(store, "dotnet", address => ["built/aspnetcore.dll", "--urls", $"http://{address}"]);
+        try
+        {
+            // A copy, because the settings of this repository apply to every build inside it.
+            TemporaryFolder folder = application._folder;
+            string copy = folder.Write("aspnetcore.cs", await File.ReadAllTextAsync(Source("aspnetcore.cs")));
+            string[] options = ["--artifacts-path", folder.Combine("artifacts"), "--disable-build-servers"];
+            await ForeignProgram.RequireAsync("dotnet", ["restore", copy, .. options]);
+            var built = await ForeignProgram.RunAsync(
+                folder.Path,
+                "dotnet",
+                ["build", copy, "--no-restore", "-o", "built", .. options]
+            );
+            Assert.True(built.Succeeded, built.Printed);
+            return application;
+        }
+        catch
+        {
+            application.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>oauth2-proxy, which refreshes a session at the first request after a second.</summary>
+    public static async Task<Application> OAuth2ProxyAsync(Uri store, Uri identityProvider)
+    {
+        var version = await ForeignProgram.RunAsync(".", "oauth2-proxy", "--version");
+        Assert.SkipUnless(
+            version.Succeeded,
+            "oauth2-proxy is not on the PATH. Debian has no package of it; conda-forge has one."
+        );
+        return new(store, "oauth2-proxy", address =>
+            [
+                $"--http-address={address}",
+                $"--redirect-url=http://{address}/oauth2/callback",
+                "--upstream=static://200",
+                "--provider=oidc",
+                $"--oidc-issuer-url=http://{identityProvider.Authority}",
+                $"--client-id={IdentityProvider.ClientId}",
+                "--client-secret=only-for-tests",
+                "--email-domain=*",
+                "--set-xauthrequest",
+                "--pass-access-token",
+                $"--cookie-secret={RandomNumberGenerator.GetHexString(32)}",
+                "--cookie-secure=false",
+                "--cookie-refresh=1s",
+                "--session-store-type=redis",
+                $"--redis-connection-url=redis://{store.Authority}?read_timeout=10m&dial_timeout=10m",
+            ]
+        );
+    }
+
+    /// <summary>Starts it, in place of the process that runs, and waits until it answers.</summary>
+    public async Task StartAsync()
+    {
+        Stop();
+        _process = ForeignProgram.Start(
+            _folder.Path,
+            _program,
+            _arguments,
+            ("STORE", _store.Authority),
+            ("HOME", _folder.Combine($"home-{++_starts}")), // no file of an earlier process can stand in for the store
+            ("PHP_CLI_SERVER_WORKERS", "4")
+        );
+        await _process.WaitForPageAsync(Address);
+    }
+
+    public void Dispose()
+    {
+        Stop();
+        _folder.Dispose();
+    }
+
+    private static Application Php(Uri store, string file) =>
+        new(store, "php", address => ["-d", "display_errors=0", "-d", "max_execution_time=0", "-S", address, Source(file)]);
+
+    private static string Source(string file) => RepositoryRoot.Combine("tests", "EndToEnd", "Programs", "Applications", file);
+
+    private void Stop()
+    {
+        if (_process is not null)
+        {
+            _process.Dispose();
+            TestContext.Current.TestOutputHelper?.WriteLine(_process.Printed); // shown if the test fails
+            _process = null;
+        }
+    }
+}

@@ -1,0 +1,74 @@
+<?php
+// Laravel with sessions in database 0 and its cache in database 1, as in a new Laravel project.
+use Illuminate\Http\Request;
+use Illuminate\Support\Facades\{Cache, Facade, Route};
+
+require 'Illuminate/autoload.php';
+
+[$host, $port] = explode(':', getenv('STORE'));
+$app = new Illuminate\Foundation\Application(getcwd());
+$app->instance('config', new Illuminate\Config\Repository([
+    'database' => ['redis' => [
+        'client' => 'phpredis',
+        'default' => ['host' => $host, 'port' => $port, 'database' => 0],
+        'cache' => ['host' => $host, 'port' => $port, 'database' => 1],
+    ]],
+    'cache' => [
+        'default' => 'redis',
+        'prefix' => 'cache',
+        'stores' => ['redis' => ['driver' => 'redis', 'connection' => 'cache', 'lock_connection' => 'default']],
+    ],
+    'session' => [
+        'driver' => 'redis',
+        'connection' => 'default',
+        'lifetime' => 120,
+        'expire_on_close' => false,
+        'lottery' => [0, 1],
+        'cookie' => 'session',
+        'path' => '/',
+        'domain' => null,
+    ],
+]));
+Facade::setFacadeApplication($app);
+$app->register(Illuminate\Redis\RedisServiceProvider::class);
+$app->register(Illuminate\Cache\CacheServiceProvider::class);
+$app->register(Illuminate\Session\SessionServiceProvider::class);
+$app->instance('request', $request = Request::capture());
+$app->boot();
+
+function page(): string
+{
+    return session()->has('user') ? sprintf('Hello, %s. Items in your cart: %d.', session('user'), session('items')) : 'Log in';
+}
+
+Route::middleware(Illuminate\Session\Middleware\StartSession::class)->group(function () {
+    Route::get('/', fn () => page());
+
+    Route::post('/login', function (Request $request) {
+        session()->regenerate(true);
+        session(['user' => $request->input('user'), 'items' => 0]);
+        return page();
+    })->middleware(Illuminate\Routing\Middleware\ThrottleRequests::class . ':5,60'); // five in an hour
+
+    Route::post('/add', function () {
+        usleep(20_000); // without a lock, parallel requests now overwrite each other
+        session()->increment('items');
+        return page();
+    })->block(600, 600);
+
+    Route::post('/clear-cache', function () {
+        Cache::flush();
+        return page();
+    });
+
+    Route::post('/logout', function () {
+        session()->invalidate();
+        return page();
+    });
+});
+
+try {
+    $app['router']->dispatch($request)->send();
+} catch (Illuminate\Http\Exceptions\ThrottleRequestsException $tooMany) {
+    http_response_code($tooMany->getStatusCode());
+}

@@ -1,0 +1,3 @@
+namespace Holdfast.Acceptance.Programs;
+
+public sealed class EmbeddedProgramTests() : ProgramContract(KillableHoldfast.OnEmbeddedStore());

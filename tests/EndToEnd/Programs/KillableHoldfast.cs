@@ -1,0 +1,60 @@
+using Xunit;
+
+namespace Holdfast.Acceptance.Programs;
+
+/// <summary>Holdfast on any engine.</summary>
+/// <param name="start">Starts the program with a folder that is the same at each start, and with a variable for its port.</param>
+internal sealed class KillableHoldfast(Func<string, (string Name, string Value), Task<HoldfastProcess>> start) : IKillableStore
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly List<string> _refusals = [];
+    private HoldfastProcess? _process;
+
+    public Uri Address { get; private set; } = new("redis://127.0.0.1:0");
+
+    public static KillableHoldfast OnEmbeddedStore() =>
+        new((folder, port) => HoldfastProcess.StartAsync(folder, environment: [port, HoldfastProcess.LongDeadline]));
+
+    public async Task StartAsync()
+    {
+        _process = await start(_folder.Path, ("HOLDFAST__REDIS__LISTEN_PORT", $"{Address.Port}"));
+        Address = _process.Redis!;
+    }
+
+    public async Task KillAsync()
+    {
+        await CollectRefusalsAsync(); // the counter ends with the process
+        _process!.Signal(HoldfastProcess.SigKill);
+        await _process.WaitForExitAsync();
+        await _process.DisposeAsync();
+        _process = null;
+    }
+
+    public async Task AssertNothingRefusedAsync()
+    {
+        await CollectRefusalsAsync();
+        Assert.True(_refusals.Count == 0, string.Join('\n', _refusals));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_process is not null)
+        {
+            await _process.DisposeAsync();
+        }
+
+        _folder.Dispose();
+    }
+
+    private async Task CollectRefusalsAsync()
+    {
+        using HttpClient http = new();
+        string scrape = await http.GetStringAsync(new Uri(_process!.Admin, "metrics"));
+        string[] series =
+        [
+            .. scrape.Split('\n').Where(line => line.StartsWith("holdfast_refusals_total", StringComparison.Ordinal)),
+        ];
+        Assert.NotEmpty(series);
+        _refusals.AddRange(series.Where(line => line.Split(' ')[1] != "0"));
+    }
+}
