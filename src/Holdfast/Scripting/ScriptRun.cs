@@ -9,6 +9,12 @@ namespace Holdfast.Scripting;
 /// <summary>One run of a script, from start to end on one thread. It shares only read-only tables with other runs.</summary>
 internal sealed class ScriptRun
 {
+    private const int MostBytesLeftInPool = 64 * 1024;
+
+    /// <summary>Other scripts may have put objects on top of this one's.</summary>
+    private const int PoolMargin = 32;
+
+    private static readonly Prototype s_empty = ScriptCompiler.Compile("return function() end", "empty").ChildPrototypes[0];
     private static readonly LuaFunction s_setAnyMetatable = new(DebugLibrary.Instance.SetMetatable);
     private static readonly LuaFunction s_hook = new(
         (context, _) =>
@@ -22,6 +28,7 @@ internal sealed class ScriptRun
     private static ScriptRun? s_current;
 
     private int _depth;
+    private int _deepest;
 
     public ScriptRun(IScriptHost host, ScriptMeter meter, LuaTable keys, LuaTable arguments)
     {
@@ -60,6 +67,10 @@ internal sealed class ScriptRun
         finally
         {
             s_current = null;
+            if (Meter.AllocatedBytes > MostBytesLeftInPool)
+            {
+                ContextPool.Overwrite(_deepest + PoolMargin);
+            }
         }
     }
 
@@ -89,9 +100,9 @@ internal sealed class ScriptRun
             failure = caught; // a throw from within this block would keep the deep stack of the first one
         }
 
-        State.Stack.PopUntil(start);
         if (failure is null)
         {
+            State.Stack.PopUntil(start);
             return null;
         }
 
@@ -101,8 +112,21 @@ internal sealed class ScriptRun
             ExceptionDispatchInfo.Throw(cause);
         }
 
+        Unwind(start);
         Meter.Check();
         return (ScriptError)cause;
+    }
+
+    /// <summary>
+    /// After an error, the interpreter leaves closures pointing at the stack of the functions that it has left. The return of a function in
+    /// their place gives the closures their own copies.
+    /// </summary>
+    private void Unwind(int start)
+    {
+        State.Stack.NotifyTop(start + 1);
+        State.Stack[start] = new LuaClosure(State, s_empty, Globals);
+        Blocking.Wait(State.CallAsync(start));
+        State.Stack.PopUntil(start);
     }
 
     private void Invoke(LuaValue function, ReadOnlySpan<LuaValue> arguments)
@@ -115,7 +139,7 @@ internal sealed class ScriptRun
         var start = State.Stack.Count;
         State.Stack.Push(function);
         State.Stack.PushRange(arguments);
-        _depth++;
+        _deepest = Math.Max(_deepest, ++_depth);
         try
         {
             Blocking.Wait(State.CallAsync(start));

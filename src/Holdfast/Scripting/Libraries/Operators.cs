@@ -2,7 +2,7 @@ using Lua;
 
 namespace Holdfast.Scripting.Libraries;
 
-/// <summary>The functions that <see cref="Detours"/> call. No script can hold one.</summary>
+/// <summary>Operators as functions, mostly for <see cref="Detours"/>. No script can hold one.</summary>
 internal static class Operators
 {
     public static LuaFunction Concatenate { get; } = Invocation.Function("..", Join);
@@ -10,6 +10,9 @@ internal static class Operators
     public static LuaFunction Length { get; } = Invocation.Function("#", Measure);
 
     public static LuaFunction Nothing { get; } = Invocation.Function("...", call => call.Return());
+
+    public static LuaFunction Index { get; } =
+        Invocation.Function("[]", call => call.Return(Blocking.Wait(call.Run.State.GetTableAsync(call[0], call[1]))));
 
     private static int Measure(Invocation call) =>
         call.Return(

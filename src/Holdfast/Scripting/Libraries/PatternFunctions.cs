@@ -88,7 +88,7 @@ internal static class PatternFunctions
         var value =
             call[2].Type == LuaValueType.Function
                 ? call.Run.Call(call[2], search.Captures())
-                : Blocking.Wait(call.Run.State.GetTableAsync(call[2], search.Capture(0)));
+                : call.Run.Call(Operators.Index, call[2], search.Capture(0));
         result.Add(
             value.ToBoolean()
                 ? value.ToText() ?? throw call.Error($"invalid replacement value (a {value.TypeName()})")
