@@ -6,13 +6,20 @@ namespace Holdfast.Scripting;
 /// <summary>Turns a text into code that any number of runs can share. It never loads bytecode.</summary>
 internal static class ScriptCompiler
 {
+    private const int ShortSourceBytes = 32 * 1024;
+
     /// <param name="source">A character is a byte.</param>
     /// <exception cref="ScriptError">The text is not Lua.</exception>
-    public static Prototype Compile(string source, string chunk)
+    public static Prototype Compile(string source, string chunk, ScriptMeter meter)
     {
         if (source.Length > ScriptLimits.SourceBytes)
         {
             throw ScriptLimits.TooLong();
+        }
+
+        if (source.Length > ShortSourceBytes)
+        {
+            meter.BecomeLong();
         }
 
         try

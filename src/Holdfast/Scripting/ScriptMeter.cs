@@ -4,14 +4,12 @@ namespace Holdfast.Scripting;
 /// <param name="becomeLong">Called once, when the script is no longer short. It may wait or throw.</param>
 internal sealed class ScriptMeter(TimeProvider time, Action becomeLong)
 {
-    /// <summary>The instructions between two looks at the clock. One instruction may hash or compare a string of megabytes.</summary>
-    public const int InstructionsPerCheck = 32;
-
     private const int StepsPerCheck = 4096;
+    private const int ForgivenGaps = 2;
     private const int ShortChecks = 1000;
     private const long ShortBytes = 8 * 1024 * 1024;
 
-    /// <summary>No gap between two checks counts for more, so a machine that stood still does not fail a short script.</summary>
+    /// <summary>The first gaps that are longer count only as this, so a machine that stood still does not fail a script.</summary>
     private static readonly TimeSpan s_longestGap = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_shortTime = TimeSpan.FromMilliseconds(50);
 
@@ -20,15 +18,19 @@ internal sealed class ScriptMeter(TimeProvider time, Action becomeLong)
     private TimeSpan _elapsed;
     private long _checks;
     private long _steps;
+    private int _longGaps;
     private bool _isLong;
 
     public long AllocatedBytes => GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore;
+
+    /// <summary>Fewer when strings can be large, because one instruction may hash, compare or parse a whole string.</summary>
+    public int InstructionsPerCheck => AllocatedBytes > ShortBytes ? 4 : 32;
 
     public void Check()
     {
         var now = time.GetTimestamp();
         var gap = time.GetElapsedTime(_checkedAt, now);
-        _elapsed += gap < s_longestGap ? gap : s_longestGap;
+        _elapsed += gap > s_longestGap && ++_longGaps <= ForgivenGaps ? s_longestGap : gap;
         _checkedAt = now;
         _steps = 0;
         if (_elapsed > ScriptLimits.Time)
@@ -74,7 +76,8 @@ internal sealed class ScriptMeter(TimeProvider time, Action becomeLong)
     /// <summary>Takes back memory that another budget counts.</summary>
     public void Forgive(long bytes) => _allocatedBefore += bytes;
 
-    private void BecomeLong()
+    /// <summary>Call this before long work that cannot be interrupted.</summary>
+    public void BecomeLong()
     {
         if (!_isLong)
         {

@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using Holdfast.Scripting.Libraries;
 using Lua;
 using Lua.Runtime;
 using Lua.Standard;
@@ -14,12 +13,16 @@ internal sealed class ScriptRun
     /// <summary>Other scripts may have put objects on top of this one's.</summary>
     private const int PoolMargin = 32;
 
-    private static readonly Prototype s_empty = ScriptCompiler.Compile("return function() end", "empty").ChildPrototypes[0];
+    private static readonly Prototype s_empty = LuaState
+        .Create()
+        .Load("return function() end".AsSpan(), "empty")
+        .Proto.ChildPrototypes[0];
     private static readonly LuaFunction s_setAnyMetatable = new(DebugLibrary.Instance.SetMetatable);
     private static readonly LuaFunction s_hook = new(
         (context, _) =>
         {
             Current.Meter.Check();
+            Current.ScheduleCheck();
             return new(context.Return());
         }
     );
@@ -60,7 +63,7 @@ internal sealed class ScriptRun
         try
         {
             Call(s_setAnyMetatable, "", Libraries.Globals.StringMetatable);
-            State.SetHook(s_hook, "", ScriptMeter.InstructionsPerCheck);
+            ScheduleCheck();
             var error = Protect(new LuaClosure(State, script, Globals), [], out var results);
             return (results.FirstOrDefault(), error);
         }
@@ -128,6 +131,8 @@ internal sealed class ScriptRun
         Blocking.Wait(State.CallAsync(start));
         State.Stack.PopUntil(start);
     }
+
+    private void ScheduleCheck() => State.SetHook(s_hook, "", Meter.InstructionsPerCheck);
 
     private void Invoke(LuaValue function, ReadOnlySpan<LuaValue> arguments)
     {

@@ -22,12 +22,14 @@ internal static class ScriptLoader
             return known;
         }
 
-        var script = await call.Server.ScriptThreads.RunAsync(_ => Compile(digest, Encoding.Latin1.GetString(text.Span)));
+        var script = await call.Server.ScriptThreads.RunAsync(meter =>
+            Compile(digest, Encoding.Latin1.GetString(text.Span), meter)
+        );
         call.Report(call.Server.Scripts.Add(script) ? s_cacheIsFull : null);
         return script;
     }
 
-    private static Script Compile(string digest, string source)
+    private static Script Compile(string digest, string source, ScriptMeter meter)
     {
         var start = source.StartsWith("#!", StringComparison.Ordinal) ? source.IndexOf('\n') : 0;
         bool? isReadOnly = start switch
@@ -38,7 +40,7 @@ internal static class ScriptLoader
         };
         try
         {
-            return new(digest, ScriptCompiler.Compile(source[start..], "@user_script"), source.Length, isReadOnly);
+            return new(digest, ScriptCompiler.Compile(source[start..], "@user_script", meter), source.Length, isReadOnly);
         }
         catch (ScriptError error)
         {

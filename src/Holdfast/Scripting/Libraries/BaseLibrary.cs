@@ -104,7 +104,7 @@ internal static class BaseLibrary
         try
         {
             return call.Return(
-                new LuaClosure(call.Run.State, ScriptCompiler.Compile(call.Text(0), "[string]"), call.Run.Globals)
+                new LuaClosure(call.Run.State, ScriptCompiler.Compile(call.Text(0), "[string]", call.Meter), call.Run.Globals)
             );
         }
         catch (ScriptError error) when (call[0].ToText() is not null)

@@ -14,7 +14,15 @@ internal static class Globals
         .With("math", MathLibrary.Create())
         .With("bit", BitLibrary.Create())
         .With("cjson", JsonLibrary.Create())
-        .With("cmsgpack", new Library("cmsgpack.").With("pack", MessagePackEncoder.Pack).With("unpack", MessagePackDecoder.Unpack).With("unpack_one", MessagePackDecoder.UnpackOne).With("unpack_limit", MessagePackDecoder.UnpackSome).Seal())
+        .With(
+            "cmsgpack",
+            new Library("cmsgpack.")
+                .With("pack", MessagePackEncoder.Pack)
+                .With("unpack", MessagePackDecoder.Unpack)
+                .With("unpack_one", MessagePackDecoder.UnpackOne)
+                .With("unpack_limit", MessagePackDecoder.UnpackSome)
+                .Seal()
+        )
         .With("struct", StructLibrary.Create())
         .With("redis", RedisLibrary.Create())
         .With("coroutine", new Library("coroutine.").Without("create", "resume", "running", "status", "wrap", "yield").Seal())

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Lua;
@@ -7,6 +8,8 @@ namespace Holdfast.Scripting.Libraries;
 /// <summary><c>cjson.decode</c>.</summary>
 internal sealed class JsonDecoder(Invocation call, string json)
 {
+    private static readonly SearchValues<char> s_wordEnds = SearchValues.Create(" \t\r\n{}[]:,\"");
+
     private int _start;
     private int _next;
     private Token _token = Token.End;
@@ -113,7 +116,7 @@ internal sealed class JsonDecoder(Invocation call, string json)
 
     private Token ReadWord(ReadOnlySpan<char> rest)
     {
-        var word = rest.IndexOfAny(" \t\r\n{}[]:,\"") is >= 0 and var end ? rest[..end] : rest;
+        var word = rest.IndexOfAny(s_wordEnds) is >= 0 and var end ? rest[..end] : rest;
         _next = _start + word.Length;
         (var token, _value) = word switch
         {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Lua;
 
 namespace Holdfast.Scripting.Libraries;
@@ -5,10 +6,12 @@ namespace Holdfast.Scripting.Libraries;
 /// <summary>The functions of <c>string</c> that take a pattern.</summary>
 internal static class PatternFunctions
 {
+    private static readonly SearchValues<char> s_special = SearchValues.Create("^$*+?.([%-");
+
     public static int Find(Invocation call)
     {
         var (text, pattern) = (call.Text(0), call.Text(1));
-        if (call[3].ToBoolean() || !pattern.AsSpan().ContainsAny("^$*+?.([%-"))
+        if (call[3].ToBoolean() || !pattern.AsSpan().ContainsAny(s_special))
         {
             return FindPlain(call, text, pattern);
         }

@@ -56,7 +56,8 @@ internal static class StructLibrary
         {
             at += field.PaddingAt(at);
             var size = at > bytes.Length ? 0 : SizeOf(call, field, bytes.AsSpan((int)at), values);
-            var part = at + size <= bytes.Length ? bytes.AsSpan((int)at, size) : throw call.BadArgument(1, "data string too short");
+            var part =
+                at + size <= bytes.Length ? bytes.AsSpan((int)at, size) : throw call.BadArgument(1, "data string too short");
             at += size;
             call.Meter.Step(size);
             if (field.Letter != 'x')
@@ -124,7 +125,9 @@ internal static class StructLibrary
                     isBigEndian = letter == '>';
                     break;
                 case '!':
-                    alignment = int.IsPow2(number ?? 8) ? number ?? 8 : throw call.Error($"alignment {number} is not a power of 2");
+                    alignment = int.IsPow2(number ?? 8)
+                        ? number ?? 8
+                        : throw call.Error($"alignment {number} is not a power of 2");
                     break;
                 default:
                     yield return new(letter, SizeOf(call, letter, number), isBigEndian, alignment);

@@ -37,7 +37,10 @@ public sealed class BoundaryTests
         ),
         ["Engines/ knows no door"] = new(file => IsIn(file, "Engines"), $@"{Http}|\bHoldfast\.Redis\b|(?<![\w.])Redis\.[A-Z]"),
         ["Redis/ knows nothing of HTTP"] = new(file => IsIn(file, "Redis"), $"{Http}|{StatusCode}"),
-        ["Scripting/ knows no door"] = new(file => IsIn(file, "Scripting"), $@"{Http}|\bHoldfast\.Redis\b|(?<![\w.])Redis\.[A-Z]"),
+        ["Scripting/ knows no door"] = new(
+            file => IsIn(file, "Scripting"),
+            $@"{Http}|\bHoldfast\.Redis\b|(?<![\w.])Redis\.[A-Z]"
+        ),
         ["Operations/ knows no door"] = new(
             file => IsIn(file, "Operations"),
             $@"{Http}|{StatusCode}|\bHoldfast\.Redis\b|(?<![\w.])Redis\.[A-Z]|\bAspNetCore\b"
