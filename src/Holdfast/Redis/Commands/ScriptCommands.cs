@@ -1,7 +1,6 @@
 using System.Text;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using Holdfast.Redis.Scripts;
 using Holdfast.Scripting;
 
 namespace Holdfast.Redis.Commands;

@@ -34,7 +34,10 @@ public sealed class CommandLimitTests
 
         Assert.Equal(before, await AskAsync(client, read));
         Assert.Equal(":1\r\n", await AskAsync(client, "EXISTS k"));
-        Assert.Contains("limits.max_value_bytes", server.Log, StringComparison.Ordinal);
+        await Eventually.TrueAsync(
+            () => server.Log.Contains("limits.max_value_bytes", StringComparison.Ordinal),
+            "the line in the log"
+        );
     }
 
     [Theory]
@@ -99,7 +102,10 @@ public sealed class CommandLimitTests
         }
 
         Assert.Equal(":0\r\n", await AskAsync(client, "DBSIZE"));
-        Assert.Contains("Split it into several", server.Log, StringComparison.Ordinal);
+        await Eventually.TrueAsync(
+            () => server.Log.Contains("Split it into several", StringComparison.Ordinal),
+            "the line in the log"
+        );
     }
 
     [Fact]

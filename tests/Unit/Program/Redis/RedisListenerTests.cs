@@ -79,7 +79,7 @@ public sealed class RedisListenerTests
         await client.AskAsync("MARKER", "MARKER");
         await client.SendAsync("*MARKER\r\n");
         Assert.StartsWith("-ERR Protocol error", await client.ReadReplyAsync());
-        Assert.Contains("The store failed in an operation", server.Log);
+        await Eventually.TrueAsync(() => server.Log.Contains("The store failed in an operation", StringComparison.Ordinal), "the line in the log");
         var metrics = (await server.AdminAsync("/metrics")).Text;
         Assert.DoesNotContain("MARKER", server.Log + metrics);
         Assert.Contains("http_requests_total{code=\"507\",method=\"POST\"} 1", metrics);

@@ -39,7 +39,7 @@ public sealed class ScriptCommandTests
 
         Assert.Matches($"^-ERR .*{cause}", reply);
         Assert.Equal(Null, await client.AskAsync("GET", "secret"));
-        Assert.Contains(cause, server.Log, StringComparison.Ordinal);
+        await Eventually.TrueAsync(() => server.Log.Contains(cause, StringComparison.Ordinal), "the line in the log");
         Assert.DoesNotContain("secret", server.Log, StringComparison.Ordinal);
     }
 
@@ -51,7 +51,7 @@ public sealed class ScriptCommandTests
 
         Assert.Equal(":1\r\n", await client.AskAsync("EVAL", "redis.log(redis.LOG_WARNING, KEYS[1]) return 1", "1", "secret"));
 
-        Assert.Contains("redis.log", server.Log, StringComparison.Ordinal);
+        await Eventually.TrueAsync(() => server.Log.Contains("redis.log", StringComparison.Ordinal), "the line in the log");
         Assert.DoesNotContain("secret", server.Log, StringComparison.Ordinal);
     }
 

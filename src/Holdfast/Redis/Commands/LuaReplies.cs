@@ -2,7 +2,7 @@ using Holdfast.Redis.Protocol;
 using Holdfast.Scripting;
 using Lua;
 
-namespace Holdfast.Redis.Scripts;
+namespace Holdfast.Redis.Commands;
 
 /// <summary>Converts between replies and the values of a script, as Redis 7.0 does.</summary>
 internal static class LuaReplies

@@ -1,10 +1,9 @@
 using Holdfast.Operations;
-using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 using Holdfast.Scripting;
 using Lua;
 
-namespace Holdfast.Redis.Scripts;
+namespace Holdfast.Redis.Commands;
 
 /// <summary>Runs a script for a client, and the script's commands in that client's transaction and with its rights.</summary>
 internal sealed class ScriptHost(Call call, bool isReadOnly) : IScriptHost

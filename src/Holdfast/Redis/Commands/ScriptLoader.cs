@@ -1,9 +1,8 @@
 using System.Text;
 using Holdfast.Operations;
-using Holdfast.Redis.Commands;
 using Holdfast.Scripting;
 
-namespace Holdfast.Redis.Scripts;
+namespace Holdfast.Redis.Commands;
 
 /// <summary>Finds the script for a text in the cache, or compiles it.</summary>
 internal static class ScriptLoader
