@@ -55,6 +55,11 @@ internal static class ScriptCommands
 
     private static async ValueTask<Reply> EvaluateAsync(Call call, bool byDigest, bool isReadOnly)
     {
+        if (byDigest && call.Arguments[1].Length != DigestLength)
+        {
+            throw NoScript();
+        }
+
         var keyCount = call.IntegerAt(2);
         if (keyCount < 0 || keyCount > call.Arguments.Count - 3)
         {
@@ -64,7 +69,7 @@ internal static class ScriptCommands
         }
 
         var script = byDigest
-            ? Find(call, call.Arguments[1]) ?? throw new CommandException("NOSCRIPT No matching script. Please use EVAL.")
+            ? Find(call, call.Arguments[1]) ?? throw NoScript()
             : await ScriptLoader.LoadAsync(call, call.Arguments[1]);
         if (isReadOnly && script.IsReadOnly is false)
         {
@@ -74,6 +79,8 @@ internal static class ScriptCommands
         ScriptHost host = new(call, isReadOnly || script.IsReadOnly is true);
         return await call.Server.ScriptThreads.RunAsync(meter => host.Run(script, (int)keyCount, meter));
     }
+
+    private static CommandException NoScript() => new("NOSCRIPT No matching script. Please use EVAL.");
 
     private static Script? Find(Call call, ReadOnlyMemory<byte> digest) =>
         digest.Length == DigestLength ? call.Server.Scripts.Find(Encoding.Latin1.GetString(digest.Span)) : null;

@@ -74,6 +74,7 @@ internal sealed class CommandGenerator(Random random)
             "nan",
         ],
         ["index"] = ["0", "0", "1", "2", "5", "-1", "-1", "-2", "-4", "100", "-100", "4294967296", "-4294967297"],
+        ["rank"] = ["1", "2", "-1", "-2", "0", "x", Largest], // the smallest overflows in Redis 7.0, and is an error here
         ["offset"] = ["0", "1", "3", "20", "-1", "536870912"],
         ["count"] = ["0", "1", "2", "3", "20", "-1", "-3"],
         ["cursor"] = ["0", "0", "0", "0", "0", "00", "", "+0", "-0", " 0", "x", "18446744073709551616"],
@@ -142,7 +143,7 @@ internal sealed class CommandGenerator(Random random)
             place > 0
             && place < words.Count
             && !s_keys.ContainsKey(words[place])
-            && words[place] is not ("key" or "cursor" or "script")
+            && words[place] is not ("key" or "cursor" or "script" or "rank")
         )
         {
             words[place] = "oddity";

@@ -58,7 +58,7 @@ internal static class CommandShapes
             ("LLEN", "list"),
             ("LINDEX", "list index"),
             ("LRANGE LTRIM", "list index index"),
-            ("LPOS", "list member RANK,index|COUNT,count|MAXLEN,count*"),
+            ("LPOS", "list member RANK,rank|COUNT,count|MAXLEN,count*"),
             ("LPUSH RPUSH LPUSHX RPUSHX", "list member member* member*"),
             ("LSET LREM", "list index member"),
             ("LINSERT", "list BEFORE|AFTER member member"),
