@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Holdfast.Embedded.Backup;
 using Holdfast.Embedded.Renewals;
@@ -7,6 +6,7 @@ using Holdfast.Embedded.RocksDb;
 using Holdfast.Embedded.Expiry;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
 
@@ -21,7 +21,7 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
     private readonly CurrentDatabase _current;
     private readonly EntryReader _reader;
     private readonly KeyListing _listing;
-    private readonly BlockingCollection<WriteRequest> _queue;
+    private readonly WriteQueue _queue;
     private readonly DiskSpaceMonitor _space;
     private readonly CommitThread _commitThread;
     private readonly WalSyncer? _syncer;
@@ -43,7 +43,7 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
         RenewalTable renewals = new(options.RenewalBytes);
         _reader = new EntryReader(_current, cache, renewals, time, logger);
         _listing = new KeyListing(_current, renewals, options.ListingSecret, time);
-        _queue = new BlockingCollection<WriteRequest>(options.MaxQueuedWrites);
+        _queue = new WriteQueue(options.MaxQueuedWrites);
         _space = new DiskSpaceMonitor(options.MinFreeBytes);
         _minFreeBytes = options.MinFreeBytes;
         _metrics = new StoreMetrics(meters, () => FreeBytes, () => SizeBytes, Property);
@@ -58,7 +58,15 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
         bool sync = options.Durability == Durability.Sync;
         CommitBatch batch = new(_current, cache, renewals, _listing.CanList ? new IdSeal(options.ListingSecret) : null, folder.Format.AllowNewEntries);
         _commitThread = new CommitThread(
-            _current, recovery, batch, renewals, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync);
+            _current, recovery, batch, renewals, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
+        {
+            CompletesInline = options.CompletesOnWriter,
+        };
+        if (Cipher.Fastest is PlatformCipher)
+        {
+            Log.SlowCipher(logger);
+        }
+
         if (!sync)
         {
             _syncer = new WalSyncer(_current, recovery, options.RelaxedSyncInterval, _metrics, time);
@@ -237,16 +245,9 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
     private ValueTask<WriteResult> Enqueue(WriteRequest request, CancellationToken cancellationToken)
     {
         Task<WriteResult> task = request.Begin(cancellationToken);
-        try
+        if (_queue.Add(request) is { } reason)
         {
-            if (!_queue.TryAdd(request))
-            {
-                request.Refuse(WriteResult.Unavailable("too many writes wait for the disk"));
-            }
-        }
-        catch (InvalidOperationException)
-        {
-            request.Refuse(WriteResult.Unavailable("the store is closing"));
+            request.Refuse(WriteResult.Unavailable(reason));
         }
 
         return new ValueTask<WriteResult>(task);

@@ -37,6 +37,11 @@ public sealed class EmbeddedStoreOptions
     /// <summary>At least 32 secret bytes with which the id of each entry is stored, so that keys can be listed. Empty to store no ids.</summary>
     public ReadOnlyMemory<byte> ListingSecret { get; set; }
 
+    /// <summary>
+    /// Lets the callers of writes continue on the store's one writing thread, which saves a change of threads. None of them may block.
+    /// </summary>
+    public bool CompletesOnWriter { get; set; }
+
     /// <summary>Writes that may wait for the disk at one time; further ones are answered 'unavailable'.</summary>
     public int MaxQueuedWrites { get; set; } = 16_384;
 }

@@ -62,6 +62,10 @@ internal static partial class Log
         "{Path} has format {Format} from now on, for an entry that version 0.2 cannot read. To go back to 0.2, restore an earlier backup")]
     public static partial void FormatRaised(ILogger logger, string path, int format);
 
+    [LoggerMessage(231, LogLevel.Information,
+        "Sessions are sealed by the slower cipher of .NET: this processor has no AES instructions, or libsodium is not beside the program")]
+    public static partial void SlowCipher(ILogger logger);
+
     [LoggerMessage(200, LogLevel.Warning, "Free space is below storage.embedded.min_free_bytes ({FreeBytes} bytes left): new values are refused, reads and deletes go on")]
     public static partial void SpaceLow(ILogger logger, long freeBytes);
 

@@ -8,6 +8,9 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded;
 
 /// <summary>Reads an entry from the cache, or else from the database.</summary>
+/// <remarks>
+/// The caller may be a thread that many sockets share. So only what is small and in memory is read on it. The rest goes to the thread pool.
+/// </remarks>
 internal sealed class EntryReader(
     CurrentDatabase current,
     ValueCache cache,
@@ -38,7 +41,10 @@ internal sealed class EntryReader(
         }
 
         using RocksDatabase? database = current.TryAcquire();
-        return database is null ? ReadWhenReopenedAsync(key, cancellationToken) : new(Read(database, key, version));
+        return
+            database is not null && Read(database, key, version, mayWait: Thread.CurrentThread.IsThreadPoolThread) is { } result
+            ? new(result)
+            : ReadOnPoolAsync(key, version, cancellationToken);
     }
 
     /// <summary>Reads a key that never exists. Returns null if the database answers, or else the reason for the failure.</summary>
@@ -50,23 +56,24 @@ internal sealed class EntryReader(
             return CurrentDatabase.Reopening;
         }
 
-        EntryResult answer = Read(database, ReadinessKey, NotCached);
+        EntryResult answer = Read(database, ReadinessKey, NotCached, mayWait: true)!.Value;
         return answer.Status == StoreStatus.NotFound ? null : answer.Reason ?? "unexpected answer";
     }
 
-    private async ValueTask<EntryResult> ReadWhenReopenedAsync(SessionKey key, CancellationToken cancellationToken)
+    private async ValueTask<EntryResult> ReadOnPoolAsync(SessionKey key, long cacheVersion, CancellationToken cancellationToken)
     {
         await current
             .WhenFilled.WaitAsync(ReopenWait, time, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         cancellationToken.ThrowIfCancellationRequested();
         using RocksDatabase? database = current.TryAcquire();
         return database is null
             ? new EntryResult(StoreStatus.Unavailable, Reason: CurrentDatabase.Reopening)
-            : Read(database, key, NotCached);
+            : Read(database, key, cacheVersion, mayWait: true)!.Value;
     }
 
-    private EntryResult Read(RocksDatabase database, SessionKey id, long cacheVersion)
+    /// <summary>Returns null only for a read that would take long, and may not.</summary>
+    private EntryResult? Read(RocksDatabase database, SessionKey id, long cacheVersion, bool mayWait)
     {
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
         try
@@ -74,8 +81,19 @@ internal sealed class EntryReader(
             while (true)
             {
                 long removals = renewals.Removals;
-                using PinnedEntry pinned = database.Get(key);
+                PinnedEntry inMemory = default;
+                if (!mayWait && !database.TryGetFromMemory(key, out inMemory))
+                {
+                    return null;
+                }
+
+                using PinnedEntry pinned = mayWait ? database.Get(key) : inMemory;
                 ReadOnlySpan<byte> entry = pinned.Bytes;
+                if (!mayWait && entry.Length >= PooledBytesMin)
+                {
+                    return null;
+                }
+
                 if (entry.IsEmpty)
                 {
                     return new EntryResult(StoreStatus.NotFound);

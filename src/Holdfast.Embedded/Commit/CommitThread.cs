@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
@@ -16,7 +15,7 @@ namespace Holdfast.Embedded.Commit;
 /// the next batch (docs/internals/decisions/group-commit.md).
 /// </remarks>
 internal sealed class CommitThread(
-    CurrentDatabase current, DatabaseRecovery recovery, CommitBatch batch, RenewalTable renewals, BlockingCollection<WriteRequest> queue,
+    CurrentDatabase current, DatabaseRecovery recovery, CommitBatch batch, RenewalTable renewals, WriteQueue queue,
     DiskSpaceMonitor space, DiskReserve reserve, Func<long> freeBytes, StoreMetrics metrics, TimeProvider time, ILogger logger, bool sync) : IDisposable
 {
     // Limits of one batch. The last value may exceed the byte limit.
@@ -42,6 +41,9 @@ internal sealed class CommitThread(
     /// <summary>True while the log cannot be written.</summary>
     public bool IsFailing => recovery.IsBroken;
 
+    /// <inheritdoc cref="EmbeddedStoreOptions.CompletesOnWriter"/>
+    public bool CompletesInline { get; init; }
+
     public void Start()
     {
         _thread = new Thread(Run) { IsBackground = true, Name = "holdfast writer" };
@@ -51,7 +53,7 @@ internal sealed class CommitThread(
     /// <summary>Refuses new writes and finishes the queued writes. Completes when the thread has ended.</summary>
     public Task StopAsync()
     {
-        queue.CompleteAdding();
+        queue.Close();
         return Task.Factory.StartNew(
             _thread!.Join, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
@@ -71,43 +73,24 @@ internal sealed class CommitThread(
                 RefillReserve();
             }
 
-            bool isTaken = queue.TryTake(out WriteRequest? request, recovery.Fault is null ? IdleWait : recovery.TimeUntilRetry(Now));
+            bool isOpen = queue.Take(_taken, BatchMax, BatchBytesMax, recovery.Fault is null ? IdleWait : recovery.TimeUntilRetry(Now));
             recovery.HandleSyncFailure(Now); // after the wait, because no write may follow a failed sync
             recovery.HandleCompactionFailure(Now);
-            if (isTaken)
+            if (_taken.Count > 0)
             {
-                Take(request!);
                 Commit();
             }
-            else if (queue.IsCompleted)
+            else if (!isOpen)
             {
                 SettleAll();
                 return;
             }
 
-            if (recovery.IsDue(Now) && !queue.IsAddingCompleted)
+            if (recovery.IsDue(Now) && !queue.IsClosed)
             {
                 Reopen();
             }
         }
-    }
-
-    private void Take(WriteRequest first)
-    {
-        long bytes = 0;
-        WriteRequest? next = first;
-        do
-        {
-            if (next.TryTake())
-            {
-                _taken.Add(next);
-                foreach (ref readonly Change change in next.Changes)
-                {
-                    bytes += change.Value.Length;
-                }
-            }
-        }
-        while (_taken.Count < BatchMax && bytes < BatchBytesMax && queue.TryTake(out next));
     }
 
     private void Commit()
@@ -255,9 +238,19 @@ internal sealed class CommitThread(
         }
     }
 
-    /// <summary>Completes all requests on threads of the pool: with the failure of their commit, or else each with its own outcome.</summary>
-    private static void Complete(List<WriteRequest> requests, WriteResult? failure)
+    /// <summary>Completes all requests with the failure of their commit, or else each with its own outcome.</summary>
+    private void Complete(List<WriteRequest> requests, WriteResult? failure)
     {
+        if (CompletesInline)
+        {
+            foreach (WriteRequest request in requests)
+            {
+                request.Complete(failure ?? request.Outcome);
+            }
+
+            return;
+        }
+
         foreach (WriteRequest[] group in requests.Chunk(CompletedTogether))
         {
             ThreadPool.UnsafeQueueUserWorkItem(

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Holdfast.Embedded.Sealing;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.RocksDb;
@@ -19,11 +20,8 @@ internal readonly ref struct EntryKey
     public const string Damaged = "an entry on disk is damaged";
 
     private const int SecretBytes = 32;
-    private const int NonceBytes = 12;
-    private const int TagBytes = 16;
-
-    [ThreadStatic]
-    private static IncrementalHash? _hash; // reused, because OpenSSL needs more time to set up a hash than to compute it
+    private const int NonceBytes = Cipher.NonceBytes;
+    private const int TagBytes = Cipher.TagBytes;
 
     private readonly ReadOnlySpan<byte> _id;
     private readonly ReadOnlySpan<byte> _digest;
@@ -38,9 +36,8 @@ internal readonly ref struct EntryKey
     public EntryKey(ReadOnlySpan<byte> id, KeyRange range, Span<byte> digest)
     {
         range.WritePrefix(digest);
-        IncrementalHash hash = _hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA512);
-        hash.AppendData(id);
-        _digest = digest[..(range.PrefixBytes + hash.GetHashAndReset(digest[range.PrefixBytes..]))];
+        Cipher.Fastest.Hash(id, digest[range.PrefixBytes..]);
+        _digest = digest[..(range.PrefixBytes + SHA512.HashSizeInBytes)];
         _id = id;
     }
 
@@ -75,11 +72,10 @@ internal readonly ref struct EntryKey
         }
 
         Span<byte> nonce = entry.Slice(header.Bytes, NonceBytes);
-        RandomNumberGenerator.Fill(nonce);
+        Nonces.Draw(nonce);
         Span<byte> text = entry[(header.Bytes + NonceBytes)..^TagBytes];
         value.CopyTo(text);
-        using AesGcm cipher = new(Secret, TagBytes);
-        cipher.Encrypt(nonce, text, text, entry[^TagBytes..], entry[..header.Bytes]);
+        Cipher.Fastest.Encrypt(Secret, nonce, entry[..header.Bytes], text, entry[^TagBytes..]);
     }
 
     /// <summary>Returns the value of an entry.</summary>
@@ -96,12 +92,8 @@ internal readonly ref struct EntryKey
     public void Decrypt(ReadOnlySpan<byte> entry, Span<byte> value)
     {
         int nonceAt = entry.Length - TagBytes - value.Length - NonceBytes;
-        using AesGcm cipher = new(Secret, TagBytes);
-        try
-        {
-            cipher.Decrypt(entry.Slice(nonceAt, NonceBytes), entry[(nonceAt + NonceBytes)..^TagBytes], entry[^TagBytes..], value, entry[..nonceAt]);
-        }
-        catch (AuthenticationTagMismatchException)
+        ReadOnlySpan<byte> text = entry[(nonceAt + NonceBytes)..^TagBytes];
+        if (!Cipher.Fastest.TryDecrypt(Secret, entry.Slice(nonceAt, NonceBytes), entry[..nonceAt], text, entry[^TagBytes..], value))
         {
             throw new RocksDbException(Damaged);
         }

@@ -60,6 +60,9 @@ internal static unsafe partial class NativeMethods
     internal static partial nint rocksdb_readoptions_create();
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_readoptions_set_read_tier(nint options, int tier);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_readoptions_destroy(nint options);
 
     [LibraryImport(Library)]

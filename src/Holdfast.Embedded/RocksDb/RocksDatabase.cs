@@ -10,6 +10,7 @@ namespace Holdfast.Embedded.RocksDb;
 internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter expiry) : IDisposable
 {
     private readonly nint _readOptions = rocksdb_readoptions_create();
+    private readonly nint _memoryOnly = CreateMemoryOnlyOptions();
     private readonly nint _syncWrite = CreateSyncOptions();
     private readonly nint _plainWrite = rocksdb_writeoptions_create();
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -69,6 +70,30 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
             nint slice = rocksdb_get_pinned(database, _readOptions, pointer, (nuint)key.Stored.Length, out nint error);
             ThrowOnError(error);
             return new PinnedEntry(slice);
+        }
+    }
+
+    /// <summary>As <see cref="Get"/>, but returns false instead of waiting for the disk. So it does after an error.</summary>
+    public bool TryGetFromMemory(scoped EntryKey key, out PinnedEntry entry)
+    {
+        fixed (byte* pointer = key.Stored)
+        {
+            nint slice = rocksdb_get_pinned(database, _memoryOnly, pointer, (nuint)key.Stored.Length, out nint error);
+            entry = new PinnedEntry(slice);
+            if (error != 0)
+            {
+                rocksdb_free(error);
+                return false;
+            }
+
+            // RocksDB can say "the key may exist" by an empty value. No entry is empty.
+            if (slice != 0 && entry.Bytes.IsEmpty)
+            {
+                entry.Dispose();
+                return false;
+            }
+
+            return true;
         }
     }
 
@@ -212,6 +237,14 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         return new RocksDatabase(database, expiry) { _isCompacting = compact };
     }
 
+    private static nint CreateMemoryOnlyOptions()
+    {
+        const int BlockCacheTier = 1;
+        nint options = rocksdb_readoptions_create();
+        rocksdb_readoptions_set_read_tier(options, BlockCacheTier);
+        return options;
+    }
+
     private static nint CreateSyncOptions()
     {
         nint options = rocksdb_writeoptions_create();
@@ -248,6 +281,7 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         rocksdb_cancel_all_background_work(database, 1);
         rocksdb_close(database);
         rocksdb_readoptions_destroy(_readOptions);
+        rocksdb_readoptions_destroy(_memoryOnly);
         rocksdb_writeoptions_destroy(_plainWrite);
         rocksdb_writeoptions_destroy(_syncWrite);
         expiry.Dispose();

@@ -30,6 +30,7 @@ internal sealed class KestrelConfiguration
 
     private readonly HoldfastOptions _options;
     private readonly bool _runsInline;
+    private readonly TimeProvider _time;
     private readonly ConnectionLimits _mainConnections;
     private readonly ConnectionLimits _adminConnections;
     private readonly TaskCompletionSource<ConnectionDelegate> _serveRedis = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -43,6 +44,7 @@ internal sealed class KestrelConfiguration
     {
         _options = options;
         _runsInline = runsInline;
+        _time = time;
         _adminConnections = new ConnectionLimits(s_adminLimits, time, () => null);
         _mainConnections = new ConnectionLimits(options.Limits, time, () => Sessions);
 
@@ -119,7 +121,7 @@ internal sealed class KestrelConfiguration
         ListenForOperators(kestrel);
         if (_options.Redis.ListenPort is { } port)
         {
-            kestrel.Listen(ListenAddress.Resolve(_options.Redis.ListenAddress, port), listen => (_redis = ForClients(listen)).Run(async connection =>
+            kestrel.Listen(ListenAddress.Resolve(_options.Redis.ListenAddress, port), listen => ForRedisClients(listen).Run(async connection =>
             {
                 var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
                 await ((Task)_serveRedis.Task.WaitAsync(stopping)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -158,9 +160,14 @@ internal sealed class KestrelConfiguration
     }
 
     /// <summary>The sockets that Kestrel listens on.</summary>
-    public IConnectionListenerFactory CreateSockets(IServiceProvider services) => new LimitedSockets(
-        new SocketTransportFactory(services.GetRequiredService<IOptions<SocketTransportOptions>>(), services.GetRequiredService<ILoggerFactory>()),
-        endpoint => endpoint is UnixDomainSocketEndPoint || ReferenceEquals(endpoint, _admin?.EndPoint) ? _adminConnections : _mainConnections);
+    public IConnectionListenerFactory CreateSockets(IServiceProvider services)
+    {
+        var options = services.GetRequiredService<IOptions<SocketTransportOptions>>();
+        SocketTransportFactory withPipes = new(options, services.GetRequiredService<ILoggerFactory>());
+        return new LimitedSockets(
+            new BareSockets(withPipes, options.Value, endpoint => ReferenceEquals(endpoint, _redis?.EndPoint)),
+            endpoint => endpoint is UnixDomainSocketEndPoint || ReferenceEquals(endpoint, _admin?.EndPoint) ? _adminConnections : _mainConnections);
+    }
 
     /// <summary>Closes the sockets that Kestrel did not take because the start failed. Otherwise the file of the Unix socket would stay.</summary>
     public void CloseUnused() => _bound.Values.ToList().ForEach(socket => socket.Dispose());
@@ -208,6 +215,13 @@ internal sealed class KestrelConfiguration
             Problems.Add($"{address}: {failure.Message}");
             return false;
         }
+    }
+
+    private ListenOptions ForRedisClients(ListenOptions listen)
+    {
+        listen.Use(_mainConnections.Count);
+        listen.Use(next => BareConnection.OpenStream(next, Certificate, _time));
+        return _redis = listen;
     }
 
     private ListenOptions ForClients(ListenOptions listen)

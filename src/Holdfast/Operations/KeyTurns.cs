@@ -45,7 +45,7 @@ internal sealed class KeyTurns
             }
         }
 
-        await Task.WhenAll(earlier);
+        await Task.WhenAll(earlier).ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // a conflict ends on the store's writing thread
         return turn;
     }
 

@@ -10,6 +10,9 @@ namespace Holdfast.Redis;
 /// <summary>Does for every command what its row says: checks it, queues it or runs it in a transaction, and counts it.</summary>
 internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, IRequestCounter requests, TimeProvider time)
 {
+    /// <summary>Arguments, or queued commands.</summary>
+    private const int ShortWork = 32;
+
     private static readonly Reply s_queued = Reply.Status("QUEUED");
 
     public RedisServer Server => server;
@@ -36,6 +39,11 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
             else
             {
                 hasRun = true;
+                if (IsLong(call))
+                {
+                    await Task.Yield();
+                }
+
                 reply = await call.Transaction.RunAsync((call, database), AttemptAsync);
                 outcome = OutcomeOf(call.Transaction, operation);
                 metrics.CountLookups(call, operation);
@@ -99,6 +107,9 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
         );
         return Fail(client, new CommandException($"ERR Protocol error: {problem}", refusal: refusal)).Reply;
     }
+
+    /// <summary>Whether the command may take so long that it must leave the thread that many sockets share.</summary>
+    private static bool IsLong(Call call) => call.Arguments.Count > ShortWork || call.Client.Pending.Queued?.Count > ShortWork;
 
     /// <summary>An earlier attempt may have selected another database.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
@@ -12,9 +13,14 @@ namespace Holdfast.Redis;
 /// </remarks>
 internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWriter<byte> output)
 {
-    private const int MaxStarted = 16;
+    private const int MaxStarted = 128;
+
+    /// <summary>Each may answer with a value that the budget does not count.</summary>
+    private const int MaxReads = 16;
 
     private readonly List<(Call Call, ValueTask<Reply> Running)> _started = [];
+
+    private int _reads;
 
     public bool IsIdle => _started.Count == 0;
 
@@ -29,7 +35,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
             return false;
         }
 
-        if (_started.Count == MaxStarted || RunsAlone(call) || RunsAlone(_started[^1].Call))
+        if (_started.Count == MaxStarted || _reads == MaxReads || RunsAlone(call) || RunsAlone(_started[^1].Call))
         {
             return true;
         }
@@ -56,6 +62,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
         else
         {
             _started.Add((call, running));
+            _reads += (call.Transaction.Done & Operation.Read) != 0 ? 1 : 0;
         }
     }
 
@@ -68,6 +75,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
         }
 
         _started.Clear();
+        _reads = 0;
     }
 
     /// <summary>Writes a reply that belongs to no call. The pipeline must be idle.</summary>

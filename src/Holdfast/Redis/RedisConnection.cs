@@ -1,6 +1,7 @@
-using System.IO.Pipelines;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Holdfast.Access;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
@@ -21,14 +22,20 @@ internal sealed class RedisConnection : IDisposable
     /// <summary>A command lies in one array, however large the budget is.</summary>
     private const int MaxCommandBytes = 1024 * 1024 * 1024;
 
+    /// <summary>After so many rounds without a wait, the connection leaves its thread to the others.</summary>
+    private const int RoundsInARow = 8;
+
+    /// <summary>More receives than a socket's buffer needs. After a stop, they take what has arrived.</summary>
+    private const int RoundsAfterStop = 256;
+
     private static readonly TimeSpan s_loginPatience = TimeSpan.FromSeconds(10);
 
     private readonly CommandRunner _runner;
     private readonly Limits _limits;
     private readonly TimeProvider _time;
     private readonly ConnectionContext _connection;
-    private readonly PipeReader _input;
-    private readonly PipeWriter _output;
+    private readonly Stream _stream;
+    private readonly OutputBuffer _output = new();
     private readonly InputBuffer _received = new();
     private readonly RespReader _reader;
     private readonly Client _client;
@@ -42,10 +49,9 @@ internal sealed class RedisConnection : IDisposable
         _limits = runner.Server.Sessions.Limits;
         _time = time;
         _connection = connection;
-        _input = connection.Transport.Input;
-        _output = connection.Transport.Output;
+        _stream = connection.Features.GetRequiredFeature<Stream>();
         _reader = new RespReader(_limits.CommandValueBytes.Most);
-        var certificate = AccessList.CredentialOf(connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate);
+        var certificate = AccessList.CredentialOf((_stream as SslStream)?.RemoteCertificate as X509Certificate2);
         var remote = connection.RemoteEndPoint as IPEndPoint;
         _client = new Client(runner.Server.Clients, remote, new Login(access, certificate), runner.Server.Sessions);
         _pipeline = new Pipeline(runner, _client, _output);
@@ -54,26 +60,22 @@ internal sealed class RedisConnection : IDisposable
     /// <param name="access">Null to let everybody do everything.</param>
     public static async Task ServeAsync(CommandRunner runner, AccessControl? access, TimeProvider time, ConnectionContext connection)
     {
-        // Clients keep connections open for days. TCP finds out which clients are gone.
-        if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket)
-        {
-            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 300);
-        }
-
+        var socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
         using RedisConnection served = new(runner, access, time, connection);
-
-        // When the service stops, the client gets the replies to all commands that have arrived.
-        var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
-        await using var registration = stopping.UnsafeRegister(static input => ((PipeReader)input!).CancelPendingRead(), served._input);
-        await using var loginDeadline = served.AbortUnlessLoggedIn();
         try
         {
-            await served.ServeAsync();
+            // Clients keep connections open for days. TCP finds out which clients are gone.
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 300);
+
+            var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
+            await using var registration = stopping.UnsafeRegister(static socket => EndInput((Socket)socket!), socket);
+            await using var loginDeadline = served.AbortUnlessLoggedIn();
+            await served.ServeAsync(stopping);
         }
-        catch (Exception gone) when (gone is IOException or OperationCanceledException)
+        catch (Exception gone) when (gone is IOException or SocketException or ObjectDisposedException)
         {
-            // The client disconnected.
+            // The client disconnected, or was.
         }
     }
 
@@ -81,24 +83,45 @@ internal sealed class RedisConnection : IDisposable
     {
         _slowInput?.Dispose();
         _received.Dispose();
+        _output.Dispose();
         _client.Dispose();
         _limits.Buffers.Release(_reservedForInput);
         _pipeline.ReleaseReplies();
     }
 
-    private async Task ServeAsync()
+    /// <summary>Receives then return what has arrived, and after that the end. So the client gets the replies to all its commands.</summary>
+    private static void EndInput(Socket socket)
     {
-        while (true)
+        try
         {
-            var reading = _input.ReadAsync();
-            if (reading.IsCompleted)
+            socket.Shutdown(SocketShutdown.Receive);
+        }
+        catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
+        {
+            // The connection has ended by itself.
+        }
+    }
+
+    private async Task ServeAsync(CancellationToken stopping)
+    {
+        var roundsInARow = 0;
+        for (var roundsLeft = RoundsAfterStop; roundsLeft > 0; roundsLeft -= stopping.IsCancellationRequested ? 1 : 0)
+        {
+            var receiving = _stream.ReadAsync(_received.Room, CancellationToken.None);
+            roundsInARow = receiving.IsCompleted ? roundsInARow + 1 : 0;
+            if (roundsInARow > RoundsInARow)
             {
-                await Task.Yield(); // others wait for this thread
+                roundsInARow = 0;
+                await Task.Yield();
             }
 
-            var read = await reading;
-            _received.Append(read.Buffer);
-            _input.AdvanceTo(read.Buffer.End);
+            var count = await receiving;
+            if (count == 0)
+            {
+                return;
+            }
+
+            _received.Advance(count);
             var unread = _received.Bytes;
             var result = RespResult.Command;
             while (!_client.HasQuit && result is not (RespResult.Incomplete or RespResult.Malformed))
@@ -110,7 +133,6 @@ internal sealed class RedisConnection : IDisposable
                     if (_pipeline.MustWait(call))
                     {
                         await _pipeline.FinishAsync();
-                        await Task.Yield();
                     }
 
                     _pipeline.Start(call);
@@ -121,18 +143,21 @@ internal sealed class RedisConnection : IDisposable
                     result = AnswerWithoutCommand(result, ref unread);
                 }
 
-                var hasMuchToSend = _pipeline.Reserved > 0 || _output.UnflushedBytes > BufferBudget.ExemptBytes;
-                if (hasMuchToSend && _pipeline.IsIdle && !await FlushAsync())
+                if (_pipeline.Reserved > 0 || _output.Bytes.Length > BufferBudget.ExemptBytes)
                 {
-                    return;
+                    await _pipeline.FinishAsync();
+                    await SendAsync();
                 }
             }
 
-            _received.Keep(unread.Length);
-            if (!await FlushAsync() || _client.HasQuit || result == RespResult.Malformed || read.IsCompleted || read.IsCanceled)
+            await _pipeline.FinishAsync();
+            await SendAsync();
+            if (_client.HasQuit || result == RespResult.Malformed)
             {
                 return;
             }
+
+            _received.Keep(unread.Length);
         }
     }
 
@@ -157,14 +182,18 @@ internal sealed class RedisConnection : IDisposable
         return result;
     }
 
-    /// <summary>Sends the replies. Returns false when the client is gone.</summary>
-    private async ValueTask<bool> FlushAsync()
+    /// <exception cref="IOException">The client is gone.</exception>
+    private async ValueTask SendAsync()
     {
-        var flushing = _output.FlushAsync();
-        using var timer = flushing.IsCompleted ? null : AbortIfSlow();
-        var flushed = await flushing;
+        if (!_output.Bytes.IsEmpty)
+        {
+            var sending = _stream.WriteAsync(_output.Bytes);
+            using var timer = sending.IsCompleted ? null : AbortIfSlow();
+            await sending;
+            _output.Dispose();
+        }
+
         _pipeline.ReleaseReplies();
-        return !flushed.IsCompleted;
     }
 
     /// <summary>Counts the received part of a command in the budget. Returns false when there is no room, or before the login.</summary>

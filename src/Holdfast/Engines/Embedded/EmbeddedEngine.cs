@@ -22,8 +22,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public string Name => "the embedded store";
 
-    /// <summary>A read that misses the cache waits for the disk.</summary>
-    public bool NeverBlocks => false;
+    /// <summary>A read that needs the disk goes to the thread pool.</summary>
+    public bool NeverBlocks => true;
 
     public string Target => Path.GetFullPath(options.Path);
 
@@ -33,6 +33,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
+        options.CompletesOnWriter = true;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, options.Path);
         try
         {

@@ -5,45 +5,41 @@ namespace Holdfast.Redis.Protocol;
 /// <summary>The received bytes of a connection, in one piece. It grows with what arrives, never with what a client announces.</summary>
 internal sealed class InputBuffer : IDisposable
 {
+    /// <summary>An idle connection keeps this much.</summary>
     private const int SmallestBytes = 4 * 1024;
 
-    private byte[] _bytes = [];
+    /// <summary>The most that one receive takes. These bytes are not counted in the budget before they have arrived.</summary>
+    private const int WindowBytes = 32 * 1024;
+
+    private byte[] _bytes = ArrayPool<byte>.Shared.Rent(SmallestBytes);
     private int _length;
 
     public ReadOnlyMemory<byte> Bytes => _bytes.AsMemory(0, _length);
 
-    public void Append(in ReadOnlySequence<byte> received)
-    {
-        var length = _length + (int)received.Length;
-        if (length > _bytes.Length)
-        {
-            Replace(ArrayPool<byte>.Shared.Rent(Math.Max(length, SmallestBytes)), Bytes.Span);
-        }
+    /// <summary>Where the next bytes go.</summary>
+    public Memory<byte> Room => _bytes.AsMemory(_length, Math.Min(_bytes.Length - _length, WindowBytes));
 
-        received.CopyTo(_bytes.AsSpan(_length));
-        _length = length;
-    }
+    public void Advance(int received) => _length += received;
 
-    /// <summary>Drops all but the last bytes. No command may use the others any more.</summary>
+    /// <summary>Drops all but the last bytes, and makes room for more. No command may use the others any more.</summary>
     public void Keep(int count)
     {
-        if (count < _length)
+        // A client that has filled the buffer gets a larger one, so that its pipeline arrives in one piece. One that needs little gives it back.
+        var size = Math.Clamp(_length == _bytes.Length ? 2 * _length : _length, SmallestBytes, WindowBytes);
+        size = Math.Max(size, count + 1);
+        var next = size > _bytes.Length || size <= _bytes.Length / 4 ? ArrayPool<byte>.Shared.Rent(size) : _bytes;
+        if (next != _bytes || count < _length)
         {
-            Replace(count == 0 ? [] : ArrayPool<byte>.Shared.Rent(Math.Max(count, SmallestBytes)), Bytes.Span[^count..]);
+            Bytes.Span[^count..].CopyTo(next);
         }
-    }
 
-    public void Dispose() => Keep(0);
-
-    private void Replace(byte[] next, ReadOnlySpan<byte> kept)
-    {
-        kept.CopyTo(next);
-        if (_bytes.Length > 0)
+        if (next != _bytes)
         {
             ArrayPool<byte>.Shared.Return(_bytes);
         }
 
-        _bytes = next;
-        _length = kept.Length;
+        (_bytes, _length) = (next, count);
     }
+
+    public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
 }

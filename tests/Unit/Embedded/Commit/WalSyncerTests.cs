@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Commit;
@@ -17,12 +16,11 @@ public sealed class WalSyncerTests : IDisposable
     private readonly DataFolder _folder = new();
     private readonly StoreMetrics _metrics = new(null, () => 0, () => 0, _ => 0);
     private readonly CountedFailures _failures = new();
-    private readonly BlockingCollection<WriteRequest> _queue = [];
+    private readonly WriteQueue _queue = new(capacity: 16);
 
     public void Dispose()
     {
         _failures.Dispose();
-        _queue.Dispose();
         _folder.Dispose();
     }
 

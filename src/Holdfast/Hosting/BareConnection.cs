@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace Holdfast.Hosting;
+
+/// <summary>A connection that Kestrel counts and stops, but does not read. Its features are its socket, and a <see cref="Stream"/> on it.</summary>
+internal sealed class BareConnection : DefaultConnectionContext, IConnectionSocketFeature
+{
+    private static readonly TimeSpan s_handshakePatience = TimeSpan.FromSeconds(10);
+    private static long s_lastId;
+
+    public BareConnection(Socket socket)
+        : base(Interlocked.Increment(ref s_lastId).ToString(CultureInfo.InvariantCulture))
+    {
+        Socket = socket;
+        LocalEndPoint = socket.LocalEndPoint;
+        RemoteEndPoint = socket.RemoteEndPoint;
+        Features.Set<IConnectionSocketFeature>(this);
+    }
+
+    public Socket Socket { get; }
+
+    /// <summary>A connection middleware that opens the stream, with TLS if there is a certificate.</summary>
+    public static ConnectionDelegate OpenStream(ConnectionDelegate next, ServerCertificate? certificate, TimeProvider time) =>
+        async connection =>
+        {
+            await using NetworkStream plain = new(((BareConnection)connection).Socket, ownsSocket: true);
+            await using var secure = certificate is null ? null : new SslStream(plain);
+            if (secure is null || await TryHandshakeAsync(secure, certificate!, time))
+            {
+                connection.Features.Set<Stream>((Stream?)secure ?? plain);
+                await next(connection);
+            }
+        };
+
+    public override void Abort(ConnectionAbortedException abortReason) => Socket.Dispose();
+
+    public override ValueTask DisposeAsync()
+    {
+        Socket.Dispose();
+        return base.DisposeAsync();
+    }
+
+    private static async Task<bool> TryHandshakeAsync(SslStream stream, ServerCertificate certificate, TimeProvider time)
+    {
+        using CancellationTokenSource patience = new(s_handshakePatience, time);
+        try
+        {
+            await stream.AuthenticateAsServerAsync(certificate.Options, patience.Token);
+            return true;
+        }
+        catch (Exception failed)
+            when (failed is AuthenticationException or IOException or OperationCanceledException or ObjectDisposedException)
+        {
+            return false; // the client has the reason
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+
+namespace Holdfast.Hosting;
+
+/// <summary>
+/// Accepts a <see cref="BareConnection"/> on one endpoint, and leaves the others to Kestrel. Kestrel's pipes would cost a Redis command more
+/// than the command itself.
+/// </summary>
+internal sealed class BareSockets(IConnectionListenerFactory kestrel, SocketTransportOptions options, Func<EndPoint, bool> isBare)
+    : IConnectionListenerFactory
+{
+    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+    {
+        if (!isBare(endpoint))
+        {
+            return kestrel.BindAsync(endpoint, cancellationToken);
+        }
+
+        try
+        {
+            var socket = options.CreateBoundListenSocket(endpoint);
+            socket.Listen(options.Backlog);
+            return new(new Listener(socket));
+        }
+        catch (SocketException failure) when (failure.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            throw new AddressInUseException(failure.Message, failure);
+        }
+    }
+
+    private sealed class Listener(Socket listening) : IConnectionListener
+    {
+        public EndPoint EndPoint { get; } = listening.LocalEndPoint!;
+
+        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
+        {
+            while (true)
+            {
+                Socket? socket = null;
+                try
+                {
+                    socket = await listening.AcceptAsync(cancellationToken);
+                    socket.NoDelay = true;
+                    return new BareConnection(socket);
+                }
+                catch (Exception unbound)
+                    when (unbound is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
+                {
+                    return null;
+                }
+                catch (SocketException)
+                {
+                    socket?.Dispose(); // the client left while it waited
+                }
+            }
+        }
+
+        public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => DisposeAsync();
+
+        public ValueTask DisposeAsync()
+        {
+            listening.Dispose();
+            return default;
+        }
+    }
+}
