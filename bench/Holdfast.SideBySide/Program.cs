@@ -1,88 +1,110 @@
 using System.CommandLine;
 using Holdfast.Load.Protocol;
-using Holdfast.SideBySide;
 using Holdfast.SideBySide.Comparisons;
 using Holdfast.SideBySide.Contestants;
 using Holdfast.SideBySide.Report;
-using Holdfast.SideBySide.Rounds;
 
-var comparisons = new Dictionary<string, Func<ComparisonRun, Task<Document>>>
+var comparisons = new Dictionary<string, Func<ComparisonRun, Task>>
 {
-    ["reads"] = Reads.RunAsync,
-    ["connections"] = Reads.ShortConnectionsAsync,
-    ["writes-sync"] = Writes.SyncAsync,
-    ["writes-relaxed"] = Writes.RelaxedAsync,
-    ["million"] = MillionSessions.RunAsync,
+    ["redis"] = RedisClients.RunAsync,
+    ["http"] = HttpClients.RunAsync,
+    ["millions"] = run => new MillionSessions(run).RunAsync(),
+    ["cassandra"] = ClusterRounds.RunAsync,
 };
 
-var repository = new Option<string>("--repository") { Description = "The repository's root.", Required = true };
-var only = new Option<string[]>("--only")
-{
-    Description = $"Comparisons, of {string.Join(", ", comparisons.Keys)}; all when absent.",
-    AllowMultipleArgumentsPerToken = true,
-    DefaultValueFactory = _ => [.. comparisons.Keys],
-};
-only.AcceptOnlyFromAmong([.. comparisons.Keys]);
-var rounds = new Option<int>("--rounds") { Description = "Rounds of each comparison.", DefaultValueFactory = _ => 7 };
-var seconds = new Option<double>("--seconds") { Description = "Length of a round.", DefaultValueFactory = _ => 2.5 };
-var seed = new Option<ulong>("--seed") { Description = "Of keys, values and draws.", DefaultValueFactory = _ => 1 };
+var parts = new Argument<string[]>("parts") { Arity = ArgumentArity.OneOrMore };
+parts.AcceptOnlyFromAmong([.. comparisons.Keys]);
+
+// bench/run describes the options.
+var repository = new Option<string>("--repository") { Required = true };
+var holdfast = new Option<string[]>("--holdfast") { Required = true };
+var rounds = new Option<int?>("--rounds");
+var seconds = new Option<double?>("--seconds");
+var keys = new Option<int>("--keys") { DefaultValueFactory = _ => 10_000 };
+var sizes = new Option<int[]>("--sessions") { DefaultValueFactory = _ => [300_000, 3_000_000] };
+var results = new Option<string>("--results");
 var temporary = new Option<string>("--temp")
 {
-    Description = "A folder on the disk to measure.",
     DefaultValueFactory = _ => Environment.GetEnvironmentVariable("HOLDFAST_BENCH_TEMP") ?? "/var/tmp",
 };
 
-var http = new Command("http", "The session store over HTTP, beside a bare host and beside webdis + Redis.")
+var command = new RootCommand("Measures Holdfast beside its peers. Start it through bench/run.")
 {
-    repository, only, rounds, seconds, seed, temporary,
+    parts,
+    repository,
+    holdfast,
+    rounds,
+    seconds,
+    keys,
+    sizes,
+    results,
+    temporary,
 };
-http.SetAction(async parsed =>
+command.SetAction(async parsed =>
 {
-    var time = TimeProvider.System;
-    var folder = Path.Combine(parsed.GetValue(temporary)!, $"holdfast-bench-{Environment.ProcessId}");
-    Directory.CreateDirectory(folder);
+    var root = parsed.GetValue(repository)!;
+    var run = new ComparisonRun(
+        root,
+        Path.GetFullPath(Path.Combine(parsed.GetValue(temporary)!, $"holdfast-bench-{Environment.ProcessId}")),
+        parsed.GetValue(results) ?? Path.Combine(root, "bench/results"),
+        [.. parsed.GetValue(holdfast)!.Select(Build.Parse)]
+    )
+    {
+        Sessions = new SessionSet(parsed.GetValue(keys), 1024, seed: 1),
+        Sizes = [.. parsed.GetValue(sizes)!.Distinct()],
+        Rounds = parsed.GetValue(rounds),
+        Seconds = parsed.GetValue(seconds),
+    };
+    if (Problem(run) is { } problem)
+    {
+        ComparisonRun.Say(problem);
+        return 64;
+    }
+
+    Directory.CreateDirectory(run.Folder);
     try
     {
-        var disk = Machine.Filesystem(folder);
-        if (disk.StartsWith("tmpfs", StringComparison.Ordinal))
+        var status = 0;
+        foreach (var part in parsed.GetValue(parts)!)
         {
-            Say($"{folder} is in memory: writes would cost nothing. Name a folder on a disk with --temp.");
-            return 1;
+            try
+            {
+                await comparisons[part](run);
+            }
+            catch (InvalidOperationException failure)
+            {
+                ComparisonRun.Say($"'{part}' failed, and its page is unchanged: {failure.Message}");
+                status = 1;
+            }
         }
 
-        var starter = new Starter(parsed.GetValue(repository)!, folder);
-        if (!starter.HasWebdis)
-        {
-            Say("webdis and redis-server are not installed: what is compared with them is skipped.");
-        }
-
-        var settings = new RunSettings(
-            parsed.GetValue(rounds),
-            TimeSpan.FromSeconds(parsed.GetValue(seconds)),
-            parsed.GetValue(seed),
-            new SessionSet(10_000, 1024, parsed.GetValue(seed)));
-        var run = new ComparisonRun(starter, settings, Machine.Describe(time), disk, time);
-        foreach (var name in parsed.GetValue(only)!)
-        {
-            Say($"{name} …");
-            var document = await comparisons[name](run);
-            Say(document.Text);
-            await File.WriteAllTextAsync(Path.Combine(parsed.GetValue(repository)!, $"bench/results/http-{name}.md"), document.Text);
-        }
-
-        return 0;
+        return status;
     }
     finally
     {
-        Directory.Delete(folder, recursive: true);
+        Directory.Delete(run.Folder, recursive: true);
     }
 });
+return await command.Parse(args).InvokeAsync();
 
-return await new RootCommand("Measures Holdfast beside its peers.")
+static string? Problem(ComparisonRun run)
 {
-    http, CassandraCommand.Create(), CqlCommand.Create(), TelemetryCommand.Create(),
-}.Parse(args).InvokeAsync();
+    if (run.Rounds <= 0 || run.Seconds <= 0 || run.Sessions.Count <= 0 || run.Sizes.Min() <= 0)
+    {
+        return "--rounds, --seconds, --keys and --sessions must be above 0.";
+    }
 
-#pragma warning disable RS0030 // This is a command line.
-static void Say(string text) => Console.WriteLine(text);
-#pragma warning restore RS0030
+    if (run.Builds.FirstOrDefault(build => !File.Exists(build.Program)) is { } absent)
+    {
+        return $"{absent.Program} does not exist. Build it, or name another program with --holdfast.";
+    }
+
+    if (run.Builds.DistinctBy(build => build.Name).Count() < run.Builds.Count)
+    {
+        return "Give each build a name of its own: --holdfast NAME=PATH.";
+    }
+
+    return Machine.Filesystem(run.Folder).StartsWith("tmpfs", StringComparison.Ordinal)
+        ? $"{run.Folder} is in memory, where writes cost nothing. Name a folder on a disk with --temp."
+        : null;
+}

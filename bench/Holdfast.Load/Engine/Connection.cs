@@ -11,31 +11,29 @@ internal sealed unsafe class Connection
     private readonly int _epoll;
     private readonly int _index;
     private readonly int _port;
-    private readonly RequestTemplate _template;
-    private readonly SessionSet _sessions;
-    private readonly byte[] _request;
+    private readonly int _source;
+    private readonly IScript _script;
     private readonly byte[] _response;
-    private readonly byte* _requestStart;
     private readonly byte* _responseStart;
     private int _socket = -1;
     private int _sent;
     private int _received;
     private int _number;
+    private int _step;
 
-    public Connection(int epoll, int index, LoadPlan plan, RequestTemplate template)
+    public Connection(int epoll, int index, LoadPlan plan, IScript script)
     {
         _epoll = epoll;
         _index = index;
         _port = plan.Port;
-        _template = template;
-        _sessions = plan.Sessions;
+
+        // In its protected mode, Redis serves only 127.0.0.1.
+        _source = plan.Dialect == Dialect.Redis ? 1 : 2 + (index % 200);
+        _script = script;
 
         // Pinned for as long as this object lives.
-        _request = GC.AllocateUninitializedArray<byte>(template.Bytes.Length, pinned: true);
         _response = GC.AllocateUninitializedArray<byte>(HeadRoom + plan.Sessions.ValueBytes, pinned: true);
-        _requestStart = (byte*)Marshal.UnsafeAddrOfPinnedArrayElement(_request, 0);
         _responseStart = (byte*)Marshal.UnsafeAddrOfPinnedArrayElement(_response, 0);
-        template.Bytes.CopyTo(_request, 0);
     }
 
     public bool IsBusy { get; private set; }
@@ -50,7 +48,7 @@ internal sealed unsafe class Connection
 
     public void Open()
     {
-        _socket = Kernel.Connect(_port, 2 + (_index % 200));
+        _socket = Kernel.Connect(_port, _source);
         Kernel.Watch(_epoll, _socket, _index);
         Answered = 0;
     }
@@ -69,24 +67,22 @@ internal sealed unsafe class Connection
         _number = number;
         DueAt = dueAt;
         IsBusy = true;
-        _sent = 0;
-        _received = 0;
-        _sessions.WriteKey(number, _request.AsSpan(_template.KeyOffset));
-        if (_template.BodyLength > 0)
-        {
-            _sessions.Value(number).CopyTo(_request.AsSpan(_template.BodyOffset));
-        }
-
-        return SendRest();
+        return BeginStep(0);
     }
 
     /// <summary>Sends what is left of the request.</summary>
     /// <returns>What went wrong; null when nothing did.</returns>
     public string? SendRest()
     {
-        while (_sent < _request.Length)
+        var request = _script.Request;
+        while (_sent < request.Length)
         {
-            var count = Kernel.Send(_socket, _requestStart + _sent, _request.Length - _sent);
+            int count;
+            fixed (byte* start = request)
+            {
+                count = Kernel.Send(_socket, start + _sent, request.Length - _sent);
+            }
+
             if (count < 0)
             {
                 return Kernel.LastError == Kernel.WouldBlock ? null : "the connection ended while sending";
@@ -116,10 +112,14 @@ internal sealed unsafe class Connection
             }
 
             _received += count;
-            if (ResponseHead.TryParse(_response.AsSpan(0, _received), out var head)
-                && (head.Status == 0 || _received >= head.Total))
+            if (_script.TryCheck(_response.AsSpan(0, _received), out error))
             {
-                error = Fault(head);
+                if (error is null && _step + 1 < _script.Steps)
+                {
+                    error = BeginStep(_step + 1);
+                    return false;
+                }
+
                 IsBusy = false;
                 Answered++;
                 return true;
@@ -132,25 +132,12 @@ internal sealed unsafe class Connection
         }
     }
 
-    private string? Fault(in ResponseHead head)
+    private string? BeginStep(int step)
     {
-        if (head.Status != _template.Status)
-        {
-            return $"status {head.Status}, not {_template.Status}";
-        }
-
-        if (_received != head.Total)
-        {
-            return "bytes behind the answer";
-        }
-
-        if (_template.Length >= 0 && head.BodyLength != _template.Length)
-        {
-            return $"a body of {head.BodyLength} bytes, not {_template.Length}";
-        }
-
-        return _template.ChecksBody && !_response.AsSpan(head.HeadLength, head.BodyLength).SequenceEqual(_sessions.Value(_number))
-            ? "another value than was stored"
-            : null;
+        _step = step;
+        _sent = 0;
+        _received = 0;
+        _script.Prepare(_number, step);
+        return SendRest();
     }
 }

@@ -37,7 +37,7 @@ internal sealed unsafe class LoadLoop
         _nsPerTick = 1e9 / time.TimestampFrequency;
     }
 
-    private bool IsFill => _plan.Operation == Operation.Fill;
+    private bool IsFill => _plan.Operation is Operation.Fill or Operation.FillHashes or Operation.FillFields;
 
     /// <summary>Offers the load and returns when it is over and answered, on the calling thread.</summary>
     public static LoadResult Run(LoadPlan plan, TimeProvider time) => new LoadLoop(plan, time).Run();
@@ -45,11 +45,10 @@ internal sealed unsafe class LoadLoop
     private LoadResult Run()
     {
         Kernel.WakePrecisely();
-        var template = RequestTemplate.For(_plan.Dialect, _plan.Operation, _plan.BasePath, _plan.Sessions.ValueBytes);
         var epoll = Kernel.OpenEpoll();
         try
         {
-            _connections = [.. Enumerable.Range(0, _plan.Connections).Select(i => new Connection(epoll, i, _plan, template))];
+            _connections = [.. Enumerable.Range(0, _plan.Connections).Select(i => new Connection(epoll, i, _plan, _plan.NewScript(_time)))];
             foreach (var connection in _connections)
             {
                 Open(connection);
@@ -187,7 +186,7 @@ internal sealed unsafe class LoadLoop
     {
         if (IsFill)
         {
-            return _filled >= _plan.Sessions.Count || now >= _deadline;
+            return _filled >= _plan.Sessions.Count || _errors > 0 || now >= _deadline;
         }
 
         // At a fixed rate every request that was due is sent, late or not: leaving the late ones out would flatter.
@@ -209,7 +208,8 @@ internal sealed unsafe class LoadLoop
     {
         if (IsFill)
         {
-            return _filled++;
+            _filled += _plan.Batch;
+            return _filled - _plan.Batch;
         }
 
         var number = (int)(SessionSet.Mix(_plan.DrawSeed + (_drawn++ << 8)) % (ulong)_plan.Sessions.Count);

@@ -10,6 +10,9 @@ internal sealed record LoadPlan(int Port, Dialect Dialect, Operation Operation, 
 
     public int Connections { get; init; } = 32;
 
+    /// <summary>Sessions in one request of a fill, for the dialect of Redis.</summary>
+    public int Batch { get; init; } = 1;
+
     /// <summary>After so many requests a connection is closed and a new one opened; 0 keeps it.</summary>
     public int RequestsPerConnection { get; init; }
 
@@ -21,4 +24,8 @@ internal sealed record LoadPlan(int Port, Dialect Dialect, Operation Operation, 
 
     /// <summary>Which of the sessions are asked for, in which order.</summary>
     public ulong DrawSeed { get; init; } = 1;
+
+    public IScript NewScript(TimeProvider time) => Dialect == Dialect.Redis
+        ? new RedisScript(Operation, Sessions, Batch, time)
+        : new HttpScript(RequestTemplate.For(Dialect, Operation, BasePath, Sessions.ValueBytes), Sessions);
 }

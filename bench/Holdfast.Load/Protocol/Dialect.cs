@@ -8,6 +8,9 @@ internal enum Dialect
 
     /// <summary>webdis: Redis commands as paths.</summary>
     Webdis,
+
+    /// <summary>The protocol of Redis.</summary>
+    Redis,
 }
 
 /// <summary>What is asked.</summary>
@@ -24,4 +27,19 @@ internal enum Operation
 
     /// <summary>Writes of every key once, in order, to fill a store.</summary>
     Fill,
+
+    /// <summary>Redis only. The work of a page: GET, then EXPIRE, or in one of ten a SET.</summary>
+    Page,
+
+    /// <summary>Redis only. Writes every session once, as a hash like that of Spring Session.</summary>
+    FillHashes,
+
+    /// <summary>Redis only. The work of a page with such a hash: HGETALL, HMSET of one field, PEXPIREAT.</summary>
+    HashPage,
+
+    /// <summary>Redis only. Writes one hash that has a field for every session.</summary>
+    FillFields,
+
+    /// <summary>Redis only. Changes one field of that hash.</summary>
+    FieldChange,
 }

@@ -52,6 +52,11 @@ internal sealed class RequestTemplate
                 : new RequestTemplate("POST " + basePath + Prefix, after, valueBytes, 201, 0, checksBody: false);
         }
 
+        if (operation is not (Operation.GetHit or Operation.GetMiss))
+        {
+            throw new ArgumentException($"{operation} needs the dialect {Dialect.Redis}.", nameof(operation));
+        }
+
         var hit = operation == Operation.GetHit;
         var tail = (webdis ? ".txt" : "") + " HTTP/1.1\r\n" + ClientHeaders + "content-length: 0\r\n\r\n";
         return new RequestTemplate(

@@ -18,24 +18,37 @@ internal static class ClusterRounds
 
     private const double ProcessorMax = 0.5;
 
-    public static async Task<Document> RunAsync(ClusterRun run, Operation operation)
+    public static async Task RunAsync(ComparisonRun run)
+    {
+        if (!File.Exists(ClusterStarter.PeerProgram(run.Repository)))
+        {
+            throw new InvalidOperationException("The Go peer is not built. Install golang-go and golang-github-gocql-gocql-dev.");
+        }
+
+        var settings = run.Settings(rounds: 10, seconds: 1.5);
+        await run.SaveAsync("cassandra-found", await MeasureAsync(run, settings, Operation.GetHit));
+        await run.SaveAsync("cassandra-absent", await MeasureAsync(run, settings, Operation.GetMiss));
+        await run.SaveAsync("cassandra-writes", await MeasureAsync(run, settings, Operation.Post));
+    }
+
+    private static async Task<Document> MeasureAsync(ComparisonRun run, RunSettings settings, Operation operation)
     {
         await using var lab = await LabNodes.StartAsync(run.Repository, run.Folder, Nodes);
-        var starter = new ClusterStarter(run.Repository, run.Folder, lab);
+        var starter = new ClusterStarter(run.Repository, run.Folder, run.Builds[0], lab);
         await using var holdfast = await starter.HoldfastAsync(ClusterStarter.HoldfastName);
         await using var peer = await starter.PeerAsync();
         await using var twin = await starter.HoldfastAsync(ClusterStarter.HoldfastTwinName);
-        PairedRounds.Fill([holdfast], run.Settings);
+        Generator.Fill(holdfast, run.Sessions);
         Contestant[] all = [holdfast, peer, twin];
 
         var before = lab.ProcessorTime;
-        var full = PairedRounds.Measure(all, run.Settings, operation);
+        var full = PairedRounds.Measure(all, settings, Generator.Of(run.Sessions, operation));
         var nodes = lab.ProcessorTime - before;
         var slower = Math.Min(Rate(full, ClusterStarter.HoldfastName), Rate(full, ClusterStarter.PeerName));
         var rate = Math.Floor(slower * FixedShare / 100) * 100;
-        var same = PairedRounds.Measure(all, run.Settings, operation, plan => plan with { Rate = rate });
+        var same = PairedRounds.Measure(all, settings, Generator.Of(run.Sessions, operation, rate: rate));
 
-        var document = new Document(Title(operation), run.Machine, Method(run, operation));
+        var document = new Document(Title(operation), Machine.Describe(TimeProvider.System), Method(run, settings, operation));
         document.Figures("As fast as they go", full);
         Compare(document, full, rateBar: 1, p99Bar: null);
         document.Figures($"Both at {rate:N0} requests/s", same);
@@ -68,17 +81,14 @@ internal static class ClusterRounds
         _ => "POST",
     };
 
-    private static string Method(ClusterRun run, Operation operation) =>
+    private static string Method(ComparisonRun run, RunSettings settings, Operation operation) =>
         $"{(operation == Operation.Post ? "POST with a TTL of one day" : "GET")} on 32 connections that stay open; "
-        + $"{run.Settings.Sessions.ValueBytes} B values, {run.Settings.Sessions.Count:N0} keys drawn evenly; {Nodes} nodes of the lab in one "
+        + $"{run.Sessions.ValueBytes} B values, {run.Sessions.Count:N0} keys drawn evenly; {Nodes} nodes of the lab in one "
         + "process, one data centre, replication 3, LOCAL_QUORUM. Holdfast uses native protocol v5. The peer uses v4, because gocql has no v5. "
-        + $"{run.Settings.Rounds} rounds of {run.Settings.RoundLength.TotalSeconds:0.#} s a contestant after a warm-up, in turn, the order "
+        + $"{settings.Rounds} rounds of {settings.RoundLength.TotalSeconds:0.#} s a contestant after a warm-up, in turn, the order "
         + "changing from round to round, all up throughout; every answer's status, length and value is checked. Processor time is the "
         + "service's own, by the kernel (`/proc/PID/stat`). Figures are medians over rounds; ratios are taken within a round, and their "
         + "interval is Student's on their logarithms. Holdfast runs twice: the ratio of the two is the noise. Holdfast has health, "
         + "routing and all metrics on. The peer (`bench/peers/gocql-http`) has no metrics, unlike Kask. At the "
         + "fixed rate a latency counts from the moment its request was due.";
 }
-
-/// <summary>What such a comparison needs.</summary>
-internal sealed record ClusterRun(string Repository, string Folder, RunSettings Settings, string Machine);

@@ -1,43 +1,75 @@
+using Holdfast.Load.Protocol;
 using Holdfast.SideBySide.Contestants;
 using Holdfast.SideBySide.Report;
 using Holdfast.SideBySide.Rounds;
 
 namespace Holdfast.SideBySide.Comparisons;
 
-/// <summary>What a comparison needs: who can be started, how long to measure, what to say about the machine.</summary>
-internal sealed record ComparisonRun(Starter Starter, RunSettings Settings, string Machine, string Disk, TimeProvider Time)
+/// <summary>What the command line has chosen, and where a comparison puts its data, its progress and its page.</summary>
+internal sealed record ComparisonRun(string Repository, string Folder, string Results, IReadOnlyList<Build> Builds)
 {
-    public string Method(string load) =>
-        $"{load}. The load has {Settings.Sessions.ValueBytes} B values of random bytes, {Settings.Sessions.Count:N0} random keys and "
-        + $"32 connections. There are {Settings.Rounds} rounds of {Settings.RoundLength.TotalSeconds:0.#} s after a warm-up. The order changes from "
-        + "round to round. All servers keep running. Every answer's status, length and value is checked. "
-        + "Processor time is the kernel's (`/proc/PID/stat`); "
-        + "webdis and Redis count together. Tables give medians over rounds; ratios are taken within a round, against the mean of "
-        + "both bare hosts, which are the same program twice: their ratio is the noise.";
+    private readonly SortedSet<string> _missing = [];
 
-    public Document Begin(string title, string load) => new(title, Machine, Method(load));
+    public required SessionSet Sessions { get; init; }
 
-    /// <summary>The ratios that every comparison with bare hosts shows.</summary>
-    public static void AgainstBare(Document document, PairedRounds rounds, double rateBar, double processorBar)
+    /// <summary>The numbers of sessions in the large stores.</summary>
+    public required IReadOnlyList<int> Sizes { get; init; }
+
+    public int? Rounds { get; init; }
+
+    public double? Seconds { get; init; }
+
+#pragma warning disable RS0030 // This is a command line.
+    public static void Say(string text) => Console.WriteLine(text);
+#pragma warning restore RS0030
+
+    public static Measured Measure(string title, IReadOnlyList<Contestant> contestants, RunSettings settings, Workload workload)
     {
-        string[] bare = [Starter.BareName, Starter.BareTwinName];
-        document.BeginBars();
-        document.AtLeast("Holdfast / bare, requests/s", rounds.Ratios(Starter.HoldfastName, s => s.Rate, bare), rateBar);
-        if (processorBar > 0)
-        {
-            document.AtMost(
-                "Holdfast / bare, CPU a request", rounds.Ratios(Starter.HoldfastName, s => s.ProcessorUs, bare), processorBar);
-        }
-        else
-        {
-            document.Ratio("Holdfast / bare, CPU a request", rounds.Ratios(Starter.HoldfastName, s => s.ProcessorUs, bare));
-        }
+        var rounds = PairedRounds.Measure(contestants, settings, workload);
+        Say(
+            $"{title}: {string.Join(", ", rounds.Names.Select(name => $"{name} {rounds.Figures(name, s => s.Rate).Median:N0}/s"))}"
+        );
+        return new Measured(title, rounds);
     }
 
-    /// <summary>A/A: the bare host against itself.</summary>
-    public static void Noise(Document document, PairedRounds rounds)
+    /// <summary>A comparison's own defaults, unless the command line says otherwise.</summary>
+    public RunSettings Settings(int rounds, double seconds) => new(Rounds ?? rounds, TimeSpan.FromSeconds(Seconds ?? seconds));
+
+    public Starter NewStarter() => new(Repository, Directory.CreateDirectory(Path.Combine(Folder, "servers")).FullName);
+
+    /// <summary>Whether a program is installed. If not, the output and the page name it.</summary>
+    public bool Has(string program)
     {
-        document.Ratio("A/A: bare / bare, requests/s", rounds.Ratios(Starter.BareTwinName, s => s.Rate, Starter.BareName));
-        document.Ratio("A/A: bare / bare, CPU a request", rounds.Ratios(Starter.BareTwinName, s => s.ProcessorUs, Starter.BareName));
+        var exists = Tool.Exists(program);
+        if (!exists && _missing.Add(program))
+        {
+            Say($"{program} is not on the PATH, so it is left out. Install it to have its figures.");
+        }
+
+        return exists;
+    }
+
+    public Document Begin(string title, RunSettings settings, string method)
+    {
+        var document = new Document(
+            title,
+            $"{Machine.Describe(TimeProvider.System)} The data is on {Machine.Filesystem(Folder)}.",
+            $"{method}\n\nThe contestants take turns, in a changing order: {PairedRounds.WarmUps} rounds to warm up, then "
+                + $"{settings.Rounds} rounds of {settings.RoundLength.TotalSeconds:0.##} s. Figures are medians, and ratios are ratios of "
+                + "medians. Processor time is that of the server, from `/proc/PID/stat`."
+        );
+        if (_missing.Count > 0)
+        {
+            document.Paragraph($"Not installed, and left out: {string.Join(", ", _missing)}.");
+        }
+
+        return document;
+    }
+
+    public Task SaveAsync(string name, Document document)
+    {
+        _missing.Clear();
+        Say($"\n{document.Text}");
+        return File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Results).FullName, $"{name}.md"), document.Text);
     }
 }

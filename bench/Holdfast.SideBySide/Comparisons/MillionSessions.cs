@@ -1,4 +1,3 @@
-using Holdfast.Load.Engine;
 using Holdfast.Load.Protocol;
 using Holdfast.SideBySide.Contestants;
 using Holdfast.SideBySide.Report;
@@ -6,135 +5,180 @@ using Holdfast.SideBySide.Rounds;
 
 namespace Holdfast.SideBySide.Comparisons;
 
-/// <summary>A production-sized store: its memory, its start, and its slow reads under half of what it can do.</summary>
-internal static class MillionSessions
+/// <summary>Large stores after a crash, beside Redis: the start, the memory, random reads, and reads beside writes.</summary>
+internal sealed class MillionSessions(ComparisonRun run)
 {
-    private const int Count = 1_000_000;
-    private const int ValueBytes = 1500;
-    private const double ResidentMaxMiB = 400;
-    private const double StartMaxSeconds = 1;
-    private const double P99MaxMs = 5;
-    private const double UnsettledRate = 10_000;
-    private const string Data = "million";
+    private const int FirstRounds = 3;
+    private const int BusyRounds = 8;
+    private const int HotSessions = 1000;
+    private const int HotRate = 2000;
 
-    public static async Task<Document> RunAsync(ComparisonRun run)
+    private static readonly TimeSpan s_restPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeProvider s_time = TimeProvider.System;
+
+    private readonly RunSettings _settings = run.Settings(rounds: 3, seconds: 1);
+    private readonly List<Restart> _restarts = [];
+    private readonly List<string> _memoryRows = [];
+    private readonly List<string> _readRows = [];
+    private readonly List<string> _busyRows = [];
+
+    public async Task RunAsync()
     {
-        var settings = run.Settings with { Sessions = new SessionSet(Count, ValueBytes, run.Settings.Seed) };
-        var document = (run with { Settings = settings }).Begin(
-            "A million sessions", $"one million sessions of {ValueBytes} B written once, default caches; data on {run.Disk}");
-        document.Paragraph("Here there is one server. Starts are five, from the command to the first 200 of /readyz, the files warm "
-            + "in the page cache; latencies at the fixed rate count from the moment a request was due.");
-        var fill = await FillAsync(run.Starter, settings);
-        var starts = new List<double>();
-        for (var i = 0; i < 4; i++)
+        foreach (var size in run.Sizes.Order())
         {
-            await using var once = await StartAsync(run, starts);
+            await MeasureAsync(new SessionSet(size, run.Sessions.ValueBytes, seed: 1));
         }
 
-        await using var holdfast = await StartAsync(run, starts);
-        var fresh = holdfast.Resident("VmRSS");
-        _ = PairedRounds.One(holdfast, settings, Operation.GetHit, round: 1000);
-        var unsettled = One(1001, Operation.GetHit, UnsettledRate);
-        var settled = await SettleAsync(holdfast, run.Time);
-        var full = Spread.Of(Enumerable.Range(0, settings.Rounds).Select(i => Rate(i, Operation.GetHit, 0)));
-        var half = Enumerable.Range(0, settings.Rounds).Select(i => One(i, Operation.GetHit, full.Median / 2)).ToList();
-        var missFull = Rate(0, Operation.GetMiss, 0);
-        var missHalf = One(0, Operation.GetMiss, missFull / 2);
-        var p99 = Spread.Of(half.Select(sample => sample.P99Ms));
-        var resident = holdfast.Resident("VmRSS");
-
-        document.Paragraph($"Filled at {fill.Rate:N0} writes/s in {fill.Load.Duration.TotalSeconds:F0} s; resident after filling "
-            + $"{fill.ResidentMiB:F0} MiB, and after {settings.Rounds} rounds of reads at full load by the same process {fill.ResidentReadMiB:F0} MiB; "
-            + $"after a fresh start {MiB(fresh):F0} MiB.");
-        document.Paragraph($"GET at full load: {full.Median:N0}/s ({full.Least:N0}–{full.Greatest:N0}); at half of it: p50 "
-            + $"{Spread.Of(half.Select(s => s.P50Ms)).Median:F2} ms, CPU {Spread.Of(half.Select(s => s.ProcessorUs)).Median:F1} µs. GET of "
-            + $"unknown keys at full load: {missFull:N0}/s; at half of it: p99 {missHalf.P99Ms:F2} ms.");
-        document.Paragraph($"After the start RocksDB compacts the new files. For {settled.TotalSeconds:F0} s the server used the "
-            + $"processor although no requests came. In that time, at {UnsettledRate:N0} GET/s, p99 was {unsettled.P99Ms:F1} ms. The "
-            + "figures below are of the time after it.");
-        document.BeginBars();
-        document.AtMost(
-            "resident after filling and reading, MiB", new Spread(fill.ResidentReadMiB, fill.ResidentMiB, fill.ResidentReadMiB), ResidentMaxMiB);
-        document.AtMost("resident after a start and all reads, MiB", new Spread(MiB(resident), MiB(fresh), MiB(resident)), ResidentMaxMiB);
-        document.AtMost("start to ready, s", Spread.Of(starts), StartMaxSeconds);
-        document.AtMost("p99 GET at half the full rate, ms", p99, P99MaxMs);
-        document.Paragraph($"Of the resident memory after all reads, {MiB(holdfast.Resident("RssAnon")):F0} MiB is the process's own and "
-            + $"{MiB(holdfast.Resident("RssFile")):F0} MiB are mapped files.");
-        await holdfast.KillAsync();
-        var recovery = await RecoverAsync(run, settings);
-        document.Paragraph($"Start to ready after SIGKILL at the end of a round of writes: {recovery.Median:F2} s "
-            + $"({recovery.Least:F2}–{recovery.Greatest:F2}).");
-        return document;
-
-        Sample One(int round, Operation operation, double rate) =>
-            PairedRounds.One(holdfast, settings, operation, round, plan => plan with { Rate = rate });
-
-        double Rate(int round, Operation operation, double rate) => One(round, operation, rate).Rate;
+        var document = run.Begin("Millions of sessions", _settings, Method());
+        document.Table(
+            "The start after a crash",
+            "server | sessions | first answer, s | to the smallest store | first GETs/s | their p99 ms | then at rest after",
+            _restarts.Select(RestartRow)
+        );
+        document.Table("Resident memory", "server | sessions | after the reads, MiB | peak since the start, MiB", _memoryRows);
+        document.Table("Random GET", "server | sessions | requests/s | to Redis | CPU µs/request | p99 ms", _readRows);
+        document.Table(
+            "GET from the cache while writes and compactions run",
+            "server | p99 ms without writes | p99 ms with writes | p50 ms with writes | writes/s | compaction, CPU s",
+            _busyRows
+        );
+        await run.SaveAsync("millions", document);
     }
 
-    private static async Task<Filled> FillAsync(Starter starter, RunSettings settings)
+    private async Task MeasureAsync(SessionSet sessions)
     {
-        await using var holdfast = await starter.HoldfastAsync("relaxed", Data);
-        var plan = new LoadPlan(holdfast.Port, holdfast.Dialect, Operation.Fill, settings.Sessions, TimeSpan.FromMinutes(3));
-        var load = LoadLoop.Run(plan, TimeProvider.System);
-        if (load.Errors != 0 || load.AllRequests != Count)
+        await using var starter = run.NewStarter();
+        List<Func<Task<Contestant>>> starts = [];
+        if (run.Has("redis-server"))
         {
-            throw new InvalidOperationException($"{load.AllRequests} sessions were written, {load.FirstError}");
+            starts.Add(() => starter.RedisAsync(Starter.Redis, "redis-server", rewritesLog: true));
+            await FillAndKillAsync(await starts[0](), sessions);
         }
 
-        var filled = MiB(holdfast.Resident("VmRSS"));
-        for (var i = 0; i < settings.Rounds; i++)
+        // Filling takes most of the time, so the other builds get a copy of what the first has left.
+        await FillAndKillAsync(await starter.HoldfastAsync(run.Builds[0], Dialect.Redis), sessions);
+        foreach (var build in run.Builds.Skip(1))
         {
-            _ = PairedRounds.One(holdfast, settings, Operation.GetHit, round: 2000 + i);
+            Tool.Run("cp", "-a", Path.Combine(starter.DataOf(run.Builds[0].Name), "data"), starter.DataOf(build.Name));
         }
 
-        return new Filled(load, filled, MiB(holdfast.Resident("VmRSS")));
-    }
-
-    /// <summary>The seconds of five starts that have to read the log of a killed server.</summary>
-    private static async Task<Spread> RecoverAsync(ComparisonRun run, RunSettings settings)
-    {
-        var starts = new List<double>();
-        for (var i = 0; i <= 5; i++)
+        Tool.Run("sync", "--file-system", run.Folder);
+        starts.AddRange(run.Builds.Select(build => (Func<Task<Contestant>>)(() => starter.HoldfastAsync(build, Dialect.Redis))));
+        List<Contestant> all = [];
+        foreach (var start in starts)
         {
-            await using var holdfast = await StartAsync(run, starts);
-            _ = PairedRounds.One(holdfast, settings, Operation.Post, round: 3000 + i);
-            await holdfast.KillAsync();
+            all.Add(await RestartAsync(start, sessions));
         }
 
-        return Spread.Of(starts.Skip(1)); // no writes came before the first start
-    }
-
-    private static async Task<Contestant> StartAsync(ComparisonRun run, List<double> starts)
-    {
-        var began = run.Time.GetTimestamp();
-        var holdfast = await run.Starter.HoldfastAsync("sync", Data);
-        starts.Add(run.Time.GetElapsedTime(began).TotalSeconds);
-        return holdfast;
-    }
-
-    /// <summary>Waits, for a minute at most, until the server rests when nobody asks.</summary>
-    private static async Task<TimeSpan> SettleAsync(Contestant holdfast, TimeProvider time)
-    {
-        var began = time.GetTimestamp();
-        var second = TimeSpan.FromSeconds(1);
-        while (time.GetElapsedTime(began) < TimeSpan.FromMinutes(1))
+        ReadAtRandom(all, sessions);
+        if (sessions.Count == run.Sizes.Max())
         {
-            var before = holdfast.ProcessorTime;
-            await Task.Delay(second, time);
-            if (holdfast.ProcessorTime - before < second / 20)
+            foreach (var contestant in all)
             {
-                break;
+                await ReadBesideWritesAsync(contestant, sessions);
+                await contestant.KillAsync(); // Its compactions would fall into the turn of the next.
+            }
+        }
+    }
+
+    private static async Task FillAndKillAsync(Contestant contestant, SessionSet sessions)
+    {
+        var began = s_time.GetTimestamp();
+        Generator.Fill(contestant, sessions, batch: 64);
+        await contestant.KillAsync();
+        ComparisonRun.Say(
+            $"{contestant.Name} took {sessions.Count:N0} sessions in {s_time.GetElapsedTime(began).TotalSeconds:F0} s."
+        );
+    }
+
+    private async Task<Contestant> RestartAsync(Func<Task<Contestant>> start, SessionSet sessions)
+    {
+        var began = s_time.GetTimestamp();
+        var contestant = await start();
+        var took = s_time.GetElapsedTime(began);
+        var first = Generator.Of(sessions, Operation.GetHit)(contestant, _settings.RoundLength * FirstRounds, round: -1);
+        ComparisonRun.Say($"{contestant.Name} started in {took.TotalSeconds:F2} s, then had a p99 of {first.P99Ms:F1} ms.");
+        _restarts.Add(new Restart(contestant.Name, sessions.Count, took, first, await RestAsync(contestant)));
+        return contestant;
+    }
+
+    /// <summary>Waits until the server uses no processor when nobody asks. Returns how long that took, for the table.</summary>
+    private static async Task<string> RestAsync(Contestant contestant)
+    {
+        var began = s_time.GetTimestamp();
+        var window = TimeSpan.FromMilliseconds(300);
+        while (s_time.GetElapsedTime(began) < s_restPatience)
+        {
+            var before = contestant.ProcessorTime;
+            await Task.Delay(window, s_time);
+            if (contestant.ProcessorTime - before < window / 10)
+            {
+                return $"{(s_time.GetElapsedTime(began) - window).TotalSeconds:F0} s";
             }
         }
 
-        return time.GetElapsedTime(began);
+        return $"over {s_restPatience.TotalSeconds} s";
     }
 
-    private static double MiB(long bytes) => bytes / (double)(1 << 20);
-
-    private sealed record Filled(Load.Measuring.LoadResult Load, double ResidentMiB, double ResidentReadMiB)
+    private void ReadAtRandom(List<Contestant> all, SessionSet sessions)
     {
-        public double Rate => Load.AllRequests / Load.Duration.TotalSeconds;
+        var rounds = ComparisonRun.Measure("Random GET", all, _settings, Generator.Of(sessions, Operation.GetHit)).Rounds;
+        foreach (var contestant in all)
+        {
+            var name = contestant.Name;
+            _memoryRows.Add(
+                $"{name} | {sessions.Count:N0} | {contestant.Resident("VmRSS") >> 20:N0} | {contestant.Resident("VmHWM") >> 20:N0}"
+            );
+            _readRows.Add(
+                $"{name} | {sessions.Count:N0} | {rounds.Figures(name, s => s.Rate).Median:N0} "
+                    + $"| {Document.Share(rounds, name, Starter.Redis)} | {rounds.Figures(name, s => s.ProcessorUs).Median:F1} "
+                    + $"| {rounds.Figures(name, s => s.P99Ms).Median:F2}"
+            );
+        }
     }
+
+    private async Task ReadBesideWritesAsync(Contestant contestant, SessionSet sessions)
+    {
+        var hot = new SessionSet(Math.Min(HotSessions, sessions.Count), sessions.ValueBytes, seed: 1);
+        _ = Generator.Of(hot, Operation.GetHit)(contestant, _settings.RoundLength / 2, round: 0); // Brings them into the cache.
+        var read = Generator.Of(hot, Operation.GetHit, rate: HotRate);
+        var quiet = read(contestant, _settings.RoundLength, round: 1);
+
+        var length = _settings.RoundLength * BusyRounds;
+        var before = contestant.CompactionTime;
+        var writing = Task.Run(() => Generator.Of(sessions, Operation.Post)(contestant, length, round: 2));
+        var busy = read(contestant, length, round: 3);
+        var writes = await writing;
+        var compaction = contestant.Name == Starter.Redis ? "–" : $"{(contestant.CompactionTime - before).TotalSeconds:F1}";
+        _busyRows.Add(
+            $"{contestant.Name} | {quiet.P99Ms:F2} | {busy.P99Ms:F2} | {busy.P50Ms:F2} | {writes.Rate:N0} | {compaction}"
+        );
+    }
+
+    private string RestartRow(Restart restart)
+    {
+        var smallest = _restarts.First(other => other.Name == restart.Name);
+        return $"{restart.Name} | {restart.Sessions:N0} | {restart.Took.TotalSeconds:F2} | {restart.Took / smallest.Took:F1} "
+            + $"| {restart.First.Rate:N0} | {restart.First.P99Ms:F1} | {restart.Rest}";
+    }
+
+    private string Method()
+    {
+        var seconds = _settings.RoundLength.TotalSeconds;
+        return $"""
+            `bench/run millions`. Each server gets sessions of 1 KiB of random bytes through the Redis protocol, and `kill -9` right after
+            the last. Redis has `appendfsync always` and rewrites its log as by default. Holdfast has its default caches. Further builds
+            of Holdfast start from a copy of the first one's files. Holdfast.Load checks every reply.
+
+            - The start is measured once, from the command to the first answer to a `GET`. The files are in the page cache, which does
+              not count as resident memory.
+            - The *first GETs* come from 32 clients in the {seconds
+                * FirstRounds:0.##} s after that answer. The next server starts when this one is at rest.
+            - *Random GET* then draws evenly from all sessions, with 32 clients.
+            - Last, in the largest store, {HotRate:N0} GETs a second go to {HotSessions:N0} sessions. Their latency counts from the moment they
+              were due. For {seconds * BusyRounds:0.##} s, 32 more clients write to all sessions as fast as they can.
+            """;
+    }
+
+    private sealed record Restart(string Name, int Sessions, TimeSpan Took, Sample First, string Rest);
 }

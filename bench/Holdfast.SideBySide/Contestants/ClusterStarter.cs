@@ -4,7 +4,7 @@ using Holdfast.Load.Protocol;
 namespace Holdfast.SideBySide.Contestants;
 
 /// <summary>Starts the services that keep sessions in a cluster, from one and the same Kask configuration but for the port.</summary>
-internal sealed class ClusterStarter(string repository, string folder, LabNodes lab)
+internal sealed class ClusterStarter(string repository, string folder, Build build, LabNodes lab)
 {
     public const string HoldfastName = "Holdfast";
     public const string HoldfastTwinName = "Holdfast (twin)";
@@ -18,13 +18,13 @@ internal sealed class ClusterStarter(string repository, string folder, LabNodes 
     {
         var port = ServerProcess.FreePort();
         var file = await WriteAsync(name, port, $"shutdown: {{drain: 0s}}\nadmin: {{listen_port: {ServerProcess.FreePort()}}}\n");
-        return await StartedAsync(name, port, "src/Holdfast/bin/Release/net10.0/holdfast", "serve", "--config", file);
+        return await StartedAsync(name, port, build.Program, "serve", "--config", file);
     }
 
     public async Task<Contestant> PeerAsync()
     {
         var port = ServerProcess.FreePort();
-        return await StartedAsync(PeerName, port, PeerProgram(""), "-config", await WriteAsync(PeerName, port, ""));
+        return await StartedAsync(PeerName, port, PeerProgram(repository), "-config", await WriteAsync(PeerName, port, ""));
     }
 
     private async Task<string> WriteAsync(string name, int port, string own)
@@ -37,8 +37,7 @@ internal sealed class ClusterStarter(string repository, string folder, LabNodes 
 
     private async Task<Contestant> StartedAsync(string name, int port, string program, params string[] arguments)
     {
-        var process = ServerProcess.Start(
-            Path.Combine(repository, program.TrimStart('/')), Path.Combine(folder, name.Replace(' ', '-') + ".log"), arguments);
+        var process = ServerProcess.Start(program, Path.Combine(folder, name.Replace(' ', '-') + ".log"), arguments);
         await process.WaitUntilListeningAsync(port);
 
         // The cluster answers through it: nobody stored what is asked for.

@@ -11,11 +11,11 @@ internal sealed class Contestant(string name, Dialect dialect, int port, IReadOn
 
     public int Port { get; } = port;
 
-    /// <summary>Where Holdfast answers its operators; null for the others.</summary>
-    public int? AdminPort { get; init; }
-
     /// <summary>Processor time so far, of all processes.</summary>
     public TimeSpan ProcessorTime => processes.Aggregate(TimeSpan.Zero, (sum, process) => sum + process.ProcessorTime);
+
+    /// <summary>The part of it that went to RocksDB's compactions, whose threads have this name.</summary>
+    public TimeSpan CompactionTime => processes[0].ProcessorTimeOfThreads("rocksdb:low");
 
     public long Resident(string kind) => processes.Sum(process => process.Resident(kind));
 

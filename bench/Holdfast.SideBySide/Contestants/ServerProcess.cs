@@ -8,7 +8,7 @@ namespace Holdfast.SideBySide.Contestants;
 /// <summary>A server as a child process: its output in a file, its processor time and memory from the kernel.</summary>
 internal sealed class ServerProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
     // USER_HZ, which is 100 on every Linux that .NET runs on.
     private const double TicksPerSecond = 100;
@@ -38,20 +38,37 @@ internal sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>User and system time so far, of the process and of the children it has waited for.</summary>
-    public TimeSpan ProcessorTime => ProcessorTimeOf(_process.Id);
+    public TimeSpan ProcessorTime => TimeOf(File.ReadAllText($"/proc/{_process.Id}/stat"), withChildren: true);
 
-    /// <summary>The same of any process.</summary>
-    public static TimeSpan ProcessorTimeOf(int id)
+    /// <summary>User and system time so far, of the threads with this name.</summary>
+    public TimeSpan ProcessorTimeOfThreads(string name)
     {
-        var stat = File.ReadAllText($"/proc/{id}/stat");
+        var sum = TimeSpan.Zero;
+        foreach (var thread in Directory.GetDirectories($"/proc/{_process.Id}/task"))
+        {
+            try
+            {
+                var stat = File.ReadAllText(Path.Combine(thread, "stat"));
+                sum += stat.Contains($"({name}", StringComparison.Ordinal) ? TimeOf(stat, withChildren: false) : TimeSpan.Zero;
+            }
+            catch (IOException)
+            {
+                // The thread has ended since it was listed.
+            }
+        }
 
+        return sum;
+    }
+
+    private static TimeSpan TimeOf(string stat, bool withChildren)
+    {
         // The name, in parentheses, may hold anything; what follows it is numbers: the state is field 3.
         var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-        var total = fields[11..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture));
+        var total = fields[11..(withChildren ? 15 : 13)].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture));
         return TimeSpan.FromSeconds(total / TicksPerSecond);
     }
 
-    /// <summary>What is resident, by kind (VmRSS, RssAnon, RssFile), in bytes.</summary>
+    /// <summary>What is resident, by kind (VmRSS, or VmHWM for its peak), in bytes.</summary>
     public long Resident(string kind)
     {
         var line = File.ReadLines($"/proc/{_process.Id}/status").First(line => line.StartsWith(kind + ":", StringComparison.Ordinal));
@@ -121,7 +138,7 @@ internal sealed class ServerProcess : IAsyncDisposable
 
     public Task KillAsync()
     {
-        _process.Kill();
+        _process.Kill(entireProcessTree: true);
         return _process.WaitForExitAsync();
     }
 

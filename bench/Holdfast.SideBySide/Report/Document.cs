@@ -43,16 +43,24 @@ internal sealed class Document
         }
     }
 
-    public void BeginBars() =>
-        _text.Append("\n| compared within a round | median | least–greatest | bar | |\n|---|---:|---:|---:|---|\n");
+    /// <summary>One row a load: each contestant's median rate as a share of the yardstick's, and its processor time.</summary>
+    public void Ratios(string yardstick, IReadOnlyList<Measured> loads)
+    {
+        string[] names = [.. loads.SelectMany(load => load.Rounds.Names).Distinct()];
+        Table(
+            $"Rate as a share of {yardstick}, and processor time for a request",
+            $"load | {string.Join(" | ", names)}",
+            loads.Select(load => $"{load.Title} | {string.Join(" | ", names.Select(name => Cell(load.Rounds, name)))}"));
 
-    public void Ratio(string what, Spread ratio) => Row(what, ratio, "", "");
+        string Cell(PairedRounds rounds, string name) => rounds.Names.Contains(name)
+            ? $"{Share(rounds, name, yardstick)}, {rounds.Figures(name, sample => sample.ProcessorUs).Median:N0} µs"
+            : "–";
+    }
 
-    public void AtLeast(string what, Spread ratio, double bar) =>
-        Row(what, ratio, string.Create(CultureInfo.InvariantCulture, $"≥ {bar:0.00}"), Verdict(ratio.Median >= bar));
-
-    public void AtMost(string what, Spread ratio, double bar) =>
-        Row(what, ratio, string.Create(CultureInfo.InvariantCulture, $"≤ {bar:0.00}"), Verdict(ratio.Median <= bar));
+    /// <summary>The ratio of two median rates, or a dash if the yardstick did not take part.</summary>
+    public static string Share(PairedRounds rounds, string name, string yardstick) => rounds.Names.Contains(yardstick)
+        ? $"{rounds.Figures(name, sample => sample.Rate).Median / rounds.Figures(yardstick, sample => sample.Rate).Median:F2}"
+        : "–";
 
     public void BeginIntervals() =>
         _text.Append("\n| compared within a pair | geometric mean | 95 % interval | bar | |\n|---|---:|---:|---:|---|\n");
@@ -68,9 +76,4 @@ internal sealed class Document
     }
 
     private static string Verdict(bool reached) => reached ? "pass" : "**miss**";
-
-    private void Row(string what, Spread ratio, string bar, string verdict) =>
-        _text.Append(
-            CultureInfo.InvariantCulture,
-            $"| {what} | {ratio.Median:F2} | {ratio.Least:F2}–{ratio.Greatest:F2} | {bar} | {verdict} |\n");
 }

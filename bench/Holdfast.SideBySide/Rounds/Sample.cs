@@ -1,17 +1,7 @@
-using Holdfast.Load.Measuring;
-
 namespace Holdfast.SideBySide.Rounds;
 
-/// <summary>One contestant's figures of one round.</summary>
-/// <param name="Load">What the generator saw.</param>
-/// <param name="Processor">Processor time that the contestant used meanwhile.</param>
-internal sealed record Sample(LoadResult Load, TimeSpan Processor)
+/// <summary>One contestant's figures of one round, with the processor time that it used for these requests.</summary>
+internal sealed record Sample(long Requests, TimeSpan Processor, double Rate, double P50Ms, double P99Ms)
 {
-    public double Rate => Load.RequestsPerSecond;
-
-    public double ProcessorUs => Processor.TotalMicroseconds / Math.Max(Load.AllRequests, 1);
-
-    public double P50Ms => Load.Latency.PercentileMs(50);
-
-    public double P99Ms => Load.Latency.PercentileMs(99);
+    public double ProcessorUs => Processor.TotalMicroseconds / Math.Max(Requests, 1);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Text.Json.Serialization;
 using Holdfast.Cql;
 using Holdfast.Embedded;
@@ -119,9 +118,6 @@ internal sealed class TelemetryOptions
     public OtlpExportProtocol OtlpProtocol = OtlpExportProtocol.HttpProtobuf;
     public string? OtlpHeaders;
     public double TraceSampleRatio = 0.01;
-
-    /// <summary>Not a setting: replaces the host's meters in a benchmark.</summary>
-    public IMeterFactory? Meters;
 }
 
 internal sealed class AdminOptions

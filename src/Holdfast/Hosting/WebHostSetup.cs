@@ -33,11 +33,6 @@ internal static class WebHostSetup
                 level >= LogLevel.Information && category?.StartsWith("Holdfast", StringComparison.Ordinal) is true
         );
         builder.Services.AddMetricsExport();
-        if (options.Telemetry.Meters is { } meters)
-        {
-            builder.Services.AddSingleton(meters);
-        }
-
         builder.Services.AddOtlpExport(options, logger);
         builder.Services.AddSingleton<IHostLifetime, OwnLifetime>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan);

@@ -1,0 +1,142 @@
+using System.Text;
+
+namespace Holdfast.Load.Protocol;
+
+/// <summary>The Redis commands of each operation, beside the replies that they must get.</summary>
+internal sealed class RedisScript(Operation operation, SessionSet sessions, int batch, TimeProvider time) : IScript
+{
+    private const int LifeSeconds = 86_400;
+
+    private readonly RespBuffer _request = new();
+    private readonly RespBuffer _reply = new();
+    private readonly byte[] _key = new byte[SessionSet.KeyLength];
+    private int _session;
+    private int _prepared;
+
+    // Servers return the fields of a hash in different orders.
+    private bool _anyOrder;
+
+    public int Steps =>
+        operation switch
+        {
+            Operation.Page => 2,
+            Operation.HashPage => 3,
+            _ => 1,
+        };
+
+    public ReadOnlySpan<byte> Request => _request.Bytes;
+
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public void Prepare(int session, int step)
+    {
+        _request.Clear();
+        _reply.Clear();
+        _session = session;
+        _anyOrder = false;
+        _prepared++;
+        switch (operation, step)
+        {
+            case (Operation.GetHit, _) or (Operation.Page, 0):
+                _request.Array(2).Text("GET"u8).Text(Key(session));
+                _reply.Text(sessions.Value(session));
+                break;
+            case (Operation.GetMiss, _):
+                _request.Array(2).Text("GET"u8).Text(Key(session));
+                _reply.Missing();
+                break;
+            case (Operation.Post, _):
+            case (Operation.Page, 1) when SessionSet.Mix((ulong)(session + _prepared)) % 10 == 0:
+                Set(session);
+                break;
+            case (Operation.Page, 1):
+                _request.Array(3).Text("EXPIRE"u8).Text(Key(session)).Text(LifeSeconds);
+                _reply.Integer(1);
+                break;
+            case (Operation.Fill, _):
+                for (var next = session; next < Math.Min(session + batch, sessions.Count); next++)
+                {
+                    Set(next);
+                }
+
+                break;
+            case (Operation.FillHashes, _):
+                SpringFields(_request.Array(10).Text("HMSET"u8).Text(Key(session)));
+                _reply.Ok();
+                break;
+            case (Operation.HashPage, 0):
+                _request.Array(2).Text("HGETALL"u8).Text(Key(session));
+                SpringFields(_reply.Array(8));
+                _anyOrder = true;
+                break;
+            case (Operation.HashPage, 1):
+                _request.Array(4).Text("HMSET"u8).Text(Key(session)).Text("lastAccessedTime"u8).Text(NowMs);
+                _reply.Ok();
+                break;
+            case (Operation.HashPage, 2):
+                _request.Array(3).Text("PEXPIREAT"u8).Text(Key(session)).Text(NowMs + (LifeSeconds * 1000L));
+                _reply.Integer(1);
+                break;
+            case (Operation.FillFields, _):
+                SetFields(session, Math.Min(batch, sessions.Count - session));
+                break;
+            case (Operation.FieldChange, _):
+                _request.Array(4).Text("HSET"u8).Text(sessions.Count).Text(Key(session)).Text(sessions.Value(-_prepared));
+                _reply.Integer(0);
+                break;
+        }
+    }
+
+    public bool TryCheck(ReadOnlySpan<byte> answer, out string? error)
+    {
+        var expected = _reply.Bytes;
+        var complete = answer.Length >= expected.Length;
+        var right = _anyOrder ? IsHash(answer, complete) : expected.StartsWith(answer);
+        error = right ? null : $"a wrong reply that begins with '{FirstLine(answer)}'";
+        return complete || !right;
+    }
+
+    private static string FirstLine(ReadOnlySpan<byte> answer) => Encoding.ASCII.GetString(answer).Split('\r')[0];
+
+    private bool IsHash(ReadOnlySpan<byte> answer, bool complete)
+    {
+        if (!complete)
+        {
+            return _reply.Bytes.StartsWith(answer[..Math.Min(answer.Length, "*8\r\n".Length)]);
+        }
+
+        return answer.Length == _reply.Bytes.Length && answer.IndexOf(sessions.Value(_session)) >= 0;
+    }
+
+    private void Set(int session)
+    {
+        _request.Array(5).Text("SET"u8).Text(Key(session)).Text(sessions.Value(session)).Text("EX"u8).Text(LifeSeconds);
+        _reply.Ok();
+    }
+
+    /// <summary>The hash is named after the number of its fields.</summary>
+    private void SetFields(int first, int count)
+    {
+        _request.Array(2 + (2 * count)).Text("HMSET"u8).Text(sessions.Count);
+        for (var field = first; field < first + count; field++)
+        {
+            _request.Text(Key(field)).Text(sessions.Value(field));
+        }
+
+        _reply.Ok();
+    }
+
+    private void SpringFields(RespBuffer buffer)
+    {
+        buffer.Text("creationTime"u8).Text(NowMs);
+        buffer.Text("lastAccessedTime"u8).Text(NowMs);
+        buffer.Text("maxInactiveInterval"u8).Text(LifeSeconds);
+        buffer.Text("sessionAttr:user"u8).Text(sessions.Value(_session));
+    }
+
+    private byte[] Key(int session)
+    {
+        sessions.WriteKey(session, _key);
+        return _key;
+    }
+}

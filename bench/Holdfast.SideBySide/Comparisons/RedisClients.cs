@@ -1,0 +1,84 @@
+using Holdfast.Load.Protocol;
+using Holdfast.SideBySide.Contestants;
+using Holdfast.SideBySide.Rounds;
+
+namespace Holdfast.SideBySide.Comparisons;
+
+/// <summary>The Redis protocol, beside Redis, Valkey and Garnet.</summary>
+internal static class RedisClients
+{
+    private const int FieldBytes = 16;
+
+    public static async Task RunAsync(ComparisonRun run)
+    {
+        var settings = run.Settings(rounds: 5, seconds: 0.5);
+        await using var starter = run.NewStarter();
+        List<Contestant> all = [];
+        List<string> versions = [];
+        foreach (var build in run.Builds)
+        {
+            all.Add(await starter.HoldfastAsync(build, Dialect.Redis));
+        }
+
+        foreach (var (name, program) in new[] { (Starter.Redis, "redis-server"), ("Valkey", "valkey-server") })
+        {
+            if (run.Has(program))
+            {
+                all.Add(await starter.RedisAsync(name, program));
+                versions.Add($"{name} has version {Tool.Run(program, "--version").Split("v=")[1].Split(' ')[0]}.");
+            }
+        }
+
+        if (run.Has("garnet-server"))
+        {
+            all.Add(await starter.GarnetAsync("Garnet (in memory)", "garnet-server"));
+        }
+
+        List<Measured> loads = [];
+        if (run.Has(RedisBenchmark.Program))
+        {
+            var keys = run.Sessions.Count;
+            all.ForEach(contestant => RedisBenchmark.Fill(contestant, keys));
+            Measure("GET, 32 clients", new RedisBenchmark("get", keys, clients: 32).Run);
+            Measure("GET, one client", new RedisBenchmark("get", keys, clients: 1).Run);
+            Measure("SET, 32 clients", new RedisBenchmark("set", keys, clients: 32).Run);
+            Measure("SET in pipelines of 16", new RedisBenchmark("set", keys, clients: 32, pipeline: 16).Run);
+        }
+
+        all.ForEach(contestant => Generator.Fill(contestant, run.Sessions, batch: 16));
+        Measure("A page", Generator.Of(run.Sessions, Operation.Page));
+
+        // Another seed gives other keys than those of the strings.
+        var hashes = new SessionSet(run.Sessions.Count, run.Sessions.ValueBytes, seed: 1UL << 60);
+        all.ForEach(contestant => Generator.Fill(contestant, hashes, Operation.FillHashes));
+        Measure("A page with a Spring-like hash", Generator.Of(hashes, Operation.HashPage));
+
+        foreach (var count in (int[])[100, 10_000])
+        {
+            var fields = new SessionSet(count, FieldBytes, seed: 1);
+            all.ForEach(contestant => Generator.Fill(contestant, fields, Operation.FillFields, batch: count));
+            Measure($"One field of {count:N0}", Generator.Of(fields, Operation.FieldChange, clients: 1));
+        }
+
+        var document = run.Begin("Redis clients", settings, Method(run, string.Join(' ', versions)));
+        document.Ratios(Starter.Redis, loads);
+        loads.ForEach(load => document.Figures(load.Title, load.Rounds));
+        await run.SaveAsync("redis", document);
+
+        void Measure(string title, Workload workload) => loads.Add(ComparisonRun.Measure(title, all, settings, workload));
+    }
+
+    private static string Method(ComparisonRun run, string versions) =>
+        $"""
+            `bench/run redis`, with {run.Sessions.Count:N0} keys and values of 1 KiB. Holdfast has each write on the disk before its answer.
+            So have Redis and Valkey (`appendfsync always`), which take no snapshots and do not rewrite their logs. Garnet writes nothing
+            to the disk. {versions}
+
+            - `GET` and `SET` come from `redis-benchmark`. The other loads come from Holdfast.Load, which checks every reply.
+            - *A page* is `GET` and then `EXPIRE`. One page in ten sends `SET` with `EX` instead of `EXPIRE`. Holdfast keeps a small
+              renewal in memory, while Redis and Valkey write each one to the disk.
+            - *A page with a Spring-like hash* is `HGETALL` of four fields, `HMSET` of a changed one, and `PEXPIREAT`.
+            - Pages have 32 clients. Each command waits for the reply before it, and a whole page counts as one request.
+            - *One field* is `HSET` of a new value by one client, in a hash with names of 32 bytes and values of {FieldBytes}.
+            """;
+}
