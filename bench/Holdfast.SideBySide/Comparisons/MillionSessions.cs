@@ -51,8 +51,10 @@ internal sealed class MillionSessions(ComparisonRun run)
         List<Func<Task<Contestant>>> starts = [];
         if (run.Has("redis-server"))
         {
-            starts.Add(() => starter.RedisAsync(Starter.Redis, "redis-server", rewritesLog: true));
-            await FillAndKillAsync(await starts[0](), sessions);
+            await FillAndKillAsync(await starter.RedisAsync(Starter.Redis, "redis-server", rewritesLog: true), sessions);
+
+            // A rewrite of the log after the start would fall into the turns of the others.
+            starts.Add(() => starter.RedisAsync(Starter.Redis, "redis-server"));
         }
 
         // Filling takes most of the time, so the other builds get a copy of what the first has left.
@@ -167,7 +169,7 @@ internal sealed class MillionSessions(ComparisonRun run)
         var seconds = _settings.RoundLength.TotalSeconds;
         return $"""
             `bench/run millions`. Each server gets sessions of 1 KiB of random bytes through the Redis protocol, and `kill -9` right after
-            the last. Redis has `appendfsync always` and rewrites its log as by default. Holdfast has its default caches. Further builds
+            the last. Redis has `appendfsync always` and rewrites its log until then. Holdfast has its default caches. Further builds
             of Holdfast start from a copy of the first one's files. Holdfast.Load checks every reply.
 
             - The start is measured once, from the command to the first answer to a `GET`. The files are in the page cache, which does
