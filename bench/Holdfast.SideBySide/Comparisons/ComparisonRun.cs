@@ -26,9 +26,8 @@ internal sealed record ComparisonRun(string Repository, string Folder, string Re
     public static Measured Measure(string title, IReadOnlyList<Contestant> contestants, RunSettings settings, Workload workload)
     {
         var rounds = PairedRounds.Measure(contestants, settings, workload);
-        Say(
-            $"{title}: {string.Join(", ", rounds.Names.Select(name => $"{name} {rounds.Figures(name, s => s.Rate).Median:N0}/s"))}"
-        );
+        var rates = rounds.Names.Select(name => $"{name} {rounds.Figures(name, sample => sample.Rate).Median:N0}/s");
+        Say($"{title}: {string.Join(", ", rates)}");
         return new Measured(title, rounds);
     }
 
@@ -55,8 +54,8 @@ internal sealed record ComparisonRun(string Repository, string Folder, string Re
             title,
             $"{Machine.Describe(TimeProvider.System)} The data is on {Machine.Filesystem(Folder)}.",
             $"{method}\n\nThe contestants take turns, in a changing order: {PairedRounds.WarmUps} rounds to warm up, then "
-                + $"{settings.Rounds} rounds of {settings.RoundLength.TotalSeconds:0.##} s. Figures are medians, and ratios are ratios of "
-                + "medians. Processor time is that of the server, from `/proc/PID/stat`."
+                + $"{settings.Rounds} rounds of {settings.RoundLength.TotalSeconds:0.##} s. Figures are medians, "
+                + "and ratios are ratios of medians. Processor time is that of the server, from `/proc/PID/stat`."
         );
         if (_missing.Count > 0)
         {

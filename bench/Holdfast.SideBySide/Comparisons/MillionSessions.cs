@@ -128,9 +128,8 @@ internal sealed class MillionSessions(ComparisonRun run)
         foreach (var contestant in all)
         {
             var name = contestant.Name;
-            _memoryRows.Add(
-                $"{name} | {sessions.Count:N0} | {contestant.Resident("VmRSS") >> 20:N0} | {contestant.Resident("VmHWM") >> 20:N0}"
-            );
+            var (residentMiB, peakMiB) = (contestant.Resident("VmRSS") >> 20, contestant.Resident("VmHWM") >> 20);
+            _memoryRows.Add($"{name} | {sessions.Count:N0} | {residentMiB:N0} | {peakMiB:N0}");
             _readRows.Add(
                 $"{name} | {sessions.Count:N0} | {rounds.Figures(name, s => s.Rate).Median:N0} "
                     + $"| {Document.Share(rounds, name, Starter.Redis)} | {rounds.Figures(name, s => s.ProcessorUs).Median:F1} "
@@ -168,17 +167,18 @@ internal sealed class MillionSessions(ComparisonRun run)
     {
         var seconds = _settings.RoundLength.TotalSeconds;
         return $"""
-            `bench/run millions`. Each server gets sessions of 1 KiB of random bytes through the Redis protocol, and `kill -9` right after
-            the last. Redis has `appendfsync always` and rewrites its log until then. Holdfast has its default caches. Further builds
-            of Holdfast start from a copy of the first one's files. Holdfast.Load checks every reply.
+            `bench/run millions`. Each server gets sessions of 1 KiB of random bytes through the Redis protocol, and `kill -9`
+            right after the last. Redis has `appendfsync always` and rewrites its log until then. Holdfast has its default
+            caches. Further builds of Holdfast start from a copy of the first one's files. Holdfast.Load checks every reply.
 
-            - The start is measured once, from the command to the first answer to a `GET`. The files are in the page cache, which does
-              not count as resident memory.
-            - The *first GETs* come from 32 clients in the {seconds
-                * FirstRounds:0.##} s after that answer. The next server starts when this one is at rest.
+            - The start is measured once, from the command to the first answer to a `GET`. The files are in the page cache,
+              which does not count as resident memory.
+            - The *first GETs* come from 32 clients in the {seconds * FirstRounds:0.##} s after that answer. The next server
+              starts when this one is at rest.
             - *Random GET* then draws evenly from all sessions, with 32 clients.
-            - Last, in the largest store, {HotRate:N0} GETs a second go to {HotSessions:N0} sessions. Their latency counts from the moment they
-              were due. For {seconds * BusyRounds:0.##} s, 32 more clients write to all sessions as fast as they can.
+            - Last, in the largest store, {HotRate:N0} GETs a second go to {HotSessions:N0} sessions. Their latency counts from
+              the moment they were due. For {seconds * BusyRounds:0.##} s, 32 more clients write to all sessions as fast as they
+              can.
             """;
     }
 

@@ -70,13 +70,13 @@ internal static class RedisClients
 
     private static string Method(ComparisonRun run, string versions) =>
         $"""
-            `bench/run redis`, with {run.Sessions.Count:N0} keys and values of 1 KiB. Holdfast has each write on the disk before its answer.
-            So have Redis and Valkey (`appendfsync always`), which take no snapshots and do not rewrite their logs. Garnet writes nothing
-            to the disk. {versions}
+            `bench/run redis`, with {run.Sessions.Count:N0} keys and values of 1 KiB. Holdfast has each write on the disk before
+            its answer. So have Redis and Valkey (`appendfsync always`), which take no snapshots and do not rewrite their logs.
+            Garnet writes nothing to the disk. {versions}
 
             - `GET` and `SET` come from `redis-benchmark`. The other loads come from Holdfast.Load, which checks every reply.
-            - *A page* is `GET` and then `EXPIRE`. One page in ten sends `SET` with `EX` instead of `EXPIRE`. Holdfast keeps a small
-              renewal in memory, while Redis and Valkey write each one to the disk.
+            - *A page* is `GET` and then `EXPIRE`. One page in ten sends `SET` with `EX` instead of `EXPIRE`. Holdfast keeps a
+              small renewal in memory, while Redis and Valkey write each one to the disk.
             - *A page with a Spring-like hash* is `HGETALL` of four fields, `HMSET` of a changed one, and `PEXPIREAT`.
             - Pages have 32 clients. Each command waits for the reply before it, and a whole page counts as one request.
             - *One field* is `HSET` of a new value by one client, in a hash with names of 32 bytes and values of {FieldBytes}.
