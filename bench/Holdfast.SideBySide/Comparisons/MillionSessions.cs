@@ -111,11 +111,12 @@ internal sealed class MillionSessions(ComparisonRun run)
         var window = TimeSpan.FromMilliseconds(300);
         while (s_time.GetElapsedTime(began) < s_restPatience)
         {
+            var waited = s_time.GetElapsedTime(began);
             var before = contestant.ProcessorTime;
             await Task.Delay(window, s_time);
             if (contestant.ProcessorTime - before < window / 10)
             {
-                return $"{(s_time.GetElapsedTime(began) - window).TotalSeconds:F0} s";
+                return $"{waited.TotalSeconds:F0} s";
             }
         }
 
