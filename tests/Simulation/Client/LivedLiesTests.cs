@@ -95,7 +95,7 @@ public sealed class LivedLiesTests(ITestOutputHelper output)
         int key = number % 100;
         CqlResult result = await cluster.ExecuteAsync(
             isWrite ? statements.Set : statements.Get,
-            new Values(SampleValues.Key(key), isWrite ? SampleValues.Value(key, number) : null),
+            new BoundValues(SampleValues.Key(key), isWrite ? SampleValues.Value(key, number) : null),
             isWrite ? cluster.NextTimestamp() : null,
             CancellationToken.None);
         using CqlRows? rows = result.Rows;

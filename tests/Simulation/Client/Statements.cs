@@ -23,7 +23,7 @@ internal sealed class Statements(
 }
 
 /// <summary>A key, and a value where one is written.</summary>
-internal sealed class Values(byte[] key, byte[]? value) : ICqlValues
+internal sealed class BoundValues(byte[] key, byte[]? value) : ICqlValues
 {
     public ReadOnlySpan<byte> PartitionKey => key;
 

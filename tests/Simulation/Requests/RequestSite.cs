@@ -94,14 +94,14 @@ internal sealed class RequestSite : IDisposable
 
     /// <summary>Begins a read.</summary>
     public Task<CqlResult> Ask(int key) =>
-        Cluster.ExecuteAsync(_statements.Get, new Values(SampleValues.Key(key), null), null, CancellationToken.None).AsTask();
+        Cluster.ExecuteAsync(_statements.Get, new BoundValues(SampleValues.Key(key), null), null, CancellationToken.None).AsTask();
 
     /// <summary>Begins a write.</summary>
     public Task<CqlResult> Write(int key, int version) => Cluster.ExecuteAsync(
-        _statements.Set, new Values(SampleValues.Key(key), SampleValues.Value(key, version)), Cluster.NextTimestamp(), CancellationToken.None).AsTask();
+        _statements.Set, new BoundValues(SampleValues.Key(key), SampleValues.Value(key, version)), Cluster.NextTimestamp(), CancellationToken.None).AsTask();
 
     /// <summary>Begins a delete at the statement's level.</summary>
-    public Task<CqlResult> Delete(int key) => Delete(new Values(SampleValues.Key(key), null));
+    public Task<CqlResult> Delete(int key) => Delete(new BoundValues(SampleValues.Key(key), null));
 
     /// <summary>Begins a delete of the key in these values.</summary>
     public Task<CqlResult> Delete(ICqlValues key) =>

@@ -81,7 +81,7 @@ public sealed class RetryTests
         TimeSpan began = site.Now;
         byte[] key = SampleValues.Key(1);
 
-        Task<CqlResult> deleting = site.Delete(new Values(key, null));
+        Task<CqlResult> deleting = site.Delete(new BoundValues(key, null));
         key.AsSpan().Fill((byte)'x');
 
         Assert.Equal(CqlOutcome.Success, site.Await(deleting).Result.Outcome);

@@ -180,7 +180,7 @@ internal sealed class SimulatedSite : IDisposable
     {
         Requests++;
         TimeSpan began = Now;
-        CqlResult result = await instance.ExecuteAsync(_statements.Get, new Values(SampleValues.Key(key), null), null, CancellationToken.None);
+        CqlResult result = await instance.ExecuteAsync(_statements.Get, new BoundValues(SampleValues.Key(key), null), null, CancellationToken.None);
         Answered(began);
         if (result.Outcome != CqlOutcome.Success)
         {
@@ -215,8 +215,8 @@ internal sealed class SimulatedSite : IDisposable
         long timestamp = instance.NextTimestamp();
         CqlResult result = delete is null
             ? await instance.ExecuteAsync(
-                _statements.Set, new Values(SampleValues.Key(key), SampleValues.Value(key, version)), timestamp, CancellationToken.None)
-            : await delete.ExecuteAsync(new Values(SampleValues.Key(key), null), timestamp, Lab.Time.GetTimestamp(), CancellationToken.None);
+                _statements.Set, new BoundValues(SampleValues.Key(key), SampleValues.Value(key, version)), timestamp, CancellationToken.None)
+            : await delete.ExecuteAsync(new BoundValues(SampleValues.Key(key), null), timestamp, Lab.Time.GetTimestamp(), CancellationToken.None);
         Answered(began);
         result.Rows?.Dispose();
         _keys[key].End(version, result.Outcome == CqlOutcome.Success, Now);
