@@ -8,6 +8,17 @@ internal sealed class ScriptCache(long mostBytes = 32 * 1024 * 1024)
     private readonly LinkedList<Script> _byUse = [];
     private long _bytes;
 
+    public int Count
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _byDigest.Count;
+            }
+        }
+    }
+
     public Script? Find(string digest)
     {
         lock (_lock)

@@ -77,6 +77,7 @@ internal static class ServerInfo
             Invariant($"used_memory:{bytes}"),
             Invariant($"used_memory_human:{bytes / 1024.0 / 1024:F2}M"),
             Invariant($"used_memory_rss:{bytes}"),
+            Invariant($"number_of_cached_scripts:{server.Scripts.Count}"),
             "maxmemory:0",
             "maxmemory_policy:noeviction",
         ];

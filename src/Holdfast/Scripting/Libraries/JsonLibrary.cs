@@ -14,7 +14,8 @@ internal static class JsonLibrary
             .With("null", Null)
             .With("encode", call => call.Return(new JsonEncoder(WithOneArgument(call)).Encode(call[0])))
             .With("decode", call => call.Return(new JsonDecoder(WithOneArgument(call), call.Text(0)).Decode()))
-            .Without("new", "decode_invalid_numbers", "decode_max_depth", "encode_invalid_numbers", "encode_keep_buffer")
+            .With("encode_keep_buffer", call => call.Return(call.Count == 0 || call[0].ToBoolean())) // changes no result
+            .Without("new", "decode_invalid_numbers", "decode_max_depth", "encode_invalid_numbers")
             .Without("encode_max_depth", "encode_number_precision", "encode_sparse_array")
             .Seal();
 

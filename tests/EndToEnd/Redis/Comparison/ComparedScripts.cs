@@ -96,6 +96,7 @@ internal static class ComparedScripts
         """;
 
     private const string Encodings = """
+        cjson.encode_keep_buffer(true)
         return {cjson.encode({1, 'a/"\n\1\200', true, cjson.null, {}, {a = {0.1, 1e15}}}), cjson.encode({[1] = 1, [3] = 3}), cjson.encode({[0] = 1})}
         local v = cjson.decode(' {"a": [1, 2.5e1, null, false], "s": "\\u00e9\\ud83d\\ude00\\n\200"} ') return {v.a[2], v.a[3] == cjson.null, #v.a, v.s}
         local t = {} for i, s in ipairs({'', '{', '[1,]', '{"a" 1}', '1 2', 'x', '"a', '"\\q"', '{1:2}', '[1 2]', '{"a":1,}'}) do t[i] = select(2, pcall(cjson.decode, s)) end return t

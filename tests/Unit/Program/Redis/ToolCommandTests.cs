@@ -86,6 +86,7 @@ public sealed class ToolCommandTests
 
             Assert.Contains("\nredis_version:7.0.15\r\n", info);
             Assert.Contains("\nconnected_clients:2\r\n", info);
+            Assert.Contains("\nnumber_of_cached_scripts:0\r\n", info);
             Assert.Contains("\ntotal_connections_received:2\r\ntotal_commands_processed:8\r\n", info);
             Assert.Contains("\nkeyspace_hits:3\r\nkeyspace_misses:2\r\n", info);
             Assert.Contains("\ncmdstat_get:calls=2,usec=", info);
