@@ -25,6 +25,9 @@ internal sealed class CommitThread(
     // Waking a thread of the pool costs as much as answering several requests. Two groups keep two cores busy.
     private const int CompletedTogether = 16;
 
+    // To answer a larger batch takes so long that the next one should be written meanwhile.
+    private const int CompletedInlineMax = 48;
+
     private static readonly TimeSpan IdleWait = DiskSpaceMonitor.Interval;
 
     // At a stop, renewals that are not settled within this time stay as after a crash.
@@ -241,7 +244,7 @@ internal sealed class CommitThread(
     /// <summary>Completes all requests with the failure of their commit, or else each with its own outcome.</summary>
     private void Complete(List<WriteRequest> requests, WriteResult? failure)
     {
-        if (CompletesInline)
+        if (CompletesInline && requests.Count <= CompletedInlineMax)
         {
             foreach (WriteRequest request in requests)
             {
@@ -251,7 +254,7 @@ internal sealed class CommitThread(
             return;
         }
 
-        foreach (WriteRequest[] group in requests.Chunk(CompletedTogether))
+        foreach (WriteRequest[] group in requests.Chunk(CompletesInline ? BatchMax : CompletedTogether))
         {
             ThreadPool.UnsafeQueueUserWorkItem(
                 static work =>

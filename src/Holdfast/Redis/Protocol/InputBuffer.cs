@@ -14,19 +14,26 @@ internal sealed class InputBuffer : IDisposable
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(SmallestBytes);
     private int _length;
 
+    /// <summary>What has arrived since the client last paused, up to the window.</summary>
+    private int _burst;
+
     public ReadOnlyMemory<byte> Bytes => _bytes.AsMemory(0, _length);
 
     /// <summary>Where the next bytes go.</summary>
     public Memory<byte> Room => _bytes.AsMemory(_length, Math.Min(_bytes.Length - _length, WindowBytes));
 
-    public void Advance(int received) => _length += received;
+    public void Advance(int received)
+    {
+        _length += received;
+        _burst = Math.Min(_burst + received, WindowBytes);
+    }
 
     /// <summary>Drops all but the last bytes, and makes room for more. No command may use the others any more.</summary>
     public void Keep(int count)
     {
-        // A client that has filled the buffer gets a larger one, so that its pipeline arrives in one piece. One that needs little gives it back.
-        var size = Math.Clamp(_length == _bytes.Length ? 2 * _length : _length, SmallestBytes, WindowBytes);
-        size = Math.Max(size, count + 1);
+        // The buffer fits the last burst, so that the next pipeline arrives in one piece and its writes share an fsync.
+        var size = Math.Max(Math.Clamp(_burst + 1, SmallestBytes, WindowBytes), count + 1);
+        _burst = count == 0 && _length < _bytes.Length ? 0 : _burst;
         var next = size > _bytes.Length || size <= _bytes.Length / 4 ? ArrayPool<byte>.Shared.Rent(size) : _bytes;
         if (next != _bytes || count < _length)
         {
