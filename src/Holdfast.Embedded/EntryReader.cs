@@ -30,6 +30,8 @@ internal sealed class EntryReader(
     // A key that no request can name: it is neither UTF-8 nor of a database.
     private static readonly SessionKey ReadinessKey = new((byte[])[0xFE]);
 
+    private readonly MemoryOdds _memoryOdds = new();
+
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
@@ -40,11 +42,14 @@ internal sealed class EntryReader(
             return new(StoredSessionValue.ResultOf(cached.State, cached.Value, cached.Value.Length, isPooled: false, NowMs));
         }
 
-        using RocksDatabase? database = current.TryAcquire();
-        return
-            database is not null && Read(database, key, version, mayWait: Thread.CurrentThread.IsThreadPoolThread) is { } result
-            ? new(result)
-            : ReadOnPoolAsync(key, version, cancellationToken);
+        bool mayWait = Thread.CurrentThread.IsThreadPoolThread;
+        using RocksDatabase? database = mayWait || _memoryOdds.IsWorthTrying() ? current.TryAcquire() : null;
+        if (database is not null && Read(database, key, version, mayWait) is { } result)
+        {
+            return new(result);
+        }
+
+        return ReadOnPoolAsync(key, version, cancellationToken);
     }
 
     /// <summary>Reads a key that never exists. Returns null if the database answers, or else the reason for the failure.</summary>
@@ -82,7 +87,7 @@ internal sealed class EntryReader(
             {
                 long removals = renewals.Removals;
                 PinnedEntry inMemory = default;
-                if (!mayWait && !database.TryGetFromMemory(key, out inMemory))
+                if (!mayWait && !_memoryOdds.Note(database.TryGetFromMemory(key, out inMemory)))
                 {
                     return null;
                 }

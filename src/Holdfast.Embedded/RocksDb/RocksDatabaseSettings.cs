@@ -38,7 +38,8 @@ internal static class RocksDatabaseSettings
             "stats_dump_period_sec=0",
             "periodic_compaction_seconds=43200", // twice a day: otherwise expired entries would stay on disk while there are no writes
             // A filter of 10 bits a key has 1 % false positives. 85 % of a production store's reads miss.
-            "block_based_table_factory={filter_policy=bloomfilter:10:false;block_cache=32M;block_size=4K}",
+            // No block cache: keys are hashes, so the neighbours of an entry are of no use, and ValueCache has what is read again.
+            "block_based_table_factory={filter_policy=bloomfilter:10:false;no_block_cache=true;block_size=4K}",
         ];
         nint options = rocksdb_options_create();
         rocksdb_get_options_from_string(options, string.Join(';', settings), options, out nint error);
