@@ -80,7 +80,7 @@ internal static partial class Log
     [LoggerMessage(1111, LogLevel.Information, "The collector at {Collector} takes {Signal} again")]
     public static partial void CollectorReached(this ILogger logger, string signal, string collector);
 
-    [LoggerMessage(1140, LogLevel.Warning, "Refused a request of {Client}, which its application may not show: {Cause}. {Remedy}")]
+    [LoggerMessage(1140, LogLevel.Warning, "Refused a request from {Client} (the application may hide this error): {Cause}. {Remedy}")]
     public static partial void Refused(this ILogger logger, string client, string cause, string remedy);
 
     [LoggerMessage(1141, LogLevel.Information, "A Redis client wrote a string without a time. It expires after {Seconds} s, because {Reason}. With redis.default_ttl: 0 it would stay, as on Redis")]
@@ -89,7 +89,7 @@ internal static partial class Log
     [LoggerMessage(1142, LogLevel.Warning, "A list of keys leaves out entries that were written without listing.key_file, or with another file. Each is listed from its next write on")]
     public static partial void KeysUnlisted(this ILogger logger);
 
-    [LoggerMessage(1116, LogLevel.Warning, "Serving without a listener for operators ({Problem}): set admin.listen_port or admin.socket")]
+    [LoggerMessage(1116, LogLevel.Warning, "Serving without a listener for operators ({Problem}): set admin.listen_port or admin.socket, or restart once it is free. A backup needs the socket")]
     public static partial void NoAdminListener(this ILogger logger, string problem);
 
     [LoggerMessage(1117, LogLevel.Warning, "An operator took this instance out of use ({Reason}): 'holdfast pool' takes it back")]

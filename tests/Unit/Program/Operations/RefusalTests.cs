@@ -144,7 +144,7 @@ public sealed class RefusalTests
         Assert.Equal((kind, 1, "127.0.0.1"), ((string)shown["kind"]!, (int)shown["count"]!, (string)shown["lastClient"]!));
         Assert.Contains(cause, (string)shown["cause"]!);
         Assert.Contains($"holdfast_refusals_total{{kind=\"{kind}\"}} 1", (await server.AdminAsync("/metrics")).Text);
-        var line = (string)(await server.LogLineAsync("Refused a request of 127.0.0.1"))["msg"]!;
+        var line = (string)(await server.LogLineAsync("Refused a request from 127.0.0.1"))["msg"]!;
         Assert.EndsWith($"{shown["cause"]}. {shown["remedy"]}", line);
         Assert.DoesNotContain("MARKER", server.Log + shown);
     }
