@@ -24,6 +24,7 @@ internal sealed class CommitThread(
 
     // Waking a thread of the pool costs as much as answering several requests. Two groups keep two cores busy.
     private const int CompletedTogether = 16;
+    private const int CompletedTogetherWithoutBlocking = 128;
 
     // To answer a larger batch takes so long that the next one should be written meanwhile.
     private const int CompletedInlineMax = 48;
@@ -254,7 +255,7 @@ internal sealed class CommitThread(
             return;
         }
 
-        foreach (WriteRequest[] group in requests.Chunk(CompletesInline ? BatchMax : CompletedTogether))
+        foreach (WriteRequest[] group in requests.Chunk(CompletesInline ? CompletedTogetherWithoutBlocking : CompletedTogether))
         {
             ThreadPool.UnsafeQueueUserWorkItem(
                 static work =>

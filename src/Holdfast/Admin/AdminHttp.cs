@@ -29,6 +29,7 @@ internal static class AdminHttp
         {
             if (await JsonSerializer.DeserializeAsync(context.Request.Body, type, context.RequestAborted) is { } request)
             {
+                await Task.Yield(); // a body that came late has brought the request back to the socket's thread
                 return request;
             }
         }

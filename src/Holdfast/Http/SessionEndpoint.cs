@@ -38,6 +38,11 @@ internal sealed class SessionEndpoint(
         var status = 0;
         try
         {
+            if (ThreadTurn.IsOver())
+            {
+                await Task.Yield();
+            }
+
             if (health.Phase == ServicePhase.Draining)
             {
                 context.Response.Headers.Connection = HeaderValues.Close;

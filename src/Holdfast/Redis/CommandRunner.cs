@@ -109,7 +109,14 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
     }
 
     /// <summary>Whether the command may take so long that it must leave the thread that many sockets share.</summary>
-    private static bool IsLong(Call call) => call.Arguments.Count > ShortWork || call.Client.Pending.Queued?.Count > ShortWork;
+    private static bool IsLong(Call call) =>
+        IsLong(call.Command!, call.Arguments)
+        || (
+            call.Client.Pending.Queued is { } queue
+            && (queue.Count > ShortWork || queue.Exists(queued => IsLong(CommandTable.Find(queued[0].Span)!, queued)))
+        );
+
+    private static bool IsLong(Command command, Arguments arguments) => arguments.Count > ShortWork || command.Has(Traits.Slow);
 
     /// <summary>An earlier attempt may have selected another database.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -62,7 +62,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
         else
         {
             _started.Add((call, running));
-            _reads += (call.Transaction.Done & Operation.Read) != 0 ? 1 : 0;
+            _reads += MayRead(call) ? 1 : 0;
         }
     }
 
@@ -87,6 +87,10 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
         runner.Server.Sessions.Limits.Buffers.Release(Reserved);
         Reserved = 0;
     }
+
+    /// <summary>A command that has moved to another thread may have done nothing yet.</summary>
+    private static bool MayRead(Call call) =>
+        call.Transaction.Done is var done && (done == Operation.None || (done & Operation.Read) != 0);
 
     private static bool RunsAlone(Call call) => call.KeyCount != 1 || call.Command!.Has(Traits.Alone);
 

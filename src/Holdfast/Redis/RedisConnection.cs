@@ -22,9 +22,6 @@ internal sealed class RedisConnection : IDisposable
     /// <summary>A command lies in one array, however large the budget is.</summary>
     private const int MaxCommandBytes = 1024 * 1024 * 1024;
 
-    /// <summary>After so many rounds without a wait, the connection leaves its thread to the others.</summary>
-    private const int RoundsInARow = 8;
-
     /// <summary>More receives than a socket's buffer needs. After a stop, they take what has arrived.</summary>
     private const int RoundsAfterStop = 256;
 
@@ -104,18 +101,9 @@ internal sealed class RedisConnection : IDisposable
 
     private async Task ServeAsync(CancellationToken stopping)
     {
-        var roundsInARow = 0;
         for (var roundsLeft = RoundsAfterStop; roundsLeft > 0; roundsLeft -= stopping.IsCancellationRequested ? 1 : 0)
         {
-            var receiving = _stream.ReadAsync(_received.Room, CancellationToken.None);
-            roundsInARow = receiving.IsCompleted ? roundsInARow + 1 : 0;
-            if (roundsInARow > RoundsInARow)
-            {
-                roundsInARow = 0;
-                await Task.Yield();
-            }
-
-            var count = await receiving;
+            var count = await _stream.ReadAsync(_received.Room, CancellationToken.None);
             if (count == 0)
             {
                 return;
@@ -126,6 +114,11 @@ internal sealed class RedisConnection : IDisposable
             var result = RespResult.Command;
             while (!_client.HasQuit && result is not (RespResult.Incomplete or RespResult.Malformed))
             {
+                if (ThreadTurn.IsOver())
+                {
+                    await Task.Yield();
+                }
+
                 result = _reader.Read(ref unread, out var arguments);
                 if (result == RespResult.Command)
                 {

@@ -20,8 +20,8 @@ internal static class HashCommands
         new("HKEYS", 2, Keys.First, Operation.Read, call => GetEverySecondAsync(call, first: 0)),
         new("HVALS", 2, Keys.First, Operation.Read, call => GetEverySecondAsync(call, first: 1)),
         new("HLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Items.Count / 2)),
-        new("HRANDFIELD", -2, Keys.First, Operation.Read, DrawAsync),
-        new("HSCAN", -3, Keys.First, Operation.Read, call => ScanOptions.ScanAsync(call, EntryKind.Hash, width: 2)),
+        new("HRANDFIELD", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
+        new("HSCAN", -3, Keys.First, Operation.Read, call => ScanOptions.ScanAsync(call, EntryKind.Hash, width: 2), Traits.Slow),
         new("HSET", -4, Keys.First, Operation.Write, async call => Reply.Integer(await SetAsync(call))),
         new("HMSET", -4, Keys.First, Operation.Write, SetManyAsync, Traits.Plain),
         new("HSETNX", 4, Keys.First, Operation.Write, async call =>

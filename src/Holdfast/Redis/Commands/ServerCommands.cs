@@ -39,14 +39,14 @@ internal static class ServerCommands
 
     public static readonly Command[] Rows =
     [
-        new("INFO", -1, Keys.None, Operation.None, ServerInfo.AnswerAsync, Traits.Plain),
+        new("INFO", -1, Keys.None, Operation.None, ServerInfo.AnswerAsync, Traits.Plain | Traits.Slow),
         new("COMMAND", -1, Keys.None, Operation.None, CommandDescriptions.AnswerAsync, Traits.Plain)
         {
             Subcommands = CommandDescriptions.Subcommands,
         },
         new("ROLE", 1, Keys.None, Operation.None, Role, Admin),
         new("TIME", 1, Keys.None, Operation.None, Time, Traits.Plain),
-        new("CONFIG", s_config, Admin),
+        new("CONFIG", s_config, Admin | Traits.Slow),
         new("SLOWLOG", s_slowLog, Traits.Plain),
         new("LATENCY", s_latency, Admin),
         new("MODULE", s_modules, Admin),

@@ -22,4 +22,7 @@ internal enum Traits
 
     /// <summary>If it is refused, the transaction ends too. A client takes any reply to it for that end.</summary>
     AbortsIfRefused = 64,
+
+    /// <summary>A few arguments can ask for much work, such as a pattern or a count. So it runs on the thread pool.</summary>
+    Slow = 128,
 }

@@ -5,7 +5,7 @@ namespace Holdfast.Redis.Protocol;
 /// <summary>The received bytes of a connection, in one piece. It grows with what arrives, never with what a client announces.</summary>
 internal sealed class InputBuffer : IDisposable
 {
-    /// <summary>An idle connection keeps this much.</summary>
+    /// <summary>An idle connection keeps this much, or the size of its last burst up to the window.</summary>
     private const int SmallestBytes = 4 * 1024;
 
     /// <summary>The most that one receive takes. These bytes are not counted in the budget before they have arrived.</summary>
@@ -34,7 +34,7 @@ internal sealed class InputBuffer : IDisposable
         // The buffer fits the last burst, so that the next pipeline arrives in one piece and its writes share an fsync.
         var size = Math.Max(Math.Clamp(_burst + 1, SmallestBytes, WindowBytes), count + 1);
         _burst = count == 0 && _length < _bytes.Length ? 0 : _burst;
-        var next = size > _bytes.Length || size <= _bytes.Length / 4 ? ArrayPool<byte>.Shared.Rent(size) : _bytes;
+        var next = size > _bytes.Length || size <= _bytes.Length / 2 ? ArrayPool<byte>.Shared.Rent(size) : _bytes;
         if (next != _bytes || count < _length)
         {
             Bytes.Span[^count..].CopyTo(next);

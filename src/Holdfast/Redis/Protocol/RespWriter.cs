@@ -53,8 +53,10 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
     private void WriteString(char marker, ReadOnlySpan<byte> bytes)
     {
         WriteNumber(marker, bytes.Length);
-        output.Write(bytes);
-        output.Write("\r\n"u8);
+        var room = output.GetSpan(bytes.Length + 2); // at once, so that the output does not grow in steps
+        bytes.CopyTo(room);
+        "\r\n"u8.CopyTo(room[bytes.Length..]);
+        output.Advance(bytes.Length + 2);
     }
 
     private void WriteItems(char marker, int count, Reply[] items)
