@@ -2,7 +2,7 @@ namespace Holdfast.Cql.Execution;
 
 /// <summary>The ranges whose last write failed although the coordinators reach enough replicas. Reads of them may work.</summary>
 /// <remarks>
-/// Such a write must not open the circuit of its range: reads would wait for it, and each read would close the circuit
+/// Such a write must not open the range's circuit. Reads would have to wait, and each read would close the circuit
 /// and release all writes again. The write is repeated after growing pauses instead. Not thread-safe.
 /// </remarks>
 internal sealed class FailingWrites

@@ -2,7 +2,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Operations;
 
-/// <summary>What a transaction knows of one key, and what it is going to do with it.</summary>
+/// <summary>One key in a transaction: the entry as read, and the planned change.</summary>
 internal sealed class KeySlot(SessionKey key)
 {
     public SessionKey Key => key;

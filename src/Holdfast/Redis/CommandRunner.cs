@@ -7,7 +7,7 @@ using Holdfast.Telemetry;
 
 namespace Holdfast.Redis;
 
-/// <summary>Does for every command what its row says: checks it, queues it or runs it in a transaction, and counts it.</summary>
+/// <summary>Checks, queues, runs and counts commands, by the rows of the command table.</summary>
 internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, IRequestCounter requests, TimeProvider time)
 {
     /// <summary>Arguments, or queued commands.</summary>

@@ -6,7 +6,7 @@ namespace Holdfast.Redis.Commands;
 /// <summary>One row of the table of commands. Rights, the order in a pipeline, the metrics and the manual all follow from it.</summary>
 /// <param name="Name">In capitals.</param>
 /// <param name="Arity">As in Redis: the number of strings with the name, or minus their least number.</param>
-/// <param name="Operation">What it does to each of its keys, and so the rights that it needs.</param>
+/// <param name="Operation">The effect on each key. The needed rights follow from this.</param>
 /// <param name="RunAsync">
 /// Runs in a transaction, after the checks of the login, the arity and the rights. After a conflict it runs again. It throws a
 /// <see cref="CommandException"/> before its first change, or not at all.
@@ -24,7 +24,7 @@ internal sealed record Command(
     public Command(string name, int arity, Keys keys, Operation operation, Func<Call, Reply> run, Traits traits = Traits.None)
         : this(name, arity, keys, operation, call => new ValueTask<Reply>(run(call)), traits) { }
 
-    /// <summary>For a command whose first argument says what it does, and that has no keys.</summary>
+    /// <summary>For a command with subcommands and without keys.</summary>
     public Command(string name, Subcommands subcommands, Traits traits = Traits.None)
         : this(name, -2, Keys.None, Operation.None, subcommands.RunAsync, traits) => Subcommands = subcommands;
 

@@ -5,7 +5,7 @@ using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>The commands for strings that are numbers. A new counter has no end: applications give it one if they find that it has none.</summary>
+/// <summary>The commands for strings that are numbers. A new counter has no end, because applications set the end themselves.</summary>
 internal static class CounterCommands
 {
     private const Operation ReadAndWrite = Operation.Read | Operation.Write;

@@ -12,7 +12,7 @@ internal sealed record Subcommand(string Name, int Arity, Func<Call, ValueTask<R
         : this(name, arity, call => new ValueTask<Reply>(run(call))) { }
 }
 
-/// <summary>Runs a command whose first argument says what it does.</summary>
+/// <summary>Runs the subcommand that the first argument names.</summary>
 /// <param name="notOffered">The other subcommands of Redis 7.0, with spaces between them. Each is a refusal.</param>
 /// <param name="remedy">For such a refusal.</param>
 internal sealed class Subcommands(Subcommand[] offered, string notOffered, string remedy = UnknownCommands.Elsewhere)
