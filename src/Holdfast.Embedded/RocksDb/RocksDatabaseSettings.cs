@@ -24,6 +24,7 @@ internal static class RocksDatabaseSettings
             $"write_buffer_size={MemtableBytes(path)}",
             $"target_file_size_base={MemtableBytes(path)}", // half of the reserve is then enough to rewrite any file
             "max_write_buffer_number=3",
+            "memtable_max_range_deletions=256", // after each flush of a database, the next read sorts all of them again
             "memtable_whole_key_filtering=1",
             "memtable_prefix_bloom_size_ratio=0.05",
             "manifest_preallocation_size=64K", // the default, 4 MiB, takes the last space of a full disk

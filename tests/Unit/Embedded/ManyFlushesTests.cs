@@ -1,0 +1,23 @@
+using Holdfast.Sessions.Contract;
+using Xunit;
+using static Holdfast.Sessions.Contract.EntryCalls;
+
+namespace Holdfast.Embedded.Tests;
+
+/// <summary>Test suites flush their database before each test. A read must not pay for all earlier flushes.</summary>
+public sealed class ManyFlushesTests
+{
+    [Fact]
+    public async Task Flushes_do_not_pile_up_in_the_memtable()
+    {
+        using DataFolder folder = new();
+        await using var store = folder.Open();
+
+        for (var round = 0; round < 40; round++)
+        {
+            await store.Commit([.. Enumerable.Range(0, 16).Select(Flush)]);
+        }
+
+        Assert.InRange(store.Property("rocksdb.num-entries-active-mem-table"), 0, 300);
+    }
+}
