@@ -16,7 +16,7 @@ internal sealed class MillionSessions(ComparisonRun run)
     private static readonly TimeSpan s_restPatience = TimeSpan.FromSeconds(20);
     private static readonly TimeProvider s_time = TimeProvider.System;
 
-    private readonly RunSettings _settings = run.Settings(rounds: 3, seconds: 1);
+    private readonly RunSettings _settings = run.Settings(rounds: 5, seconds: 1);
     private readonly List<Restart> _restarts = [];
     private readonly List<string> _memoryRows = [];
     private readonly List<string> _readRows = [];
@@ -48,13 +48,13 @@ internal sealed class MillionSessions(ComparisonRun run)
     private async Task MeasureAsync(SessionSet sessions)
     {
         await using var starter = run.NewStarter();
-        List<Func<Task<Contestant>>> starts = [];
+        OrderedDictionary<string, Func<Task<Contestant>>> starts = [];
         if (run.Has("redis-server"))
         {
             await FillAndKillAsync(await starter.RedisAsync(Starter.Redis, "redis-server", rewritesLog: true), sessions);
 
             // A rewrite of the log after the start would fall into the turns of the others.
-            starts.Add(() => starter.RedisAsync(Starter.Redis, "redis-server"));
+            starts.Add(Starter.Redis, () => starter.RedisAsync(Starter.Redis, "redis-server"));
         }
 
         // Filling takes most of the time, so the other builds get a copy of what the first has left.
@@ -65,11 +65,21 @@ internal sealed class MillionSessions(ComparisonRun run)
         }
 
         Tool.Run("sync", "--file-system", run.Folder);
-        starts.AddRange(run.Builds.Select(build => (Func<Task<Contestant>>)(() => starter.HoldfastAsync(build, Dialect.Redis))));
-        List<Contestant> all = [];
-        foreach (var start in starts)
+        foreach (var build in run.Builds)
         {
+            starts.Add(build.Name, () => starter.HoldfastAsync(build, Dialect.Redis));
+        }
+
+        List<Contestant> all = [];
+        foreach (var (name, start) in starts)
+        {
+            PageCache.Load(starter.DataOf(name));
             all.Add(await RestartAsync(start, sessions));
+        }
+
+        foreach (var build in run.Builds)
+        {
+            PageCache.Load(starter.DataOf(build.Name));
         }
 
         ReadAtRandom(all, sessions);
@@ -172,8 +182,8 @@ internal sealed class MillionSessions(ComparisonRun run)
             right after the last. Redis has `appendfsync always` and rewrites its log until then. Holdfast has its default
             caches. Further builds of Holdfast start from a copy of the first one's files. Holdfast.Load checks every reply.
 
-            - The start is measured once, from the command to the first answer to a `GET`. The files are in the page cache,
-              which does not count as resident memory.
+            - The start is measured once, from the command to the first answer to a `GET`. The files are read into the page
+              cache before it, and again before *Random GET*. That cache does not count as resident memory.
             - The *first GETs* come from 32 clients in the {seconds * FirstRounds:0.##} s after that answer. The next server
               starts when this one is at rest.
             - *Random GET* then draws evenly from all sessions, with 32 clients.

@@ -11,7 +11,7 @@ internal static class RedisClients
 
     public static async Task RunAsync(ComparisonRun run)
     {
-        var settings = run.Settings(rounds: 5, seconds: 0.5);
+        var settings = run.Settings(rounds: 7, seconds: 0.5);
         await using var starter = run.NewStarter();
         List<Contestant> all = [];
         List<string> versions = [];
