@@ -13,6 +13,8 @@ internal sealed class ServerProcess : IAsyncDisposable
     // USER_HZ, which is 100 on every Linux that .NET runs on.
     private const double TicksPerSecond = 100;
 
+    private static readonly HashSet<int> s_givenPorts = [];
+
     private readonly Process _process;
     private readonly string _logPath;
     private readonly Task _output;
@@ -147,7 +149,8 @@ internal sealed class ServerProcess : IAsyncDisposable
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
+        var port = ((IPEndPoint)listener.LocalEndpoint).Port;
+        return s_givenPorts.Add(port) ? port : FreePort(); // the system may offer one again before its server has bound it
     }
 
     private static async Task CopyAsync(Stream from, string path)
