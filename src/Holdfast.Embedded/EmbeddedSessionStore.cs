@@ -6,7 +6,7 @@ using Holdfast.Embedded.RocksDb;
 using Holdfast.Embedded.Expiry;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Commit;
-using Holdfast.Embedded.Sealing;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
 

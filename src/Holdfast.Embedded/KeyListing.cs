@@ -1,6 +1,7 @@
 using Holdfast.Embedded.Commit;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded;
@@ -43,7 +44,7 @@ internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals,
 
     private KeyPage List(KeyRange range, long cursor, int count)
     {
-        using IdSeal seal = new(secret);
+        IdSeal seal = new(secret);
         List<(SessionKey Key, EntryKind Kind)> keys = [];
         int unlisted = 0;
         long last = 0;

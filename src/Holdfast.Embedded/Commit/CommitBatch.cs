@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.Commit;
@@ -125,11 +126,7 @@ internal sealed class CommitBatch(
         Bytes = 0;
     }
 
-    public void Dispose()
-    {
-        Writes.Dispose();
-        seal?.Dispose();
-    }
+    public void Dispose() => Writes.Dispose();
 
     /// <summary>The result of a request that must change nothing, or null. All reads of the request happen here.</summary>
     private WriteResult? FindObstacle(WriteRequest request, long nowMs, bool refusesValues)
@@ -165,11 +162,7 @@ internal sealed class CommitBatch(
     }
 
     private WriteResult? FindFormatObstacle(SessionKey key, EntryKind kind) =>
-        HeaderFor(key, kind, 0).NeedsVersion2 || Databases.DatabaseOf(key.Utf8.Span) > 0 ? allowNewEntries() : null;
-
-    /// <summary>The service's own entries are never listed, so they never need the new format.</summary>
-    private EntryHeader HeaderFor(SessionKey key, EntryKind kind, long endsAtMs) =>
-        new(endsAtMs, kind, seal is null || Databases.DatabaseOf(key.Utf8.Span) is null ? (ushort)0 : IdSeal.SealedBytes(key.Utf8.Length));
+        EntryHeader.For(key, kind, 0, seal).NeedsVersion2 || Databases.DatabaseOf(key.Utf8.Span) > 0 ? allowNewEntries() : null;
 
     /// <exception cref="RocksDbException">The database cannot be read.</exception>
     private (EntryState State, ReadOnlySequence<byte>? Value) Find(SessionKey id, bool needsValue)
@@ -198,7 +191,7 @@ internal sealed class CommitBatch(
 
     private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs)
     {
-        EntryHeader header = HeaderFor(id, kind, endsAtMs);
+        EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal);
         EntryState state = new(header, Writes.Put(new EntryKey(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]), header, value, seal));
         Bytes += value.Length;
         Replace(id, state, value);

@@ -1,4 +1,5 @@
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 
 namespace Holdfast.Embedded.Expiry;
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded.Files;
@@ -44,7 +45,7 @@ internal static class DatabaseConversion
         Log.Converting(logger, 0, total);
         old.ReadAll((id, entry) =>
         {
-            EntryHeader header = EntryHeader.Read(entry);
+            EntryHeader header = EntryKey.HeaderOf(entry);
             EntryKey key = new(id, stackalloc byte[EntryKey.DigestBytes]);
             batch.Put(key, header, new ReadOnlySequence<byte>(entry[EntryHeader.Length..].ToArray()));
             done += EntryKey.EntryBytes(entry.Length);

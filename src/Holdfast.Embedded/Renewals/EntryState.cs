@@ -1,4 +1,5 @@
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.Renewals;
@@ -24,7 +25,7 @@ internal readonly record struct EntryState(EntryHeader Header, long WriteId = 0,
         }
 
         long writeId = EntryKey.WriteIdOf(entry);
-        return new EntryState(EntryHeader.Read(entry), writeId, renewals.Find(writeId));
+        return new EntryState(EntryKey.HeaderOf(entry), writeId, renewals.Find(writeId));
     }
 
     public bool IsLive(long nowMs) => !new EntryHeader(EndsAtMs).IsExpired(nowMs);

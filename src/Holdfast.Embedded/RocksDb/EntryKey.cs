@@ -1,16 +1,11 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Holdfast.Embedded.Sealing;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.RocksDb;
 
-/// <summary>
-/// The database's key for a session, and the secret that encrypts the session's value. Both are halves of the SHA-512 of the id, so only the
-/// id opens the value (docs/internals/decisions/encryption.md).
-/// </summary>
-/// <remarks>An entry has the header, a random nonce, the encrypted value and a tag. The tag authenticates the header, too.</remarks>
+/// <summary>The database's key for a session, and the <see cref="EntrySeal"/> of its value. Damage is an error of the database.</summary>
 internal readonly ref struct EntryKey
 {
     /// <summary>The size of the memory that the constructor needs.</summary>
@@ -19,12 +14,7 @@ internal readonly ref struct EntryKey
     /// <summary>The error for an entry that was changed on disk.</summary>
     public const string Damaged = "an entry on disk is damaged";
 
-    private const int SecretBytes = 32;
-    private const int NonceBytes = Cipher.NonceBytes;
-    private const int TagBytes = Cipher.TagBytes;
-
-    private readonly ReadOnlySpan<byte> _id;
-    private readonly ReadOnlySpan<byte> _digest;
+    private readonly EntrySeal _seal;
 
     /// <param name="digest">Memory for the hash. It must not change while this key is in use.</param>
     public EntryKey(ReadOnlySpan<byte> id, Span<byte> digest)
@@ -36,47 +26,34 @@ internal readonly ref struct EntryKey
     public EntryKey(ReadOnlySpan<byte> id, KeyRange range, Span<byte> digest)
     {
         range.WritePrefix(digest);
-        Cipher.Fastest.Hash(id, digest[range.PrefixBytes..]);
-        _digest = digest[..(range.PrefixBytes + SHA512.HashSizeInBytes)];
-        _id = id;
+        _seal = EntrySeal.Of(id, digest[range.PrefixBytes..]);
+        Stored = digest[..(range.PrefixBytes + EntrySeal.NameBytes)];
     }
 
     /// <summary>The key in the database.</summary>
-    public ReadOnlySpan<byte> Stored => _digest[..^SecretBytes];
+    public ReadOnlySpan<byte> Stored { get; }
 
-    private ReadOnlySpan<byte> Secret => _digest[^SecretBytes..];
+    /// <inheritdoc cref="EntrySeal.EntryBytes"/>
+    public static int EntryBytes(long valueBytes, EntryHeader header = default) => EntrySeal.EntryBytes(valueBytes, header);
 
-    /// <summary>The size of an entry with a value of this size.</summary>
-    public static int EntryBytes(long valueBytes, EntryHeader header = default) => checked((int)valueBytes + header.Bytes + NonceBytes + TagBytes);
+    /// <summary>Reads the header of an entry from the database.</summary>
+    /// <exception cref="RocksDbException">The entry is damaged.</exception>
+    public static EntryHeader HeaderOf(ReadOnlySpan<byte> entry) =>
+        EntryHeader.TryRead(entry, out EntryHeader header) ? header : throw new RocksDbException(Damaged);
 
     /// <summary>The length of the value in an entry.</summary>
     /// <exception cref="RocksDbException">The entry is damaged.</exception>
     public static int ValueLength(ReadOnlySpan<byte> entry) =>
-        entry.Length - EntryBytes(0, EntryHeader.Read(entry)) is >= 0 and var length ? length : throw new RocksDbException(Damaged);
+        EntrySeal.ValueLength(entry) is >= 0 and var length ? length : throw new RocksDbException(Damaged);
 
-    /// <summary>A number that is new for each write of an entry: the start of its nonce.</summary>
+    /// <inheritdoc cref="EntrySeal.WriteIdOf"/>
     /// <exception cref="RocksDbException">The entry is damaged.</exception>
     public static long WriteIdOf(ReadOnlySpan<byte> entry) =>
-        BinaryPrimitives.ReadInt64LittleEndian(entry[^(ValueLength(entry) + NonceBytes + TagBytes)..]);
+        EntrySeal.ValueLength(entry) >= 0 ? EntrySeal.WriteIdOf(entry) : throw new RocksDbException(Damaged);
 
-    /// <summary>Writes the entry with the encrypted value.</summary>
-    /// <param name="header">Stays readable, because RocksDB drops expired entries.</param>
-    /// <param name="entry">Exactly <see cref="EntryBytes"/> long.</param>
-    /// <param name="seal">Needed if the header has room for the id.</param>
-    public void Encrypt(EntryHeader header, in ReadOnlySequence<byte> value, Span<byte> entry, IdSeal? seal = null)
-    {
-        header.Write(entry);
-        if (header.SealedIdBytes > 0)
-        {
-            seal!.Seal(_digest[^SHA512.HashSizeInBytes..], _id, entry[header.SealedId]);
-        }
-
-        Span<byte> nonce = entry.Slice(header.Bytes, NonceBytes);
-        Nonces.Draw(nonce);
-        Span<byte> text = entry[(header.Bytes + NonceBytes)..^TagBytes];
-        value.CopyTo(text);
-        Cipher.Fastest.Encrypt(Secret, nonce, entry[..header.Bytes], text, entry[^TagBytes..]);
-    }
+    /// <inheritdoc cref="EntrySeal.Encrypt"/>
+    public void Encrypt(EntryHeader header, in ReadOnlySequence<byte> value, Span<byte> entry, IdSeal? ids = null) =>
+        _seal.Encrypt(header, value, entry, ids);
 
     /// <summary>Returns the value of an entry.</summary>
     /// <exception cref="RocksDbException">A bit of the entry has changed.</exception>
@@ -91,9 +68,7 @@ internal readonly ref struct EntryKey
     /// <param name="value">Gets the value. Exactly <see cref="ValueLength"/> long.</param>
     public void Decrypt(ReadOnlySpan<byte> entry, Span<byte> value)
     {
-        int nonceAt = entry.Length - TagBytes - value.Length - NonceBytes;
-        ReadOnlySpan<byte> text = entry[(nonceAt + NonceBytes)..^TagBytes];
-        if (!Cipher.Fastest.TryDecrypt(Secret, entry.Slice(nonceAt, NonceBytes), entry[..nonceAt], text, entry[^TagBytes..], value))
+        if (!_seal.TryDecrypt(entry, value))
         {
             throw new RocksDbException(Damaged);
         }

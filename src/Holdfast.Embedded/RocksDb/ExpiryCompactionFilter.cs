@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Holdfast.Sealing;
 using static Holdfast.Embedded.RocksDb.NativeMethods;
 
 namespace Holdfast.Embedded.RocksDb;

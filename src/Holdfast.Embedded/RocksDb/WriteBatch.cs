@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Sealing;
 using static Holdfast.Embedded.RocksDb.NativeMethods;
 
 namespace Holdfast.Embedded.RocksDb;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

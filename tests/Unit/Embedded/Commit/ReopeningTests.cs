@@ -3,6 +3,7 @@ using System.Text;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Commit;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

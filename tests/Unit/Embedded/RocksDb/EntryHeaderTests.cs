@@ -1,4 +1,5 @@
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Xunit;
 
 namespace Holdfast.Embedded.Tests;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Xunit;
 
 namespace Holdfast.Embedded.Tests;

@@ -10,7 +10,8 @@ public sealed class LayoutTests
     private static readonly Dictionary<string, string[]> s_mayReference = new(StringComparer.Ordinal)
     {
         ["Holdfast.Sessions"] = [],
-        ["Holdfast.Embedded"] = ["Holdfast.Sessions"],
+        ["Holdfast.Sealing"] = ["Holdfast.Sessions"],
+        ["Holdfast.Embedded"] = ["Holdfast.Sessions", "Holdfast.Sealing"],
         ["Holdfast.Cql"] = [],
         ["Holdfast.Cassandra"] = ["Holdfast.Sessions", "Holdfast.Cql"],
         ["Holdfast"] = ["Holdfast.Sessions", "Holdfast.Embedded", "Holdfast.Cql", "Holdfast.Cassandra"],

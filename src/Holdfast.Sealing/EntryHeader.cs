@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using Holdfast.Sessions;
 
-namespace Holdfast.Embedded.RocksDb;
+namespace Holdfast.Sealing;
 
-/// <summary>The readable start of each entry on disk.</summary>
+/// <summary>The readable start of each stored entry.</summary>
 /// <remarks>
 /// Version 1 is a byte for the version and eight for the expiry. It is written whenever it is enough. Version 2 adds a byte for the kind, two
 /// for the length of the sealed id, and that id.
@@ -28,10 +28,14 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <summary>The header of a string that is written now; a TTL of 0 means no expiry.</summary>
     public static EntryHeader For(int ttlSeconds, long nowMs) => new(new SessionTtl(ttlSeconds).EndFrom(nowMs));
 
-    /// <summary>Reads the header of an entry from the database.</summary>
-    /// <exception cref="RocksDbException">The entry is damaged.</exception>
-    public static EntryHeader Read(ReadOnlySpan<byte> entry) =>
-        TryRead(entry, out EntryHeader header) ? header : throw new RocksDbException(EntryKey.Damaged);
+    /// <summary>The header for a put. The service's own entries are never listed, so they get no id.</summary>
+    /// <param name="ids">Null to store no ids.</param>
+    public static EntryHeader For(SessionKey key, EntryKind kind, long endsAtMs, IdSeal? ids) =>
+        new(
+            endsAtMs,
+            kind,
+            ids is null || Databases.DatabaseOf(key.Utf8.Span) is null ? (ushort)0 : IdSeal.SealedBytes(key.Utf8.Length)
+        );
 
     /// <summary>False when these bytes are not an entry of a known version.</summary>
     public static bool TryRead(ReadOnlySpan<byte> entry, out EntryHeader header)

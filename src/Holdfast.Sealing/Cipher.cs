@@ -1,4 +1,4 @@
-namespace Holdfast.Embedded.Sealing;
+namespace Holdfast.Sealing;
 
 /// <summary>SHA-512 and AES-256-GCM. Both implementations give the same bytes. Thread-safe.</summary>
 internal abstract class Cipher

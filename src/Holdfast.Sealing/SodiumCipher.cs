@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Holdfast.Embedded.Sealing;
+namespace Holdfast.Sealing;
 
 /// <summary>The cipher of libsodium, from the package of its makers (docs/internals/decisions/encryption.md).</summary>
 internal sealed partial class SodiumCipher : Cipher

@@ -1,8 +1,7 @@
 using System.Runtime.Intrinsics.X86;
-using Holdfast.Embedded.Sealing;
 using Xunit;
 
-namespace Holdfast.Embedded.Tests;
+namespace Holdfast.Sealing.Tests;
 
 /// <summary>A store must open on every processor, whichever cipher has sealed it.</summary>
 public sealed class CipherTests

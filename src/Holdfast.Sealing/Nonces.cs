@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Holdfast.Embedded.Sealing;
+namespace Holdfast.Sealing;
 
 /// <summary>Random nonces. Each thread draws many at once, because one call for random bytes costs more than sealing a session.</summary>
 internal static class Nonces

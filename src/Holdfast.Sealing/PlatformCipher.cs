@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Holdfast.Embedded.Sealing;
+namespace Holdfast.Sealing;
 
 /// <summary>The cipher of .NET, for processors without AES instructions.</summary>
 internal sealed class PlatformCipher : Cipher

@@ -1,0 +1,87 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+
+namespace Holdfast.Sealing;
+
+/// <summary>
+/// The name under which a session is stored, and the secret that encrypts its value. Both are halves of the SHA-512 of the id, so
+/// only the id opens the value (docs/internals/decisions/encryption.md).
+/// </summary>
+/// <remarks>An entry has the header, a random nonce, the encrypted value and a tag. The tag authenticates the header, too.</remarks>
+internal readonly ref struct EntrySeal
+{
+    public const int NameBytes = 32;
+
+    private const int NonceBytes = Cipher.NonceBytes;
+    private const int TagBytes = Cipher.TagBytes;
+
+    private readonly ReadOnlySpan<byte> _digest;
+    private readonly ReadOnlySpan<byte> _id;
+
+    /// <param name="digest">As <see cref="Of"/> has filled it.</param>
+    /// <param name="id">Needed only to write a header with room for it.</param>
+    public EntrySeal(ReadOnlySpan<byte> digest, ReadOnlySpan<byte> id = default)
+    {
+        _digest = digest[..SHA512.HashSizeInBytes];
+        _id = id;
+    }
+
+    public ReadOnlySpan<byte> Name => _digest[..NameBytes];
+
+    private ReadOnlySpan<byte> Secret => _digest[NameBytes..];
+
+    /// <param name="digest">Memory for the hash. It must not change while the seal is in use.</param>
+    public static EntrySeal Of(ReadOnlySpan<byte> id, Span<byte> digest)
+    {
+        Cipher.Fastest.Hash(id, digest);
+        return new EntrySeal(digest, id);
+    }
+
+    /// <summary>The size of an entry with a value of this size.</summary>
+    public static int EntryBytes(long valueBytes, EntryHeader header = default) =>
+        checked((int)valueBytes + header.Bytes + NonceBytes + TagBytes);
+
+    /// <summary>The length of the value in an entry; negative if the entry is damaged.</summary>
+    public static int ValueLength(ReadOnlySpan<byte> entry) =>
+        EntryHeader.TryRead(entry, out EntryHeader header) ? entry.Length - EntryBytes(0, header) : -1;
+
+    /// <summary>A number that is new for each write of an entry: the start of its nonce. The entry must not be damaged.</summary>
+    public static long WriteIdOf(ReadOnlySpan<byte> entry) =>
+        BinaryPrimitives.ReadInt64LittleEndian(entry[^(ValueLength(entry) + NonceBytes + TagBytes)..]);
+
+    /// <summary>Writes the entry with the encrypted value.</summary>
+    /// <param name="header">Stays readable.</param>
+    /// <param name="entry">Exactly <see cref="EntryBytes"/> long.</param>
+    /// <param name="ids">Needed if the header has room for the id.</param>
+    public void Encrypt(EntryHeader header, in ReadOnlySequence<byte> value, Span<byte> entry, IdSeal? ids = null)
+    {
+        header.Write(entry);
+        if (header.SealedIdBytes > 0)
+        {
+            ids!.Seal(_digest, _id, entry[header.SealedId]);
+        }
+
+        Span<byte> nonce = entry.Slice(header.Bytes, NonceBytes);
+        Nonces.Draw(nonce);
+        Span<byte> text = entry[(header.Bytes + NonceBytes)..^TagBytes];
+        value.CopyTo(text);
+        Cipher.Fastest.Encrypt(Secret, nonce, entry[..header.Bytes], text, entry[^TagBytes..]);
+    }
+
+    /// <summary>Returns false if a bit of the entry has changed.</summary>
+    /// <param name="value">Gets the value. Exactly <see cref="ValueLength"/> long.</param>
+    public bool TryDecrypt(ReadOnlySpan<byte> entry, Span<byte> value)
+    {
+        int nonceAt = entry.Length - TagBytes - value.Length - NonceBytes;
+        ReadOnlySpan<byte> text = entry[(nonceAt + NonceBytes)..^TagBytes];
+        return Cipher.Fastest.TryDecrypt(
+            Secret,
+            entry.Slice(nonceAt, NonceBytes),
+            entry[..nonceAt],
+            text,
+            entry[^TagBytes..],
+            value
+        );
+    }
+}
