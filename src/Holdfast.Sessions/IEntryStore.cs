@@ -19,6 +19,12 @@ public interface IEntryStore
     /// <summary>True if the store has served while a write without a time still got <c>default_ttl</c>. Its clients may rely on that.</summary>
     bool KeepsDefaultLife { get; }
 
+    /// <summary>
+    /// True if a read can show a change that was never acknowledged, and that a failover can still undo. The next commit that succeeds
+    /// confirms it.
+    /// </summary>
+    bool MayReadUnconfirmed => false;
+
     /// <summary>Reads the live entry of a key. The caller disposes of its value.</summary>
     ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);
 

@@ -19,7 +19,7 @@ internal sealed class BackupEndpoint(IEngine engine)
     {
         if (engine.GetFeature<IBackup>() is not { } backup)
         {
-            await AdminHttp.RefuseAsync(context, AdminError.NotImplemented("Only the embedded store is backed up this way."));
+            await AdminHttp.RefuseAsync(context, AdminError.NotImplemented($"Only the embedded store is backed up this way. {engine.BackupAdvice}"));
         }
         else if (await AdminHttp.ReadAsync(context, AdminJson.Default.BackupRequest, """{"directory": "/an/absolute/path"}""") is { } request)
         {

@@ -63,6 +63,7 @@ internal static class StatusEndpoints
         StatusView view = new(status.Health, status.Summary, status.MayHostStop, instance)
         {
             DataCenter = status.DataCenter,
+            Copies = status.Copies,
             Hosts = status.Hosts,
             Embedded = status.Disk,
             Refusals = refusals,
@@ -72,11 +73,14 @@ internal static class StatusEndpoints
 }
 
 /// <param name="Summary">The state and its cause, in one sentence.</param>
-/// <param name="MayHostStop">Whether one Cassandra host may go down.</param>
+/// <param name="MayHostStop">Whether one host of the storage may go down.</param>
 internal sealed record StatusView(StatusHealth Health, string Summary, bool MayHostStop, InstanceView Instance)
 {
-    /// <summary>The local data centre; null with the embedded store.</summary>
+    /// <summary>The local data centre; null without Cassandra.</summary>
     public string? DataCenter { get; init; }
+
+    /// <inheritdoc cref="EngineStatus.Copies"/>
+    public string? Copies { get; init; }
 
     public IReadOnlyList<HostView> Hosts { get; init; } = [];
 

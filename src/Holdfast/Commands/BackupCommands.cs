@@ -52,7 +52,7 @@ internal static class BackupCommands
         {
             return terminal.Fail(
                 $"{file ?? "the environment"} keeps sessions in {engine.Name}, so there is no folder to restore into: "
-                + $"a backup is of the embedded store, and {engine.Name}'s own tools restore a cluster. "
+                + $"a backup is of the embedded store. {engine.BackupAdvice} "
                 + "Name another file with --config, or set storage.engine to embedded.",
                 ExitCode.BadConfiguration);
         }

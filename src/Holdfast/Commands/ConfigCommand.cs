@@ -23,6 +23,12 @@ internal static class ConfigCommand
         HelpName = "FILE",
     };
 
+    public static Option<string?> PostgresOption() => new("--postgres")
+    {
+        Description = "Keeps sessions in PostgreSQL, such as postgres://holdfast@db1,db2/sessions.",
+        HelpName = "URL",
+    };
+
     /// <summary>Loads the configuration and writes its warnings and errors to standard error. Returns null if there are errors.</summary>
     /// <param name="needsSecrets">False for a command that also works outside the systemd unit, where its credentials are
     /// missing.</param>

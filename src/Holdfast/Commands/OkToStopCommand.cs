@@ -5,12 +5,12 @@ using Spectre.Console;
 
 namespace Holdfast.Commands;
 
-/// <summary><c>holdfast ok-to-stop</c>: whether a Cassandra host may stop without an outage.</summary>
+/// <summary><c>holdfast ok-to-stop</c>: whether a host of Cassandra or PostgreSQL may stop without an outage.</summary>
 internal static class OkToStopCommand
 {
     public static Command Create(Terminal terminal)
     {
-        Argument<string> host = new("HOST") { Description = "The address or the name of the Cassandra host." };
+        Argument<string> host = new("HOST") { Description = "The address or the name of the host." };
         var wait = WaitOption.Create("Asks again for up to this time, until the answer is yes.");
         Option<bool> withdraw = new("--withdraw")
         {
@@ -18,7 +18,7 @@ internal static class OkToStopCommand
         };
         Command command = new(
             "ok-to-stop",
-            "Answers yes if a Cassandra host may stop now. Then no other host gets a yes until this one is back."
+            "Answers yes if a host of Cassandra or PostgreSQL may stop now. Then no other host gets a yes until this one is back."
         )
         {
             host,

@@ -8,7 +8,7 @@ using Spectre.Console;
 namespace Holdfast.Commands;
 
 /// <summary>
-/// <c>holdfast schema</c>: prints the keyspace and the table as CQL. <c>schema apply</c> creates them if they are missing.
+/// <c>holdfast schema</c>: prints the statements that create the tables. <c>schema apply</c> creates them if they are missing.
 /// </summary>
 internal static class SchemaCommand
 {
@@ -17,7 +17,7 @@ internal static class SchemaCommand
     public static Command Create(Terminal terminal)
     {
         var schema = Create(
-            terminal, "schema", "Prints the keyspace and the table as CQL.",
+            terminal, "schema", "Prints the statements that create the tables: SQL with grants for PostgreSQL, or else CQL.",
             "How often the keyspace is replicated in a data centre; three times in cassandra.local_dc when not given.", isRequired: false,
             (tables, given, _) =>
             {
@@ -29,8 +29,8 @@ internal static class SchemaCommand
                 return Task.FromResult(ExitCode.Success);
             });
         schema.Add(Create(
-            terminal, "apply", "Creates the keyspace and the table where they are missing; changes nothing that is there.",
-            "How often the keyspace is replicated in a data centre; once for each.", isRequired: true,
+            terminal, "apply", "Creates the tables, and Cassandra's keyspace, where they are missing; changes nothing that is there.",
+            "How often the keyspace is replicated in a data centre; once for each. Cassandra needs it.", isRequired: true,
             (tables, dataCenters, cancellation) => ApplyAsync(terminal, tables, dataCenters, cancellation)));
         return schema;
     }
@@ -45,13 +45,28 @@ internal static class SchemaCommand
             Description = dataCenterDescription,
             HelpName = "NAME=REPLICAS",
             AllowMultipleArgumentsPerToken = true,
-            Required = isRequired,
             CustomParser = Parse,
         };
-        Command command = new(name, description) { file, dataCenters };
-        command.SetAction(async (parsed, cancellation) => ConfigCommand.Load(terminal, parsed.GetValue(file)) is { Options: var options }
-            ? await run(EngineChoice.SchemaFor(options, TimeProvider.System), parsed.GetValue(dataCenters) ?? [], cancellation)
-            : ExitCode.BadConfiguration);
+        var postgres = ConfigCommand.PostgresOption();
+        Command command = new(name, description) { file, postgres, dataCenters };
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            (string, string, string)[] arguments = parsed.GetValue(postgres) is { } url ? [(postgres.Name, "postgres.url", url)] : [];
+            if (ConfigCommand.Load(terminal, parsed.GetValue(file), arguments) is not { Options: var options })
+            {
+                return ExitCode.BadConfiguration;
+            }
+
+            var (schema, given) = (EngineChoice.SchemaFor(options, TimeProvider.System), parsed.GetValue(dataCenters) ?? []);
+            if (!schema.HasDataCenters && given.Length > 0)
+            {
+                return terminal.Fail("--dc is for Cassandra: remove it.", ExitCode.Failure);
+            }
+
+            return schema.HasDataCenters && isRequired && given.Length == 0
+                ? terminal.Fail("Option '--dc' is required for Cassandra, such as --dc eqiad=3.", ExitCode.Failure)
+                : await run(schema, given, cancellation);
+        });
         return command;
     }
 

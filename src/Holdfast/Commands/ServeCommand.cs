@@ -20,6 +20,7 @@ internal static class ServeCommand
             (new("--port", "-p") { Description = "The port for sessions; 0 takes any free port.", HelpName = "PORT" }, "listen_port"),
             (new("--listen", "-l") { Description = "The address for sessions; 0.0.0.0 for all addresses.", HelpName = "ADDRESS" }, "listen_address"),
             (new("--data", "-d") { Description = "The folder for the embedded store.", HelpName = "FOLDER" }, "storage.embedded.path"),
+            (ConfigCommand.PostgresOption(), "postgres.url"),
             (new("--redis", "-r") { Description = "Serves Redis clients on this port, too.", HelpName = "[ADDRESS:]PORT" },
                 "redis.listen_port"),
         ];

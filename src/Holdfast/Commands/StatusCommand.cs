@@ -19,7 +19,7 @@ internal static class StatusCommand
             "Waits up to this time until the state is healthy and the instance takes requests. The exit code is 75 if it is not."
         );
         Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
-        Command command = new("status", "Shows whether sessions are served, and whether a Cassandra host may go down.")
+        Command command = new("status", "Shows whether sessions are served, and whether a host of the storage may go down.")
         {
             wait,
             json,
@@ -83,7 +83,7 @@ internal static class StatusCommand
             _ => Color.Red,
         };
         console.WriteLine(status.Health.ToString().ToUpperInvariant(), new Style(color, decoration: Decoration.Bold));
-        console.WriteLine(status.Summary);
+        console.WriteLine(status.Copies is null ? status.Summary : $"{status.Summary}\n{status.Copies}");
         console.WriteLine();
         var addresses = status.Hosts.Select(host => host.Address.Length + 1).Append(AddressWidth).Max(); // an IPv6 address can be longer
         var times = status.Hosts.Select(host => Time(host.Since).Length + 1).Append(0).Max();

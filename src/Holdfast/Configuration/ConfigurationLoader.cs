@@ -30,7 +30,7 @@ internal sealed record LoadedConfiguration(
     public IEnumerable<(string Setting, string Comment)> Show()
     {
         HashSet<string> opened = new(StringComparer.Ordinal);
-        foreach (var setting in Settings.All.Where(setting => Options.Cassandra is not null || !setting.Path.StartsWith("cassandra.", StringComparison.Ordinal)))
+        foreach (var setting in Settings.All.Where(IsInUse))
         {
             foreach (var section in setting.Sections.Where(opened.Add))
             {
@@ -47,6 +47,13 @@ internal sealed record LoadedConfiguration(
                 yield return (margin, $"# In a file, the line of {setting.Key} holds for them too.");
             }
         }
+
+        bool IsInUse(Setting setting) => setting.Sections.FirstOrDefault() switch
+        {
+            "cassandra" => Options.Cassandra is not null,
+            "postgres" => Sources.Keys.Any(path => path.StartsWith("postgres.", StringComparison.Ordinal)),
+            _ => true,
+        };
 
         static string Indent(string path) => new string(' ', 2 * path.Count(letter => letter == '.')) + path[(path.LastIndexOf('.') + 1)..];
     }

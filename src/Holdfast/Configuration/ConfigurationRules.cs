@@ -1,3 +1,4 @@
+using Holdfast.Postgres.Connecting;
 using Holdfast.Sessions;
 
 namespace Holdfast.Configuration;
@@ -9,6 +10,12 @@ internal static class ConfigurationRules
     public static void ApplyDefaults(HoldfastOptions options, Dictionary<string, SettingSource> sources)
     {
         var (limits, defaultTtl) = (options.Limits, options.Service.DefaultTtl);
+        var hasUrl = sources.ContainsKey("postgres.url") || sources.ContainsKey("postgres.url_file");
+        if (hasUrl && options.Cassandra is null && sources.TryAdd("storage.engine", SettingSource.Follows("postgres.url")))
+        {
+            options.Storage.Engine = StorageEngine.Postgres;
+        }
+
         if (options.Cassandra is not null && sources.TryAdd("storage.engine", SettingSource.Follows("cassandra")))
         {
             options.Storage.Engine = StorageEngine.Cassandra;
@@ -46,6 +53,7 @@ internal static class ConfigurationRules
         "limits.max_ttl" => "any life",
         "default_ttl" when options.Redis.DefaultTtl is null && options.Storage.Engine == StorageEngine.Embedded =>
             "no expiry, unless version 0.2 or older made the store",
+        "default_ttl" when options.Redis.DefaultTtl is null && options.Storage.Engine == StorageEngine.Postgres => "no expiry",
         _ => null,
     };
 
@@ -63,6 +71,11 @@ internal static class ConfigurationRules
         foreach (var (one, needed) in needs.Where(pair => IsSet(pair.One) && !IsSet(pair.Needed)))
         {
             yield return ([one, needed], $"given without {needed}, which it needs");
+        }
+
+        if (FindUrlProblem(options.Storage, IsSet("postgres.url")) is { } problem)
+        {
+            yield return (["postgres.url", "postgres.url_file", "storage.engine"], problem);
         }
 
         var (service, limits, admin, redis) = (options.Service, options.Limits, options.Admin, options.Redis);
@@ -101,6 +114,24 @@ internal static class ConfigurationRules
         }
 
         bool IsSet(string path) => Settings.ByPath[path].Show(options) is not null || unread.Contains(path);
+    }
+
+    private static string? FindUrlProblem(StorageOptions storage, bool isSet)
+    {
+        if (storage.Postgres.Url is not { } url)
+        {
+            return storage.Engine == StorageEngine.Postgres && !isSet ? "PostgreSQL needs postgres.url" : null;
+        }
+
+        try
+        {
+            Destination.Parse(url);
+            return null;
+        }
+        catch (FormatException mistake)
+        {
+            return mistake.Message;
+        }
     }
 
     private static bool IsLonger(SessionTtl one, SessionTtl other) => !other.IsNever && (one.IsNever || one.Seconds > other.Seconds);

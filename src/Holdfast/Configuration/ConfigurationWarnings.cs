@@ -1,3 +1,5 @@
+using Holdfast.Postgres.Connecting;
+
 namespace Holdfast.Configuration;
 
 /// <summary>Finds valid settings that do not do what their writer expects.</summary>
@@ -5,24 +7,32 @@ internal static class ConfigurationWarnings
 {
     /// <param name="written">The keys and sections of the file, then the variables and the options of the command.</param>
     public static IEnumerable<string> Find(HoldfastOptions options, IReadOnlyList<WrittenSetting> written) =>
-        [.. FindUnused(options, written), .. FindEmpty(options, written), .. FindRepeated(written)];
+        [.. FindUnused(options, written), .. FindEmpty(options, written), .. FindRepeated(written), .. FindExposed(written)];
 
     private static IEnumerable<string> FindUnused(HoldfastOptions options, IReadOnlyList<WrittenSetting> written)
     {
         List<(string Path, string Reason)> unused = [];
-        if (options.Storage.Engine == StorageEngine.Embedded)
+        var engine = options.Storage.Engine;
+        var place = engine switch
         {
-            unused.Add(
-                (
-                    "cassandra",
-                    "storage.engine is embedded, so sessions stay on this machine: remove storage.engine to use the cluster"
-                )
-            );
+            StorageEngine.Embedded => "storage.engine is embedded, so sessions stay on this machine",
+            StorageEngine.Postgres => "sessions are in PostgreSQL",
+            _ => "sessions are in Cassandra",
+        };
+        if (engine != StorageEngine.Cassandra)
+        {
+            unused.Add(("cassandra", $"{place}: remove storage.engine to use the cluster"));
             unused.Add(("health", "sessions are not in Cassandra: remove it"));
         }
-        else
+
+        if (engine != StorageEngine.Postgres)
         {
-            unused.Add(("storage.embedded", "sessions are in Cassandra: remove it"));
+            unused.Add(("postgres", $"{place}: set postgres.url, and storage.engine to postgres, to use PostgreSQL"));
+        }
+
+        if (engine != StorageEngine.Embedded)
+        {
+            unused.Add(("storage.embedded", $"{place}: remove it"));
         }
 
         if (options.Storage.Engine == StorageEngine.Cassandra && options.ListingKeyFile is not null)
@@ -78,6 +88,12 @@ internal static class ConfigurationWarnings
 
         WrittenSetting? Find(string path) => written.FirstOrDefault(one => one.Entry.Path == path);
     }
+
+    /// <summary>Every user of a machine can read the arguments of its processes.</summary>
+    private static IEnumerable<string> FindExposed(IReadOnlyList<WrittenSetting> written) =>
+        from one in written
+        where one.Source.Place == "--postgres" && Destination.HasPassword(one.Entry.Text)
+        select "--postgres: other users of this machine can see the password: move it to postgres.password_file";
 
     /// <summary>
     /// YAML sees two different keys in <c>a.b</c> and in <c>b</c> below <c>a</c>. A secret and its file are one setting too.

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Holdfast.Cql;
 using Holdfast.Embedded;
+using Holdfast.Postgres;
 using Holdfast.Sessions;
 using OpenTelemetry.Exporter;
 
@@ -73,12 +74,14 @@ internal enum StorageEngine
 {
     Embedded,
     Cassandra,
+    Postgres,
 }
 
 internal sealed class StorageOptions
 {
     public StorageEngine Engine = StorageEngine.Embedded;
     public EmbeddedStoreOptions Embedded { get; } = new();
+    public PostgresStoreOptions Postgres { get; } = new();
 }
 
 internal sealed class LimitsOptions

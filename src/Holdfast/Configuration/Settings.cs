@@ -51,6 +51,7 @@ internal static class Settings
     public static IReadOnlyList<Setting> All { get; } =
     [
         .. KaskKeys().Select(setting => setting with { IsKaskKey = true }), .. Access(), .. Storage(), .. Limits(), .. Running().SelectMany(WithFile),
+        .. Postgres().SelectMany(WithFile),
         .. KaskCassandraKeys().Select(setting => setting with { IsKaskKey = true }).SelectMany(WithFile), .. Cassandra(),
     ];
 
@@ -97,8 +98,9 @@ internal static class Settings
 
     private static IEnumerable<Setting> Storage() =>
     [
-        Create("storage.engine", OneOf(("embedded", StorageEngine.Embedded), ("cassandra", StorageEngine.Cassandra)), o => ref o.Storage.Engine,
-            "Where sessions are kept. When it is not set: `cassandra` if the file has a section `cassandra`, else `embedded`."),
+        Create("storage.engine", OneOf(("embedded", StorageEngine.Embedded), ("postgres", StorageEngine.Postgres),
+                ("cassandra", StorageEngine.Cassandra), ("postgresql", StorageEngine.Postgres)), o => ref o.Storage.Engine,
+            "Where sessions are kept. When it is not set: `postgres` with `postgres.url`, `cassandra` with a section `cassandra`, else `embedded`."),
         Create("storage.embedded.path", Text("a folder's path", text => text.Length > 0).AsPath(),
             o => o.Storage.Embedded.Path, (o, v) => o.Storage.Embedded.Path = v,
             "The folder that holds the data, created when absent. A relative path starts at the working directory."),
@@ -176,6 +178,20 @@ internal static class Settings
             "Headers of every request to the collector, such as credentials.") with { IsSecret = true },
         Create("telemetry.trace_sample_ratio", Ratio(), o => ref o.Telemetry.TraceSampleRatio,
             "The share of requests that are traced. If a request has a `traceparent`, its sampled flag decides."),
+    ];
+
+    private static IEnumerable<Setting> Postgres() =>
+    [
+        Create("postgres.url", NonEmptyText("a URL such as postgres://holdfast@db1,db2/sessions, or a connection string of Npgsql"),
+            o => o.Storage.Postgres.Url, (o, v) => o.Storage.Postgres.Url = v,
+            "The [database](postgres.md#the-url), with the primary and all its standbys.") with { IsSecret = true },
+        Create("postgres.password", OptionalText("a password"), o => o.Storage.Postgres.Password, (o, v) => o.Storage.Postgres.Password = v,
+            "The password of the user in `url`.") with { IsSecret = true },
+        Create("postgres.timeout", Duration(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(5)),
+            o => o.Storage.Postgres.Timeout, (o, v) => o.Storage.Postgres.Timeout = v,
+            "How long a read or a write waits for a primary and its answer."),
+        Create("postgres.connections", Integer(1, 32), o => o.Storage.Postgres.Connections, (o, v) => o.Storage.Postgres.Connections = v,
+            "Connections for reads; writes have as many. Each carries many requests at a time."),
     ];
 
     private static IEnumerable<Setting> KaskCassandraKeys() =>

@@ -3,6 +3,7 @@ using Holdfast.Configuration;
 using Holdfast.Engines.Cassandra;
 using Holdfast.Engines.Embedded;
 using Holdfast.Engines.Features;
+using Holdfast.Engines.Postgres;
 
 namespace Holdfast.Engines;
 
@@ -13,6 +14,7 @@ internal static class EngineChoice
         options.Storage.Engine switch
         {
             StorageEngine.Embedded => new EmbeddedEngine(options.Storage.Embedded, options.ListingKeyFile, time),
+            StorageEngine.Postgres => new PostgresEngine(options.Storage.Postgres, options.ListingKeyFile, time),
             StorageEngine.Cassandra => new CassandraEngine(options, time),
             _ => throw new UnreachableException($"The engine {options.Storage.Engine} has no class."),
         };

@@ -11,6 +11,9 @@ internal sealed record EngineStatus(StatusHealth Health, string Summary)
 
     public string? DataCenter { get; init; }
 
+    /// <summary>What the loss of the primary would cost now, in one sentence.</summary>
+    public string? Copies { get; init; }
+
     public IReadOnlyList<HostView> Hosts { get; init; } = [];
 
     public EmbeddedView? Disk { get; init; }

@@ -16,6 +16,9 @@ internal interface IEngine
     /// <summary>True if no call of the store blocks its thread. Requests then run on the threads that read the sockets.</summary>
     bool NeverBlocks { get; }
 
+    /// <summary>What to use instead of <c>holdfast backup</c> and <c>restore</c>, if the engine lacks them.</summary>
+    string BackupAdvice => $"{Name}'s own tools back up and restore a cluster.";
+
     /// <summary>Where the sessions are, in one line for the welcome text.</summary>
     string Describe();
 

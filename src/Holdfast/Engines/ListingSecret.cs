@@ -1,3 +1,5 @@
+using Holdfast.Configuration;
+
 namespace Holdfast.Engines;
 
 /// <summary>Reads <c>listing.key_file</c>.</summary>
@@ -11,7 +13,7 @@ internal static class ListingSecret
     /// <summary>Returns no bytes without a file.</summary>
     /// <param name="dataFolder">The file must lie outside, or a stolen disk or backup would have it too.</param>
     /// <exception cref="IOException">The file cannot be used. The message says why.</exception>
-    public static byte[] Read(string? path, string dataFolder)
+    public static byte[] Read(string? path, string? dataFolder)
     {
         if (path is null)
         {
@@ -45,6 +47,20 @@ internal static class ListingSecret
         }
 
         return bytes[..length];
+    }
+
+    /// <summary>Returns the error, if there is one, as <c>FILE:LINE: message</c>.</summary>
+    public static IEnumerable<string> Check(LoadedConfiguration configuration, string? dataFolder)
+    {
+        try
+        {
+            Read(configuration.OutOfReach.Contains(Setting) ? null : configuration.Options.ListingKeyFile, dataFolder);
+            return [];
+        }
+        catch (IOException unusable)
+        {
+            return [$"{configuration.SourceOf(Setting).Place}: {unusable.Message}"];
+        }
     }
 
     /// <summary>The absolute path without links.</summary>

@@ -120,8 +120,15 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
     /// <summary>Returns whether the key had an entry. A plain store is not asked, so that a logout needs no read, and the answer is true.</summary>
     public async ValueTask<bool> DeleteAsync(SessionKey key)
     {
-        if (IsTooLong(key) || (!service.Store.IsPlain && !await ExistsAsync(key)))
+        if (IsTooLong(key))
         {
+            return false;
+        }
+
+        if (!service.Store.IsPlain && !await ExistsAsync(key))
+        {
+            // The logout that is repeated after an error must not succeed by a delete that can still be undone.
+            _needsCommit |= service.Store.MayReadUnconfirmed;
             return false;
         }
 
@@ -248,7 +255,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
     private async ValueTask<bool> TryCommitAsync(bool hasTurn)
     {
         var isPlain = service.Store.IsPlain;
-        if ((Done & ~Operation.Read) == Operation.None)
+        if ((Done & ~Operation.Read) == Operation.None && !_needsCommit)
         {
             return _slots.Count <= 1 || isPlain || await AreReadsCurrentAsync();
         }

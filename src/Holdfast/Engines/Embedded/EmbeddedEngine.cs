@@ -85,16 +85,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         List<string> errors = File.Exists(options.Path)
             ? [$"{configuration.SourceOf(Setting).Place}: {Setting}: this is a file: name a folder"]
             : [];
-        try
-        {
-            ListingSecret.Read(configuration.OutOfReach.Contains(ListingSecret.Setting) ? null : listingKeyFile, options.Path);
-        }
-        catch (IOException unusable)
-        {
-            errors.Add($"{configuration.SourceOf(ListingSecret.Setting).Place}: {unusable.Message}");
-        }
-
-        return errors;
+        return [.. errors, .. ListingSecret.Check(configuration, options.Path)];
     }
 
     private async Task<DateTimeOffset?> ReadLastBackupAsync(CancellationToken cancellationToken)

@@ -3,6 +3,9 @@ namespace Holdfast.Engines.Features;
 /// <summary>The engine needs tables that an operator creates: <c>holdfast schema</c>. The store is not open.</summary>
 internal interface ISchema
 {
+    /// <summary>Whether the statements depend on the copies in each data centre.</summary>
+    bool HasDataCenters => true;
+
     /// <summary>The statements that create the tables, without semicolons.</summary>
     /// <param name="replicas">The copies of a session in each data centre; empty for the engine's default.</param>
     IReadOnlyList<string> Statements(IReadOnlyList<KeyValuePair<string, int>> replicas);

@@ -12,9 +12,10 @@ public sealed class LayoutTests
         ["Holdfast.Sessions"] = [],
         ["Holdfast.Sealing"] = ["Holdfast.Sessions"],
         ["Holdfast.Embedded"] = ["Holdfast.Sessions", "Holdfast.Sealing"],
+        ["Holdfast.Postgres"] = ["Holdfast.Sessions", "Holdfast.Sealing"],
         ["Holdfast.Cql"] = [],
         ["Holdfast.Cassandra"] = ["Holdfast.Sessions", "Holdfast.Cql"],
-        ["Holdfast"] = ["Holdfast.Sessions", "Holdfast.Embedded", "Holdfast.Cql", "Holdfast.Cassandra"],
+        ["Holdfast"] = ["Holdfast.Sessions", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql", "Holdfast.Cassandra"],
     };
 
     [Fact]

@@ -15,7 +15,8 @@ public sealed class ReferencePageTests
         ("Access", (setting, section) => !setting.IsKaskKey && section is "tls" or "access"),
         ("Storage", (_, section) => section == "storage"),
         ("Limits", (_, section) => section == "limits"),
-        ("Running it", (setting, section) => !setting.IsKaskKey && section is not ("tls" or "access" or "storage" or "limits" or "cassandra" or "health")),
+        ("Running it", (setting, section) => !setting.IsKaskKey && section is not ("tls" or "access" or "storage" or "limits" or "postgres" or "cassandra" or "health")),
+        ("PostgreSQL", (_, section) => section == "postgres"),
         ("Cassandra, as Kask has it", (setting, section) => setting.IsKaskKey && section == "cassandra"),
         ("Cassandra, beyond Kask", (setting, section) => !setting.IsKaskKey && section is "cassandra" or "health"),
     ];

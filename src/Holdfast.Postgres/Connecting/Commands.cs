@@ -1,0 +1,42 @@
+using Npgsql;
+
+namespace Holdfast.Postgres.Connecting;
+
+/// <summary>Short ways to write statements. None is prepared, because PgBouncer may give each one another server.</summary>
+internal static class Commands
+{
+    public static NpgsqlParameter Value<T>(T value) => new NpgsqlParameter<T> { TypedValue = value };
+
+    /// <param name="values">For <c>$1</c>, <c>$2</c> and so on.</param>
+    public static NpgsqlCommand Command(this NpgsqlConnection connection, string sql, params NpgsqlParameter[] values)
+    {
+        NpgsqlCommand command = new(sql, connection);
+        command.Parameters.AddRange(values);
+        return command;
+    }
+
+    /// <summary>
+    /// The statements as one transaction in one round trip, so that no lock waits for this process. A stricter isolation level
+    /// of the database would take its snapshot before the locks.
+    /// </summary>
+    public static NpgsqlBatch Transaction(this NpgsqlConnection connection, params IEnumerable<NpgsqlBatchCommand> statements)
+    {
+        NpgsqlBatch batch = new(connection);
+        batch.BatchCommands.Add(new("BEGIN ISOLATION LEVEL READ COMMITTED"));
+        foreach (NpgsqlBatchCommand statement in statements)
+        {
+            batch.BatchCommands.Add(statement);
+        }
+
+        batch.BatchCommands.Add(new("COMMIT"));
+        return batch;
+    }
+
+    /// <inheritdoc cref="Command"/>
+    public static NpgsqlBatchCommand Statement(string sql, params NpgsqlParameter[] values)
+    {
+        NpgsqlBatchCommand statement = new(sql);
+        statement.Parameters.AddRange(values);
+        return statement;
+    }
+}

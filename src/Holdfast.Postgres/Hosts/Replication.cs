@@ -1,0 +1,56 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Holdfast.Postgres.Hosts;
+
+/// <summary>What a host knows about the copies of its commits.</summary>
+internal sealed partial record Replication
+{
+    /// <summary>The setting <c>synchronous_standby_names</c>.</summary>
+    public string StandbyNames { get; init; } = "";
+
+    /// <summary>The setting <c>synchronous_commit</c>, as it holds for Holdfast's user.</summary>
+    public string CommitLevel { get; init; } = "on";
+
+    /// <summary>The number of standbys that are connected, synchronous or not.</summary>
+    public int Connected { get; init; }
+
+    /// <summary>The names of the standbys that can confirm commits. Null if the user lacks <c>pg_read_all_stats</c>.</summary>
+    public IReadOnlyList<string>? Candidates { get; init; }
+
+    /// <summary>True if a commit has waited for a standby for more than a second.</summary>
+    public bool CommitsWait { get; init; }
+
+    /// <summary>On a standby: the connection string by which it streams. Null if it does not, or the user may not see it.</summary>
+    public string? Upstream { get; init; }
+
+    /// <summary>How many standbys must have a commit before it is acknowledged.</summary>
+    public int Required
+    {
+        get
+        {
+            if (string.IsNullOrWhiteSpace(StandbyNames) || CommitLevel is "off" or "local")
+            {
+                return 0;
+            }
+
+            Match number = RequiredNumber().Match(StandbyNames);
+            return number.Success ? int.Parse(number.Groups[1].ValueSpan, CultureInfo.InvariantCulture) : 1;
+        }
+    }
+
+    /// <summary>True if commits cannot be acknowledged.</summary>
+    public bool LacksStandby => Required > 0 && (CommitsWait || (Candidates?.Count ?? Connected) < Required);
+
+    /// <summary>On a standby: its name in the list of the primary.</summary>
+    public string? OwnName =>
+        Upstream is null
+            ? null
+            : ApplicationName().Matches(Upstream).MinBy(name => name.Groups["fallback"].Success)?.Groups["name"].Value;
+
+    [GeneratedRegex(@"^\s*(?:any|first)?\s*([0-9]{1,9})\s*\(", RegexOptions.IgnoreCase)]
+    private static partial Regex RequiredNumber();
+
+    [GeneratedRegex("(?:^| )(?<fallback>fallback_)?application_name=(?:'(?<name>[^']*)'|(?<name>[^ ]+))")]
+    private static partial Regex ApplicationName();
+}

@@ -1,0 +1,132 @@
+using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Requests;
+using Holdfast.Postgres.Tables;
+using Holdfast.Sealing;
+using Holdfast.Sessions;
+using Npgsql;
+using static Holdfast.Postgres.Connecting.Commands;
+
+namespace Holdfast.Postgres;
+
+/// <summary>Counts and lists by walking the primary key, in which the entries of a database lie together.</summary>
+/// <param name="ids">Null if no ids are stored.</param>
+/// <param name="nowMs">The time by which entries end.</param>
+internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs) : IKeyListing
+{
+    /// <summary>So many rows are read beyond a page, to find where its last position ends.</summary>
+    private const int SpareRows = 8;
+
+    private const string LiveRows =
+        "FROM holdfast_entries WHERE key >= $1 AND key < $2 AND (ends_at_ms = 0 OR ends_at_ms > $3) ORDER BY key LIMIT $4";
+
+    private const string CountSql = $"""
+        SELECT count(*), count(*) FILTER (WHERE ends_at_ms <> 0), decode(max(encode(key, 'hex') COLLATE "C"), 'hex')
+        FROM (SELECT key, ends_at_ms {LiveRows}) live
+        """;
+
+    /// <summary>The header has at most 12 bytes and the sealed id, whose length is in the last two of them.</summary>
+    private const string ListSql = $"""
+        SELECT key, substring(entry FOR 12 + CASE get_byte(substring(entry FOR 12), 0) WHEN 1 THEN 0
+          ELSE get_byte(substring(entry FOR 12), 10) + 256 * get_byte(substring(entry FOR 12), 11) END)
+        {LiveRows}
+        """;
+
+    public bool CanList => ids is not null;
+
+    /// <summary>Keys are hashes, so the position at which the exact count ends tells which share of the database it has seen.</summary>
+    public async ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken)
+    {
+        KeyCount count = default;
+        WriteResult result = await QueryAsync(CountSql, database, 0, KeyCount.ExactUpTo + 1, ReadAsync, cancellationToken)
+            .ConfigureAwait(false);
+        return count with { Result = result };
+
+        async Task ReadAsync(NpgsqlDataReader row)
+        {
+            await row.ReadAsync(CancellationToken.None).ConfigureAwait(false);
+            long keys = row.GetInt64(0);
+            double share =
+                keys > KeyCount.ExactUpTo ? (RowKeys.PositionOf(row.GetFieldValue<byte[]>(2)) + 1.0) / RowKeys.Positions : 1;
+            count = new KeyCount(WriteResult.Ok, (long)(keys / share), (long)(row.GetInt64(1) / share));
+        }
+    }
+
+    public async ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken)
+    {
+        KeyPage page = new(WriteResult.Ok, []);
+        WriteResult result = await QueryAsync(ListSql, database, cursor, count + SpareRows, ReadAsync, cancellationToken)
+            .ConfigureAwait(false);
+        return page with { Result = result };
+
+        async Task ReadAsync(NpgsqlDataReader rows)
+        {
+            List<(SessionKey Key, EntryKind Kind)> keys = [];
+            (int unlisted, long last, long next) = (0, 0, 0);
+            while (next == 0 && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                // A page ends between two positions, because the next one starts at a position.
+                (byte[] key, byte[] start) = (rows.GetFieldValue<byte[]>(0), rows.GetFieldValue<byte[]>(1));
+                long position = RowKeys.PositionOf(key);
+                if (keys.Count + unlisted >= count && position > last)
+                {
+                    next = position;
+                }
+                else if (
+                    EntryHeader.TryRead(start, out EntryHeader header)
+                    && ids?.Open(key.AsSpan(1), start.AsSpan(header.SealedId)) is { } id
+                )
+                {
+                    keys.Add((new SessionKey(id), header.Kind));
+                }
+                else
+                {
+                    unlisted++;
+                }
+
+                last = position;
+            }
+
+            page = new KeyPage(WriteResult.Ok, keys, next, unlisted);
+        }
+    }
+
+    private async Task<WriteResult> QueryAsync(
+        string sql,
+        int database,
+        long position,
+        int limit,
+        Func<NpgsqlDataReader, Task> read,
+        CancellationToken cancellationToken
+    )
+    {
+        // A statement may take long, but a primary is awaited only as long as for any request.
+        if (await opening.WaitForPrimaryAsync(cancellationToken).ConfigureAwait(false) is { } obstacle)
+        {
+            return WriteResult.Unavailable(obstacle);
+        }
+
+        return await chores.RunAsync(RunAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task RunAsync(NpgsqlConnection connection, Primary primary)
+        {
+            await using NpgsqlBatch transaction = connection.Transaction(
+                Statement($"SELECT {Probe.TimelineSql}"),
+                Statement(
+                    sql,
+                    Value(RowKeys.BoundAt(database, Math.Max(position, 0))),
+                    Value(RowKeys.StartOf(database + 1)),
+                    Value(nowMs()),
+                    Value(limit)
+                )
+            );
+            await using NpgsqlDataReader rows = await transaction
+                .ExecuteReaderAsync(CancellationToken.None)
+                .ConfigureAwait(false);
+            await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false);
+            hosts.Confirm(primary, rows.GetInt64(0));
+            await rows.NextResultAsync(CancellationToken.None).ConfigureAwait(false);
+            await read(rows).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Requests;
+using Holdfast.Postgres.Tables;
+using Holdfast.Sessions;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Postgres;
+
+/// <summary>Waits for a primary with tables of the right format, and creates them if the user may.</summary>
+/// <remarks>That happens only at the start. Tables that vanish later are an error: new ones would say "missing" to everybody.</remarks>
+internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience, TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan s_retryPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
+
+    private static readonly TimeSpan s_clocksApartMax = TimeSpan.FromSeconds(1);
+
+    private volatile bool _isDone;
+    private volatile string? _problem;
+
+    public bool IsDone => _isDone;
+
+    public async Task RunAsync()
+    {
+        while (!hosts.Stopping.IsCancellationRequested)
+        {
+            (int? Format, bool IsNew) tables = default;
+            WriteResult result = await chores
+                .RunAsync(
+                    async (connection, _) => tables = await Schema.EnsureAsync(connection).ConfigureAwait(false),
+                    CancellationToken.None
+                )
+                .ConfigureAwait(false);
+            if (result.Status == StoreStatus.Ok && tables.Format == Schema.Format)
+            {
+                logger.TablesReady(tables.IsNew ? "created" : "found", Schema.Format);
+                (_problem, _isDone) = (null, true);
+                return;
+            }
+
+            string? problem = Explain(result, tables.Format);
+            if (problem is not null && problem != _problem)
+            {
+                logger.TablesUnusable(problem);
+            }
+
+            _problem = problem;
+            await Task.Delay(s_retryPause, time, hosts.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Returns why no request can be sent now, or null.</summary>
+    public string? FindObstacle() => hosts.FindObstacle() ?? (_isDone ? null : _problem ?? "the tables are being checked");
+
+    /// <summary>Returns null as soon as requests can be sent, or else the reason at the end of a request's time.</summary>
+    public async Task<string?> WaitForPrimaryAsync(CancellationToken cancellationToken)
+    {
+        TimeSpan deadline = hosts.Now + patience;
+        while (FindObstacle() is { } obstacle)
+        {
+            if (_problem is not null || hosts.Now >= deadline || hosts.Stopping.IsCancellationRequested)
+            {
+                return obstacle;
+            }
+
+            await Task.Delay(s_pollInterval, time, cancellationToken).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    /// <summary>The same for a call that came before the opening, and so may rest on the wrong clock.</summary>
+    public async Task<string?> AdmitEarlyAsync(CancellationToken cancellationToken)
+    {
+        string? obstacle = await WaitForPrimaryAsync(cancellationToken).ConfigureAwait(false);
+        TimeSpan apart = DateTimeOffset.FromUnixTimeMilliseconds(hosts.NowMs) - time.GetUtcNow();
+        return obstacle ?? (apart.Duration() > s_clocksApartMax ? "the time of PostgreSQL was not known yet" : null);
+    }
+
+    private string? Explain(WriteResult result, int? format)
+    {
+        if (result.Status == StoreStatus.Ok)
+        {
+            return $"the tables have format {format ?? 0}, and this Holdfast knows format {Schema.Format}. "
+                + "Use the version that made them, or a newer one";
+        }
+
+        return hosts.FindObstacle() is not null || hosts.Stopping.IsCancellationRequested
+            ? null
+            : $"the tables cannot be created or read ({result.Reason}). "
+                + "Have an administrator run the statements that 'holdfast schema' prints";
+    }
+}

@@ -1,0 +1,242 @@
+using System.Buffers;
+using System.Diagnostics.Metrics;
+using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Requests;
+using Holdfast.Sealing;
+using Holdfast.Sessions;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Postgres;
+
+/// <summary>Stores sessions on the primary of a PostgreSQL, which any number of instances can share. It caches nothing.</summary>
+public sealed class PostgresSessionStore : ISessionStore, IEntryStore
+{
+    /// <summary>A flush deletes row by row.</summary>
+    private static readonly TimeSpan s_flushPatience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_chorePatience = TimeSpan.FromSeconds(30);
+
+    /// <summary>A key that no request can name: it is neither UTF-8 nor of a database.</summary>
+    private static readonly SessionKey s_readinessKey = new((byte[])[0xFE]);
+
+    private readonly PostgresStoreOptions _options;
+    private readonly TimeProvider _time;
+    private readonly IdSeal? _ids;
+    private readonly List<PrimaryLink> _links;
+    private readonly Chores _chores;
+    private readonly Opening _opening;
+    private readonly KeyListing _listing;
+    private readonly WriteHealth _writeHealth;
+    private readonly Gatherer<Read, EntryResult> _reads;
+    private readonly Gatherer<Commit, WriteResult> _commits;
+    private readonly Task _background;
+
+    /// <summary>Begins to connect. Calls wait for a primary within their time.</summary>
+    /// <param name="options">The configuration of the store.</param>
+    /// <param name="time">Measures waits. Entries end by the clock of the database.</param>
+    /// <param name="logger">Gets changes of the hosts, but never a key, a value or the password.</param>
+    /// <param name="meters">Creates the meter. If null, the store creates one.</param>
+    /// <exception cref="FormatException">The URL cannot be read.</exception>
+    public PostgresSessionStore(PostgresStoreOptions options, TimeProvider time, ILogger logger, IMeterFactory? meters = null)
+    {
+        (_options, _time) = (options, time);
+        _ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret);
+        Hosts = new HostWatch(Destination.Parse(options.Url ?? ""), options.Password, time, logger);
+        StoreMetrics metrics = new(meters, Hosts);
+        TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
+        _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
+        _opening = new Opening(Hosts, _chores, options.Timeout, time, logger);
+        _listing = new KeyListing(Hosts, _opening, _chores, _ids, () => NowMs);
+        _writeHealth = new WriteHealth(Hosts);
+        _links = [.. Enumerable.Range(0, 2 * options.Connections).Select(_ => new PrimaryLink(Hosts, metrics, time))];
+        _reads = new(
+            _links[..options.Connections].Select(link => new Reader(link, Hosts, metrics, () => NowMs)),
+            options.CompletesInline
+        );
+        _commits = new(
+            _links[options.Connections..].Select(link => new Writer(link, Hosts, metrics, _writeHealth, () => NowMs)),
+            options.CompletesInline
+        );
+        Sweeper = new Sweeper(Hosts, _chores, metrics, () => NowMs, time, logger);
+        _background = OpenAndSweepAsync();
+    }
+
+    /// <inheritdoc/>
+    public long NowMs => _options.TestClock?.GetUtcNow().ToUnixTimeMilliseconds() ?? Hosts.NowMs;
+
+    /// <inheritdoc/>
+    public bool IsPlain => false;
+
+    /// <inheritdoc/>
+    public bool KeepsDefaultLife => false;
+
+    /// <summary>A commit is visible without its standby after a cancelled wait, and after a restart of the primary.</summary>
+    public bool MayReadUnconfirmed => true;
+
+    internal HostWatch Hosts { get; }
+
+    internal Sweeper Sweeper { get; }
+
+    /// <inheritdoc/>
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+        SendAsync(
+            _reads,
+            new Read(key, WaitingFor(_options.Timeout)),
+            static reason => new EntryResult(StoreStatus.Unavailable, Reason: reason),
+            cancellationToken
+        );
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
+    {
+        RowChange[] rows = new RowChange[changes.Length];
+        for (int index = 0; index < rows.Length; index++)
+        {
+            rows[index] = RowChange.Of(changes.Span[index], _ids);
+        }
+
+        return CommitAsync(rows, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => _listing as TFeature;
+
+    /// <inheritdoc/>
+    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) =>
+        this.GetSessionAsync(key, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> SetAsync(
+        SessionKey key,
+        ReadOnlySequence<byte> value,
+        SessionTtl ttl,
+        CancellationToken cancellationToken
+    ) => this.PutAsync(key, value, ttl, Condition.Always, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> SetIfAbsentAsync(
+        SessionKey key,
+        ReadOnlySequence<byte> value,
+        SessionTtl ttl,
+        CancellationToken cancellationToken
+    ) => this.PutAsync(key, value, ttl, Condition.Absent, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> SetIfPresentAsync(
+        SessionKey key,
+        ReadOnlySequence<byte> value,
+        SessionTtl ttl,
+        CancellationToken cancellationToken
+    ) => this.PutAsync(key, value, ttl, Condition.Present, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
+        this.TouchSessionAsync(key, ttl, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> RenewAsync(
+        SessionKey key,
+        SessionValue served,
+        SessionTtl ttl,
+        CancellationToken cancellationToken
+    ) => this.RenewServedAsync(key, ((RowValue)served).Entry, ttl, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) =>
+        this.CommitOneAsync(new Change(ChangeKind.Delete, key), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> DeleteIfPresentAsync(SessionKey key, CancellationToken cancellationToken) =>
+        this.CommitOneAsync(new Change(ChangeKind.Delete, key, Condition.Present), cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+
+        // With a primary, a short obstacle is a wait that requests survive too.
+        bool isHopeless = !_opening.IsDone || Hosts.Replication is null;
+        string? readProblem = isHopeless ? _opening.FindObstacle() : null;
+        readProblem ??= (await ReadAsync(s_readinessKey, cancellationToken).ConfigureAwait(false)).Reason;
+        if (readProblem is not null)
+        {
+            return StoreHealth.Unhealthy(readProblem);
+        }
+
+        return _writeHealth.FindProblem() is { } writeProblem ? StoreHealth.Degraded(writeProblem) : StoreHealth.Healthy;
+    }
+
+    /// <summary>Finishes the requests that wait, and closes the connections.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        Task draining = Task.WhenAll(_reads.CloseAsync(), _commits.CloseAsync());
+        await draining.WaitAsync(_options.Timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Hosts.StopAsync().ConfigureAwait(false);
+        await Task.WhenAll(draining, _background).ConfigureAwait(false);
+        await _chores.DisposeAsync().ConfigureAwait(false);
+        foreach (PrimaryLink link in _links)
+        {
+            await link.DisposeAsync().ConfigureAwait(false);
+        }
+
+        await Hosts.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="Opening.WaitForPrimaryAsync"/>
+    internal Task<string?> WaitForPrimaryAsync(CancellationToken cancellationToken) =>
+        _opening.WaitForPrimaryAsync(cancellationToken);
+
+    private ValueTask<WriteResult> CommitAsync(RowChange[] rows, CancellationToken cancellationToken)
+    {
+        TimeSpan patience = rows is [{ Kind: ChangeKind.Flush }, ..] ? s_flushPatience : _options.Timeout;
+        return SendAsync(_commits, new Commit(rows, WaitingFor(patience)), WriteResult.Unavailable, cancellationToken);
+    }
+
+    private Waiting WaitingFor(TimeSpan patience) => new(Hosts.Now, patience, _options.CompletesInline);
+
+    private async Task OpenAndSweepAsync()
+    {
+        await _opening.RunAsync().ConfigureAwait(false);
+        await Sweeper.RunAsync().ConfigureAwait(false);
+    }
+
+    private async ValueTask<TResult> SendAsync<TRequest, TResult>(
+        Gatherer<TRequest, TResult> queue,
+        TRequest request,
+        Func<string, TResult> unavailable,
+        CancellationToken cancellationToken
+    )
+        where TRequest : Request<TResult>
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (!_opening.IsDone && await _opening.AdmitEarlyAsync(cancellationToken).ConfigureAwait(false) is { } obstacle)
+        {
+            return unavailable(obstacle);
+        }
+
+        if (!queue.TryAdd(request))
+        {
+            return unavailable($"too many requests wait: {ExplainWait(request is Commit)}");
+        }
+
+        TimeSpan left = request.Waiting.Deadline - Hosts.Now;
+        await (
+            (Task)request.Task.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _time, cancellationToken)
+        ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A request that is complete is not sent any more.
+        if (!request.Task.IsCompleted && request.TrySetResult(unavailable(ExplainWait(request is Commit))))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return await request.Task.ConfigureAwait(false);
+    }
+
+    private string ExplainWait(bool isWrite) =>
+        Hosts.FindObstacle()
+        ?? (isWrite ? _writeHealth.FindProblem() : null)
+        ?? _links.Select(link => link.LastFailure).FirstOrDefault(failure => failure is not null)
+        ?? "PostgreSQL did not answer within postgres.timeout";
+}

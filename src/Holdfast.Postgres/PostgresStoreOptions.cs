@@ -1,0 +1,26 @@
+namespace Holdfast.Postgres;
+
+/// <summary>The configuration section <c>postgres</c>.</summary>
+public sealed class PostgresStoreOptions
+{
+    /// <summary>A URL as libpq takes it, or a connection string of Npgsql. Both may name several hosts.</summary>
+    public string? Url { get; set; }
+
+    /// <summary>Replaces the password of <see cref="Url"/>.</summary>
+    public string? Password { get; set; }
+
+    /// <summary>How long a request may wait for a primary and its answer. Most clients give up after three seconds.</summary>
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromMilliseconds(2_500);
+
+    /// <summary>The number of connections for reads. Writes have as many.</summary>
+    public int Connections { get; set; } = 2;
+
+    /// <summary>At least 32 secret bytes with which the id of each entry is stored, so that keys can be listed.</summary>
+    public ReadOnlyMemory<byte> ListingSecret { get; set; }
+
+    /// <summary>Lets callers continue on the thread that reads PostgreSQL's answer. None of them may block.</summary>
+    public bool CompletesInline { get; set; }
+
+    /// <summary>Replaces the database's clock for the ends of entries, so that a test can move it.</summary>
+    internal TimeProvider? TestClock { get; set; }
+}

@@ -1,0 +1,46 @@
+using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Hosts;
+using Holdfast.Sessions;
+using Npgsql;
+using static Holdfast.Postgres.Connecting.Commands;
+
+namespace Holdfast.Postgres.Requests;
+
+/// <summary>Sends batches of reads on one connection.</summary>
+/// <param name="nowMs">The time by which entries end.</param>
+internal sealed class Reader(PrimaryLink link, HostWatch hosts, StoreMetrics metrics, Func<long> nowMs) : ISender<Read>
+{
+    public async Task SendAsync(List<Read> batch)
+    {
+        metrics.CountBatch("read", batch.Count);
+        Waiting last = batch[^1].Waiting;
+        WriteResult sent = await link.RunAsync(
+                (connection, primary) => ReadAsync(connection, primary, batch),
+                last.Deadline,
+                last.Patience
+            )
+            .ConfigureAwait(false);
+
+        // Only a statement that has ended well shows that the other keys are missing.
+        EntryResult rest =
+            sent.Status == StoreStatus.Ok ? new(StoreStatus.NotFound) : new(StoreStatus.Unavailable, Reason: sent.Reason);
+        batch.ForEach(read => read.TrySetResult(rest));
+    }
+
+    /// <summary>Each row is handed on as it arrives, so a batch of large values is never in memory as a whole.</summary>
+    private async Task ReadAsync(NpgsqlConnection connection, Primary primary, List<Read> batch)
+    {
+        long now = nowMs();
+        byte[][] keys = [.. batch.Select(read => read.RowKey)];
+        await using NpgsqlCommand command = connection.Command("SELECT * FROM holdfast_read($1, $2)", Value(keys), Value(now));
+        await using NpgsqlDataReader rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
+        await rows.ReadAsync().ConfigureAwait(false);
+        hosts.Confirm(primary, rows.GetInt64(2));
+        while (await rows.ReadAsync().ConfigureAwait(false))
+        {
+            primary.Replaced.ThrowIfCancellationRequested();
+            Read read = batch[rows.GetInt32(0) - 1];
+            read.TrySetResult(read.Open(rows.GetFieldValue<byte[]>(3), rows.GetInt64(1), rows.GetInt64(2), now));
+        }
+    }
+}

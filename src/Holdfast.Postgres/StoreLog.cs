@@ -1,0 +1,20 @@
+using Holdfast.Postgres.Connecting;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Postgres;
+
+/// <summary>All log messages of the store. Event ids are stable. Keys, values and the password are never in a message.</summary>
+internal static partial class StoreLog
+{
+    [LoggerMessage(EventId = 600, Message = "PostgreSQL at {Host} {State}")]
+    public static partial void HostChanged(this ILogger logger, LogLevel level, HostAddress host, string state);
+
+    [LoggerMessage(601, LogLevel.Information, "The tables in PostgreSQL were {How}, in format {Format}")]
+    public static partial void TablesReady(this ILogger logger, string how, int format);
+
+    [LoggerMessage(602, LogLevel.Error, "No session is served, because {Problem}")]
+    public static partial void TablesUnusable(this ILogger logger, string problem);
+
+    [LoggerMessage(603, LogLevel.Warning, "Expired sessions cannot be removed, so the table grows: {Problem}")]
+    public static partial void SweepFailed(this ILogger logger, string problem);
+}

@@ -1,0 +1,80 @@
+using System.Diagnostics.Metrics;
+using Holdfast.Postgres.Hosts;
+
+namespace Holdfast.Postgres;
+
+/// <summary>The metrics <c>holdfast_postgres_*</c>.</summary>
+internal sealed class StoreMetrics
+{
+    private const string MeterName = "Holdfast.Postgres";
+
+    private readonly Counter<long> _statements;
+    private readonly Counter<long> _requests;
+    private readonly Counter<long> _retries;
+    private readonly Counter<long> _removed;
+
+    /// <param name="meters">If null, the store creates a meter.</param>
+    public StoreMetrics(IMeterFactory? meters, HostWatch hosts)
+    {
+        Meter meter = meters?.Create(MeterName) ?? new Meter(MeterName);
+        _statements = Counter("statements", "Statements for reads or writes. Each one carries all requests that were waiting");
+        _requests = Counter("requests", "Reads or writes in these statements");
+        _retries = Counter("retries", "Attempts that failed, and were repeated if time was left");
+        _removed = Counter("removed_entries", "Expired entries that this instance has removed");
+        meter.CreateObservableCounter(
+            "holdfast_postgres_promotions",
+            () => hosts.Promotions,
+            description: "Times that this instance saw a new primary take over"
+        );
+        meter.CreateObservableGauge(
+            "holdfast_postgres_host_state",
+            () => ReadStates(hosts),
+            description: "1 for the state that a host is in, and 0 for the others"
+        );
+        Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies => copies.Required);
+        Gauge("connected_standbys", "Standbys that are connected to the primary, synchronous or not", copies => copies.Connected);
+        Gauge("commits_waiting", "1 while writes fail for lack of a synchronous standby", copies => copies.LacksStandby ? 1 : 0);
+
+        // Alerts need series that exist.
+        foreach (string operation in (string[])["read", "write"])
+        {
+            _statements.Add(0, LabelOf(operation));
+            _requests.Add(0, LabelOf(operation));
+        }
+
+        _retries.Add(0);
+        _removed.Add(0);
+
+        Counter<long> Counter(string name, string help) =>
+            meter.CreateCounter<long>($"holdfast_postgres_{name}", description: help);
+
+        // Without a primary, the value is not known.
+        void Gauge(string name, string help, Func<Replication, int> read) =>
+            meter.CreateObservableGauge<int>(
+                $"holdfast_postgres_{name}",
+                () => hosts.Replication is { } copies ? [new Measurement<int>(read(copies))] : Array.Empty<Measurement<int>>(),
+                description: help
+            );
+    }
+
+    public void CountBatch(string operation, int requests)
+    {
+        _statements.Add(1, LabelOf(operation));
+        _requests.Add(requests, LabelOf(operation));
+    }
+
+    public void CountRetry() => _retries.Add(1);
+
+    public void CountRemoved(long entries) => _removed.Add(entries);
+
+    private static KeyValuePair<string, object?> LabelOf(string operation) => new("operation", operation);
+
+    private static IEnumerable<Measurement<int>> ReadStates(HostWatch hosts) =>
+        from host in hosts.Read()
+        from state in Enum.GetValues<HostState>()
+        select new Measurement<int>(
+            host.State == state ? 1 : 0,
+            new("host", host.Address.ToString()),
+            new("state", state.ToString().ToLowerInvariant())
+        );
+}

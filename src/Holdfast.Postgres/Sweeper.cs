@@ -1,0 +1,103 @@
+using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Requests;
+using Holdfast.Sessions;
+using Microsoft.Extensions.Logging;
+using Npgsql;
+using static Holdfast.Postgres.Connecting.Commands;
+
+namespace Holdfast.Postgres;
+
+/// <summary>Removes ended entries and old receipts in small batches. Each instance does, and none waits for a lock.</summary>
+/// <param name="nowMs">The time by which entries end.</param>
+internal sealed class Sweeper(
+    HostWatch hosts,
+    Chores chores,
+    StoreMetrics metrics,
+    Func<long> nowMs,
+    TimeProvider time,
+    ILogger logger
+)
+{
+    private const int BatchRows = 500;
+
+    /// <summary>A commit that has just found an entry alive must still find its row.</summary>
+    private const long GraceMs = 60_000;
+
+    /// <summary>A row that is due but was renewed gets its end as the next date.</summary>
+    private const string EntriesSql = """
+        WITH due AS (
+          SELECT key, ends_at_ms BETWEEN 1 AND $1 AS has_ended FROM holdfast_entries
+          WHERE due_at_ms <= $1 ORDER BY due_at_ms LIMIT $2 FOR UPDATE SKIP LOCKED
+        ), removed AS (
+          DELETE FROM holdfast_entries WHERE key = ANY (ARRAY(SELECT key FROM due WHERE has_ended))
+        ), postponed AS (
+          UPDATE holdfast_entries SET due_at_ms = nullif(ends_at_ms, 0) WHERE key = ANY (ARRAY(SELECT key FROM due WHERE NOT has_ended))
+        )
+        SELECT count(*), count(*) FILTER (WHERE has_ended) FROM due
+        """;
+
+    /// <summary>No batch is repeated for that long.</summary>
+    private const string ReceiptsSql = """
+        DELETE FROM holdfast_receipts WHERE writer IN (
+          SELECT writer FROM holdfast_receipts WHERE written_at < now() - interval '2 hours' LIMIT $1 FOR UPDATE SKIP LOCKED)
+        """;
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
+
+    public async Task RunAsync()
+    {
+        string? reported = null;
+        while (true)
+        {
+            await Task.Delay(s_interval, time, hosts.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (hosts.Stopping.IsCancellationRequested)
+            {
+                return;
+            }
+
+            // The lack of a primary is reported elsewhere.
+            string? problem = (await SweepAsync().ConfigureAwait(false)).Reason;
+            if (
+                problem is not null
+                && problem != reported
+                && hosts.FindObstacle() is null
+                && !hosts.Stopping.IsCancellationRequested
+            )
+            {
+                logger.SweepFailed(problem);
+            }
+
+            reported = problem;
+        }
+    }
+
+    /// <summary>Goes on until no row is due.</summary>
+    public async Task<WriteResult> SweepAsync()
+    {
+        long due;
+        WriteResult result;
+        do
+        {
+            due = 0;
+            result = await chores.RunAsync(SweepBatchAsync, CancellationToken.None).ConfigureAwait(false);
+        } while (result.Status == StoreStatus.Ok && due == BatchRows);
+
+        return result;
+
+        // A sweep that is lost is made again. So it waits for no standby, and holds no row meanwhile.
+        async Task SweepBatchAsync(NpgsqlConnection connection, Primary primary)
+        {
+            await using NpgsqlBatch transaction = connection.Transaction(
+                Statement("SET LOCAL synchronous_commit = off"),
+                Statement(ReceiptsSql, Value(BatchRows)),
+                Statement(EntriesSql, Value(nowMs() - GraceMs), Value(BatchRows))
+            );
+            await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
+            await row.ReadAsync().ConfigureAwait(false);
+            due = row.GetInt64(0);
+            metrics.CountRemoved(row.GetInt64(1));
+            await row.NextResultAsync().ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+CREATE TABLE holdfast_format (version integer PRIMARY KEY);
+
+INSERT INTO holdfast_format VALUES (1);
+
+CREATE TABLE holdfast_entries (
+  key bytea PRIMARY KEY,       -- the number of the Redis database, and half of the SHA-512 of the id
+  ends_at_ms bigint NOT NULL,  -- 0 for never
+  due_at_ms bigint,            -- when to look whether it has ended. A longer life leaves it, and so the indexes, unchanged
+  version bigint NOT NULL,
+  entry bytea NOT NULL         -- sealed with the other half of the hash
+) WITH (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.05);
+
+ALTER TABLE holdfast_entries ALTER entry SET STORAGE EXTERNAL;
+
+CREATE INDEX holdfast_entries_due ON holdfast_entries (due_at_ms) WHERE due_at_ms IS NOT NULL;
+
+-- The last batch of each writing connection. A batch that is sent again gets its outcomes from here.
+CREATE TABLE holdfast_receipts (
+  writer bigint PRIMARY KEY,
+  batch bigint NOT NULL,
+  outcomes smallint[] NOT NULL,
+  written_at timestamptz NOT NULL
+);
+
+-- The first row has the place 0, and the timeline as its version. On a standby, the function fails.
+CREATE FUNCTION holdfast_read(keys bytea[], now_ms bigint)
+RETURNS TABLE (place integer, ends_at_ms bigint, version bigint, entry bytea)
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET enable_hashjoin = off SET enable_mergejoin = off
+SET plan_cache_mode = force_generic_plan SET jit = off AS $$
+BEGIN
+  place := 0;
+  version := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
+  RETURN NEXT;
+  RETURN QUERY
+    SELECT asked.place::integer, e.ends_at_ms, e.version, e.entry
+    FROM unnest(keys) WITH ORDINALITY AS asked (key, place) JOIN holdfast_entries e USING (key)
+    WHERE e.ends_at_ms = 0 OR e.ends_at_ms > now_ms;
+END $$;
+
+-- Applies a batch of commits in order. Each one is applied whole or not at all.
+-- kinds: 0 check, 1 put, 2 delete, 3 renew, 4 flush. conditions: 0 always, 1 absent, 2 present, 3 same value, 4 unchanged.
+-- Returns for each commit: 0 done, 1 a condition failed on a live entry, 2 on a missing one, 3 too late.
+CREATE FUNCTION holdfast_commit(
+  writer_id bigint, batch_number bigint, timeline bigint, now_ms bigint,
+  databases integer[], locks_databases boolean, key_locks bigint[],
+  last_changes integer[], deadlines_ms bigint[],
+  kinds smallint[], conditions smallint[], keys bytea[], basis_versions bigint[], basis_ends bigint[],
+  ends bigint[], versions bigint[], entries bytea[])
+RETURNS smallint[]
+LANGUAGE plpgsql SET enable_seqscan = off SET plan_cache_mode = force_generic_plan SET jit = off SET lock_timeout = '1s' AS $$
+DECLARE
+  results smallint[];
+  outcome smallint;
+  first_change integer := 1;
+  clock_ms bigint;
+  live record;
+BEGIN
+  IF ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint <> timeline THEN
+    RAISE object_not_in_prerequisite_state USING MESSAGE = 'the server is on another timeline';
+  END IF;
+
+  -- Only a warning tells that the wait for a standby was cancelled.
+  PERFORM set_config('client_min_messages', 'warning', true);
+
+  -- A repeated batch writes too. So its commit waits until the standby has the first one.
+  PERFORM pg_advisory_xact_lock(writer_id);
+  UPDATE holdfast_receipts SET written_at = now() WHERE writer = writer_id AND batch >= batch_number
+    RETURNING outcomes INTO results;
+  IF FOUND THEN
+    RETURN results;
+  END IF;
+
+  -- Rows cannot lock a key that is absent. All writers take these locks in one order, so there is no deadlock.
+  IF locks_databases THEN
+    PERFORM pg_advisory_xact_lock('holdfast_entries'::regclass::integer, number) FROM unnest(databases) number;
+  ELSE
+    PERFORM pg_advisory_xact_lock_shared('holdfast_entries'::regclass::integer, number) FROM unnest(databases) number;
+    PERFORM pg_advisory_xact_lock(number) FROM unnest(key_locks) number;
+  END IF;
+
+  clock_ms := extract(epoch FROM clock_timestamp()) * 1000;
+  FOR c IN 1..cardinality(last_changes) LOOP
+    -- Its client has got an error, and may have logged out since.
+    outcome := CASE WHEN clock_ms > deadlines_ms[c] THEN 3 ELSE 0 END;
+
+    FOR i IN first_change..last_changes[c] LOOP
+      CONTINUE WHEN outcome <> 0 OR conditions[i] = 0;
+      SELECT version, ends_at_ms INTO live FROM holdfast_entries
+        WHERE key = keys[i] AND (ends_at_ms = 0 OR ends_at_ms > now_ms);
+      IF NOT FOUND THEN
+        outcome := CASE WHEN conditions[i] = 1 THEN 0 ELSE 2 END;
+      ELSIF conditions[i] = 1
+        OR (conditions[i] >= 3 AND live.version <> basis_versions[i])
+        OR (conditions[i] = 4 AND live.ends_at_ms <> basis_ends[i]) THEN
+        outcome := 1;
+      END IF;
+    END LOOP;
+
+    FOR i IN first_change..last_changes[c] LOOP
+      EXIT WHEN outcome <> 0;
+      IF kinds[i] = 1 THEN
+        INSERT INTO holdfast_entries AS e VALUES (keys[i], ends[i], nullif(ends[i], 0), versions[i], entries[i])
+          ON CONFLICT (key) DO UPDATE SET ends_at_ms = excluded.ends_at_ms, version = excluded.version,
+            entry = excluded.entry, due_at_ms = least(e.due_at_ms, excluded.due_at_ms);
+      ELSIF kinds[i] = 2 THEN
+        DELETE FROM holdfast_entries WHERE key = keys[i];
+      ELSIF kinds[i] = 3 THEN
+        UPDATE holdfast_entries SET ends_at_ms = ends[i], due_at_ms = least(due_at_ms, nullif(ends[i], 0))
+          WHERE key = keys[i];
+      ELSIF kinds[i] = 4 THEN
+        DELETE FROM holdfast_entries WHERE key > keys[i] AND key < set_byte(keys[i], 0, get_byte(keys[i], 0) + 1);
+      END IF;
+    END LOOP;
+
+    results[c] := outcome;
+    first_change := last_changes[c] + 1;
+  END LOOP;
+
+  INSERT INTO holdfast_receipts VALUES (writer_id, batch_number, results, now())
+    ON CONFLICT (writer) DO UPDATE SET batch = excluded.batch, outcomes = excluded.outcomes, written_at = excluded.written_at;
+  RETURN results;
+END $$;

@@ -1,0 +1,78 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Diagnostics.Metrics;
+using Holdfast.Configuration;
+using Holdfast.Engines.Features;
+using Holdfast.Health;
+using Holdfast.Postgres;
+using Holdfast.Postgres.Connecting;
+using Holdfast.Sessions;
+
+namespace Holdfast.Engines.Postgres;
+
+/// <summary>Sessions in PostgreSQL. Its larger features are the other classes of this folder.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The caller of Open disposes the store.")]
+internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time)
+    : IEngine,
+        IHosts,
+        IFileCheck
+{
+    private PostgresSessionStore? _store;
+
+    public string Name => "PostgreSQL";
+
+    public bool NeverBlocks => true;
+
+    public string BackupAdvice =>
+        "Use PostgreSQL's own tools: 'pg_dump --format=custom DATABASE' makes a backup, and pg_restore reads it.";
+
+    private PostgresSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
+
+    public string Describe() => $"PostgreSQL, {Destination.Parse(options.Url!)}";
+
+    public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
+    {
+        options.CompletesInline = true;
+        options.Timeout = TestDeadline.Value ?? options.Timeout;
+        options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);
+        return _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
+    }
+
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class
+    {
+        if (typeof(TFeature) == typeof(ISchema))
+        {
+            return new PostgresSchema(options, time) as TFeature;
+        }
+
+        return typeof(TFeature) == typeof(IHostStops) ? new StandbyStops(Store, time) as TFeature : this as TFeature;
+    }
+
+    public async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken)
+    {
+        var storage = await Store.CheckHealthAsync(cancellationToken);
+        var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
+        return PrimaryStatus.Of(storage, Store.Hosts.Read(), time.GetUtcNow() - Store.Hosts.Now) with
+        {
+            MayHostStop = mayHostStop,
+        };
+    }
+
+    public IEnumerable<(string Address, string State)> ReadStates() =>
+        Store.Hosts.Read().Select(host => (host.Address.ToString(), host.IsInOrder ? StatusHistory.Up : host.State.ToString()));
+
+    /// <summary>Only the primary serves, and which host that is changes.</summary>
+    public IReadOnlyList<(string Address, ISessionStore Sessions)> ThroughEach() => [("primary", Store)];
+
+    public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
+    {
+        var named = options.Url is null ? [] : Destination.Parse(options.Url).Files;
+        return
+        [
+            .. ListingSecret.Check(configuration, dataFolder: null),
+            .. named
+                .Where(file => !File.Exists(file))
+                .Select(file => $"{configuration.SourceOf("postgres.url").Place}: postgres.url: there is no file {file}"),
+        ];
+    }
+}

@@ -1,0 +1,105 @@
+using Holdfast.Postgres.Hosts;
+using Holdfast.Sessions;
+
+namespace Holdfast.Engines.Postgres;
+
+/// <summary>Says what the states of the hosts mean for sessions.</summary>
+internal static class PrimaryStatus
+{
+    public const string StatisticsHidden =
+        "Holdfast cannot see which standbys are synchronous. Grant its user the role pg_read_all_stats.";
+
+    /// <param name="watchedSince">The zero of the steady clock in the reports.</param>
+    public static EngineStatus Of(StoreHealth storage, IReadOnlyList<HostReport> hosts, DateTimeOffset watchedSince)
+    {
+        var copies = hosts.FirstOrDefault(host => host.State == HostState.Primary)?.Answer!.Replication;
+        var status = EngineStatus.Of(storage) with
+        {
+            Hosts = [.. hosts.Select(host => ViewOf(host, copies, watchedSince))],
+            WriteProblem = storage.CanRead ? storage.Reason : null,
+            Copies = copies is null ? null : DescribeLoss(copies),
+            Warnings = [.. FindWarnings(hosts, copies)],
+        };
+        return storage.IsHealthy && hosts.FirstOrDefault(host => !host.IsInOrder) is { } sick
+            ? status with
+            {
+                Health = StatusHealth.Degraded,
+                Summary = $"All sessions are served, but {sick.Address} {sick.Describe()}.",
+            }
+            : status;
+    }
+
+    private static string DescribeLoss(Replication copies)
+    {
+        const string Loss = "Losing the primary now would";
+        if (copies.LacksStandby)
+        {
+            return $"{Loss} lose sessions, unless its synchronous standby comes back with its data.";
+        }
+
+        if (copies.Required > 0)
+        {
+            return $"{Loss} lose no session: a synchronous standby has every acknowledged write.";
+        }
+
+        if (copies.Connected == 0)
+        {
+            return $"{Loss} lose all sessions, unless its disk survives: no standby is connected.";
+        }
+
+        var cause = copies.CommitLevel is "off" or "local"
+            ? $"synchronous_commit is {copies.CommitLevel}"
+            : "synchronous_standby_names is empty";
+        return $"{Loss} lose the newest sessions and undo the newest logouts: {cause}.";
+    }
+
+    private static HostView ViewOf(HostReport host, Replication? copies, DateTimeOffset watchedSince)
+    {
+        var reason = host.State switch
+        {
+            HostState.Primary => $"timeline {host.Answer!.Timeline}",
+            HostState.Standby => DescribeStandby(host.Answer!.Replication, copies),
+            _ => host.Problem ?? host.Describe(),
+        };
+        return new HostView(host.Address.ToString(), host.State.ToString(), watchedSince + host.Since, reason);
+    }
+
+    private static string? DescribeStandby(Replication standby, Replication? copies)
+    {
+        if (copies?.Candidates is not { } candidates)
+        {
+            return null;
+        }
+
+        if (standby.Upstream is null)
+        {
+            return "receives nothing from a primary";
+        }
+
+        return copies.Required > 0 && candidates.Contains(standby.OwnName) ? "can confirm commits" : "asynchronous";
+    }
+
+    private static IEnumerable<EngineWarning> FindWarnings(IReadOnlyList<HostReport> hosts, Replication? copies)
+    {
+        foreach (var old in hosts.Where(host => host.State == HostState.Replaced))
+        {
+            yield return new(
+                $"{old.Address} still runs as a primary. An instance that cannot reach the new one uses it, and undoes logouts. Stop it.",
+                LosesWrites: true
+            );
+        }
+
+        if (copies is { CommitLevel: "off" })
+        {
+            yield return new(
+                "synchronous_commit is off, so a crash of PostgreSQL loses acknowledged writes. Turn it on for Holdfast's user.",
+                LosesWrites: false
+            );
+        }
+
+        if (copies is { Candidates: null, Required: > 0 })
+        {
+            yield return new(StatisticsHidden, LosesWrites: false);
+        }
+    }
+}
