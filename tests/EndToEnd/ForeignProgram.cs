@@ -25,6 +25,8 @@ internal sealed class ForeignProgram : IDisposable
         }
     }
 
+    public int Id => process.Id;
+
     public bool HasExited => process.HasExited;
 
     /// <summary>The folder of a driver's program.</summary>

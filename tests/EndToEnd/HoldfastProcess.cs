@@ -134,6 +134,25 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
             """,
             environment);
 
+    /// <summary>Starts the program on PostgreSQL, with a listener for Redis clients, and waits until it is ready.</summary>
+    public static async Task<HoldfastProcess> StartOnPostgresAsync(string url, params (string Name, string Value)[] environment)
+    {
+        HoldfastProcess started = await StartWithAsync(
+            folder => $"""
+            listen_address: 127.0.0.1
+            listen_port: 0
+            redis.listen_port: 0
+            postgres.url: '{url}'
+            shutdown.drain: 100ms
+            admin:
+              listen_port: 0
+              socket: {Path.Combine(folder.FullName, "admin.sock")}
+
+            """,
+            environment);
+        return await started.ReadyAsync();
+    }
+
     private static string Embedded(DirectoryInfo folder, string data, string durability, string drain, int port) => $"""
         base_uri: /sessions/v1/
         listen_address: 127.0.0.1

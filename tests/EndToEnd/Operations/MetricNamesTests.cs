@@ -15,18 +15,18 @@ public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<Run
                     select ($"{dashboard.Uid}: {query.Panel}", name));
 
     [Fact]
-    public void Every_metric_of_a_rule_or_a_dashboard_is_in_a_running_server()
+    public async Task Every_metric_of_a_rule_or_a_dashboard_is_in_a_running_server()
     {
-        HashSet<string> known = [.. Measured, .. AlertRules.All.Where(rule => !rule.IsAlert).Select(rule => rule.Name)];
+        HashSet<string> known = [.. (await ScrapesAsync()).SelectMany(MetricText.Names), .. AlertRules.All.Where(rule => !rule.IsAlert).Select(rule => rule.Name)];
 
         Assert.NotEmpty(Asked);
         Assert.All(Asked, asked => Assert.True(known.Contains(asked.Name), $"{asked.Where} asks for {asked.Name}, which nobody measures"));
     }
 
     [Fact]
-    public void The_page_of_metrics_says_what_the_program_measures()
+    public async Task The_page_of_metrics_says_what_the_program_measures()
     {
-        string page = MetricsPage.Write(servers.OnCluster, servers.Embedded);
+        string page = MetricsPage.Write(await ScrapesAsync());
         string file = RepositoryRoot.Combine("docs", "metrics.md");
         if (Environment.GetEnvironmentVariable("HOLDFAST_WRITE_PAGES") == "1")
         {
@@ -37,10 +37,10 @@ public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<Run
     }
 
     [Fact]
-    public void Every_released_metric_is_kept_with_its_type_and_labels()
+    public async Task Every_released_metric_is_kept_with_its_type_and_labels()
     {
         List<string> today = [];
-        string[] page = MetricsPage.Write(servers.OnCluster, servers.Embedded).Split('\n');
+        string[] page = MetricsPage.Write(await ScrapesAsync()).Split('\n');
         foreach (string row in page.Where(line => line.StartsWith("| `", StringComparison.Ordinal)))
         {
             string[] cells = row.Replace("`", "", StringComparison.Ordinal).Split('|', StringSplitOptions.TrimEntries);
@@ -51,7 +51,7 @@ public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<Run
         Released.ReleasedList.AssertKept("metrics.txt", today);
     }
 
-    private IEnumerable<string> Measured => MetricText.Names(servers.OnCluster).Union(MetricText.Names(servers.Embedded));
+    private async Task<string[]> ScrapesAsync() => [servers.OnCluster, servers.Embedded, await servers.OnPostgresAsync()];
 }
 
 /// <summary>docs/metrics.md, made of what running servers say of their metrics.</summary>
@@ -79,6 +79,7 @@ internal static class MetricsPage
         ("Canary", name => name.StartsWith("holdfast_canary_", StringComparison.Ordinal)),
         ("Session loss", name => name.StartsWith("holdfast_session_", StringComparison.Ordinal)),
         ("Embedded store", name => name.StartsWith("holdfast_embedded_", StringComparison.Ordinal)),
+        ("PostgreSQL", name => name.StartsWith("holdfast_postgres_", StringComparison.Ordinal)),
         ("The service", name => name.StartsWith("holdfast_", StringComparison.Ordinal) || name.StartsWith("kask_", StringComparison.Ordinal)),
     ];
 

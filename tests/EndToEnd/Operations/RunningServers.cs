@@ -1,16 +1,21 @@
 using Holdfast.Acceptance.Cluster;
+using Holdfast.Acceptance.Postgres;
 using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
 
-/// <summary>The metrics of two instances after some requests. One instance uses a cluster, and the other one the embedded store and TLS.</summary>
+/// <summary>The metrics of an instance on each engine after some requests. The one on the embedded store uses TLS.</summary>
 public sealed class RunningServers : IAsyncLifetime
 {
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("holdfast-metrics-");
+    private Task<string>? _onPostgres;
 
     public string OnCluster { get; private set; } = "";
 
     public string Embedded { get; private set; } = "";
+
+    /// <summary>Skips the test without PostgreSQL.</summary>
+    public Task<string> OnPostgresAsync() => _onPostgres ??= ServeOnPostgresAsync();
 
     public async ValueTask InitializeAsync()
     {
@@ -30,6 +35,14 @@ public sealed class RunningServers : IAsyncLifetime
     {
         _data.Delete(recursive: true);
         return ValueTask.CompletedTask;
+    }
+
+    private static async Task<string> ServeOnPostgresAsync()
+    {
+        await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
+        await using HoldfastProcess holdfast =
+            await HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), HoldfastProcess.LongDeadline);
+        return await ServeAsync(holdfast, null, "holdfast_postgres_commits_waiting");
     }
 
     private static async Task<string> ServeAsync(HoldfastProcess server, string? thumbprint, params string[] awaited)

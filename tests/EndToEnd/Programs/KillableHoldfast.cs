@@ -1,3 +1,4 @@
+using Holdfast.Acceptance.Postgres;
 using Xunit;
 
 namespace Holdfast.Acceptance.Programs;
@@ -14,6 +15,19 @@ internal sealed class KillableHoldfast(Func<string, (string Name, string Value),
 
     public static KillableHoldfast OnEmbeddedStore() =>
         new((folder, port) => HoldfastProcess.StartAsync(folder, environment: [port, HoldfastProcess.LongDeadline]));
+
+    public static KillableHoldfast On(SharedPostgres postgres)
+    {
+        string? url = null;
+        return new(
+            async (_, port) =>
+                await HoldfastProcess.StartOnPostgresAsync(
+                    url ??= (await postgres.NewSchemaAsync()).Url,
+                    port,
+                    HoldfastProcess.LongDeadline
+                )
+        );
+    }
 
     public async Task StartAsync()
     {

@@ -1,3 +1,4 @@
+using Holdfast.Acceptance.Postgres;
 using Holdfast.Redis.Commands;
 using Xunit;
 
@@ -31,13 +32,30 @@ public sealed class RedisComparisonTests
         Assert.DoesNotContain("\"level\":\"ERROR\"", holdfast.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task PostgreSQL_answers_random_commands_as_Redis_does()
+    {
+        using var redis = await RealRedis.StartAsync();
+        using TemporaryFolder folder = new();
+        await using var postgres = await RealPostgres.StartPrimaryAsync();
+        await using var holdfast = await HoldfastProcess.StartOnPostgresAsync(
+            RealPostgres.UrlOf(postgres.Address),
+            ("HOLDFAST__LISTING__KEY_FILE", folder.Write("listing.key", new string('k', 32))),
+            HoldfastProcess.LongDeadline
+        );
+
+        await AssertSameAsync(holdfast.Redis!, redis.Address, sequencesWhenLong: 300);
+
+        Assert.DoesNotContain("\"level\":\"ERROR\"", holdfast.Output, StringComparison.Ordinal);
+    }
+
     /// <summary>For every engine that offers all commands.</summary>
-    internal static async Task AssertSameAsync(Uri holdfast, Uri redis)
+    internal static async Task AssertSameAsync(Uri holdfast, Uri redis, int sequencesWhenLong = 2_000)
     {
         Random seeds = new(TestRun.Seed);
         List<string> differences = [];
         HashSet<string> succeeded = [];
-        for (var sequence = 0; sequence < TestRun.Count(60, 2_000) && differences.Count < 5; sequence++)
+        for (var sequence = 0; sequence < TestRun.Count(60, sequencesWhenLong) && differences.Count < 5; sequence++)
         {
             RedisComparison comparison = new(holdfast, redis, seeds.Next());
             if (await comparison.FindDifferenceAsync() is { } difference)

@@ -1,0 +1,188 @@
+using System.Globalization;
+using Npgsql;
+using Xunit;
+
+namespace Holdfast.Acceptance.Postgres;
+
+/// <summary>One server of Debian's PostgreSQL on loopback. The superuser is "admin", and needs no password.</summary>
+internal sealed class RealPostgres : IAsyncDisposable
+{
+    private const string Versions = "/usr/lib/postgresql";
+
+    private readonly TemporaryFolder _folder = ServerUser.CreateFolder();
+    private ForeignProgram? _server;
+
+    private RealPostgres() { }
+
+    /// <summary>The folder with the programs of the newest version.</summary>
+    public static string Programs { get; } =
+        Path.Combine((Directory.Exists(Versions) ? Directory.GetDirectories(Versions).Max() : null) ?? Versions, "bin");
+
+    public int Port { get; } = Ports.Free();
+
+    public string Address => $"127.0.0.1:{Port}";
+
+    public string Data => _folder.Combine("data");
+
+    /// <summary>Has the user "holdfast", who is no superuser, and its database "sessions".</summary>
+    public static async Task<RealPostgres> StartPrimaryAsync()
+    {
+        ForeignProgram.SkipUnlessInstalled(Path.Combine(Programs, "initdb"));
+        RealPostgres primary = new();
+        await primary.RunAsync(
+            "initdb",
+            "-D",
+            primary.Data,
+            "-U",
+            "admin",
+            "-A",
+            "trust",
+            "-N",
+            "--no-locale",
+            "--wal-segsize=1"
+        );
+
+        // No test cuts the power. A killed server leaves no shared memory behind with mmap.
+        await File.AppendAllTextAsync(
+            Path.Combine(primary.Data, "postgresql.conf"),
+            """
+            listen_addresses = '127.0.0.1'
+            unix_socket_directories = ''
+            fsync = off
+            shared_buffers = 32MB
+            wal_keep_size = 256MB
+            dynamic_shared_memory_type = mmap
+            wal_sender_timeout = 0
+            wal_retrieve_retry_interval = 100ms
+            """
+        );
+        await primary.StartAsync();
+        await CreateUserAsync(primary.Port);
+        return primary;
+    }
+
+    public static async Task CreateUserAsync(int port)
+    {
+        await AskAsync(port, "CREATE USER holdfast IN ROLE pg_read_all_stats", "postgres");
+        await AskAsync(port, "CREATE DATABASE sessions OWNER holdfast", "postgres");
+    }
+
+    public static string UrlOf(params IEnumerable<string> addresses) =>
+        $"postgres://holdfast@{string.Join(',', addresses)}/sessions";
+
+    /// <summary>Runs statements as the superuser, and returns the first cell as text.</summary>
+    public static async Task<string?> AskAsync(int port, string sql, string database = "sessions")
+    {
+        await using NpgsqlConnection connection = new(
+            $"Host=127.0.0.1;Port={port};Username=admin;Database={database};Pooling=false;Timeout=600;Command Timeout=600;"
+                + "GSS Encryption Mode=Disable;Options=-c synchronous_commit=local"
+        );
+        await connection.OpenAsync();
+        await using NpgsqlCommand command = new(sql, connection);
+        return Convert.ToString(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Waits until a question has the answer true. A server that does not answer has not given it.</summary>
+    public static Task WaitUntilAsync(int port, string sql, string database = "sessions") =>
+        Eventually.TrueAsync(
+            async () =>
+            {
+                try
+                {
+                    return await AskAsync(port, sql, database) == "True";
+                }
+                catch (NpgsqlException)
+                {
+                    return false;
+                }
+            },
+            sql
+        );
+
+    public Task<string?> AskAsync(string sql) => AskAsync(Port, sql);
+
+    public Task WaitUntilAsync(string sql) => WaitUntilAsync(Port, sql);
+
+    /// <summary>Returns a copy that streams from this server.</summary>
+    public async Task<RealPostgres> AddStandbyAsync(string name)
+    {
+        RealPostgres standby = new();
+        await standby.RunAsync("pg_basebackup", "-D", standby.Data, "-d", ConnectionFor(name), "-R", "-N", "-c", "fast");
+        await standby.StartAsync();
+        await WaitUntilAsync(
+            $"SELECT EXISTS (SELECT FROM pg_stat_replication WHERE application_name = '{name}' AND state = 'streaming')"
+        );
+        return standby;
+    }
+
+    /// <summary>The copy does not get the setting, so it takes writes alone after a promotion.</summary>
+    public async Task<RealPostgres> AddSynchronousStandbyAsync()
+    {
+        RealPostgres standby = await AddStandbyAsync("second");
+        await SetAsync("synchronous_standby_names", "second");
+        await WaitUntilAsync("SELECT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'sync')");
+        return standby;
+    }
+
+    public async Task SetAsync(string setting, string value)
+    {
+        await AskAsync($"ALTER SYSTEM SET {setting} = '{value}'");
+        await AskAsync("SELECT pg_reload_conf()");
+        await WaitUntilAsync($"SELECT reset_val = '{value}' FROM pg_settings WHERE name = '{setting}'");
+    }
+
+    public async Task StartAsync()
+    {
+        _server?.Dispose();
+        _server = ServerUser.Start(_folder.Path, Path.Combine(Programs, "postgres"), "-D", Data, "-p", $"{Port}");
+        await Eventually.TrueAsync(
+            () => _server.HasExited || _server.Printed.Contains("ready to accept", StringComparison.Ordinal),
+            "PostgreSQL"
+        );
+        Assert.False(_server.HasExited, _server.Printed);
+    }
+
+    /// <summary>Starts a server that was stopped in good order as a standby of another.</summary>
+    public async Task FollowAsync(RealPostgres primary)
+    {
+        await File.WriteAllTextAsync(Path.Combine(Data, "standby.signal"), "");
+        await File.AppendAllTextAsync(
+            Path.Combine(Data, "postgresql.auto.conf"),
+            $"primary_conninfo = '{primary.ConnectionFor("first")}'\n"
+        );
+        await StartAsync();
+    }
+
+    public Task PromoteAsync() => AskAsync("SELECT pg_promote(wait_seconds => 600)");
+
+    public Task StopAsync() => RunAsync("pg_ctl", "stop", "-D", Data, "-m", "fast", "-t", "600");
+
+    public void Freeze() => ProcessTree.Freeze(_server!.Id);
+
+    public void Wake() => ProcessTree.Wake(_server!.Id);
+
+    public void Kill() => ProcessTree.Kill(_server!.Id);
+
+    /// <summary>Runs one of PostgreSQL's programs, and returns its output.</summary>
+    public async Task<string> RunAsync(string program, params string[] arguments)
+    {
+        using ForeignProgram running = ServerUser.Start(_folder.Path, Path.Combine(Programs, program), arguments);
+        Assert.True(await running.ExitCodeAsync(CancellationToken.None) == 0, running.Printed);
+        return running.Printed;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_server is { HasExited: false })
+        {
+            Wake();
+            ProcessTree.Quit(_server.Id);
+            await _server.ExitCodeAsync(CancellationToken.None);
+        }
+
+        _server?.Dispose();
+        _folder.Dispose();
+    }
+
+    private string ConnectionFor(string standby) => $"host=127.0.0.1 port={Port} user=admin application_name={standby}";
+}

@@ -1,0 +1,29 @@
+using Holdfast.Postgres;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Holdfast.Acceptance.Postgres;
+
+/// <summary>Opens the store inside the test's process.</summary>
+internal static class Stores
+{
+    /// <param name="clock">Replaces the database's clock for the ends of entries.</param>
+    /// <param name="machine">The clock of the instance.</param>
+    public static async Task<PostgresSessionStore> OpenAsync(
+        string url,
+        TimeProvider? clock = null,
+        TimeProvider? machine = null,
+        TimeSpan? timeout = null
+    )
+    {
+        PostgresStoreOptions options = new()
+        {
+            Url = url,
+            Timeout = timeout ?? Eventually.Limit,
+            ListingSecret = new byte[32],
+            TestClock = clock,
+        };
+        PostgresSessionStore store = new(options, machine ?? TimeProvider.System, NullLogger.Instance);
+        await Eventually.TrueAsync(async () => (await store.CheckHealthAsync(CancellationToken.None)).IsHealthy, "an open store");
+        return store;
+    }
+}

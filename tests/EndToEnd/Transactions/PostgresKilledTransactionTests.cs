@@ -1,0 +1,12 @@
+using Holdfast.Acceptance.Postgres;
+using Holdfast.Acceptance.Programs;
+using Xunit;
+
+namespace Holdfast.Acceptance.Transactions;
+
+public sealed class PostgresKilledTransactionTests(SharedPostgres postgres)
+    : KilledTransactionContract,
+        IClassFixture<SharedPostgres>
+{
+    private protected override IKillableStore CreateStore() => KillableHoldfast.On(postgres);
+}

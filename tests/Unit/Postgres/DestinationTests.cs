@@ -1,0 +1,60 @@
+using Holdfast.Postgres.Connecting;
+using Npgsql;
+using Xunit;
+
+namespace Holdfast.Postgres.Tests;
+
+public sealed class DestinationTests
+{
+    [Theory]
+    [InlineData("postgres://holdfast@db1,db2/sessions", "holdfast@db1:5432,db2:5432/sessions")]
+    [InlineData("postgresql://u:secret@db1:6432,[::1]:7,[::2]/d", "u@db1:6432,[::1]:7,[::2]:5432/d")]
+    [InlineData("postgres:///d?host=a,b&port=1,2&user=u", "u@a:1,b:2/d")]
+    [InlineData("postgres://u@a,b:2/d?port=9", "u@a:9,b:2/d")]
+    [InlineData("postgres://u@%2Frun%2Fpostgresql/d", "u@/run/postgresql:5432/d")]
+    [InlineData("postgres://u%40x@/my%20db?target_session_attrs=read-write", "u@x@localhost:5432/my db")]
+    [InlineData("Host=db1,db2:7;Port=6;Username=u;Database=d;Password=secret", "u@db1:6,db2:7/d")]
+    public void Both_forms_name_their_hosts_and_never_show_the_password(string text, string shown) =>
+        Assert.Equal(shown, Destination.Parse(text).ToString());
+
+    [Theory]
+    [InlineData("", SslMode.Prefer)]
+    [InlineData("sslmode=disable", SslMode.Disable)]
+    [InlineData("sslmode=require", SslMode.Require)]
+    [InlineData("sslmode=require&sslrootcert=ca.pem", SslMode.VerifyCA)]
+    [InlineData("sslmode=verify-full", SslMode.VerifyFull)]
+    [InlineData("sslrootcert=system", SslMode.VerifyFull)]
+    public void Sslmode_means_what_it_means_to_libpq(string parameters, SslMode mode) =>
+        Assert.Equal(mode, SettingsOf($"postgres://db/d?{parameters}").SslMode);
+
+    [Fact]
+    public void A_password_is_decoded_and_the_setting_replaces_it()
+    {
+        Assert.Equal("a;b=c@/+", SettingsOf("postgres://u:a;b=c%40%2F+@db/d").Password);
+        Assert.Equal("other", SettingsOf("postgres://u:first@db/d", "other").Password);
+    }
+
+    [Theory]
+    [InlineData("postgres://u:sec/ret@db/d", "%2F")]
+    [InlineData("postgres://u:secret?x@db/d", "no '='")]
+    [InlineData("postgres://u:secret@db:0/d", "port")]
+    [InlineData("postgres://db/d?secret=1", "parameter other than")]
+    [InlineData("postgres://db/d?sslmode=secret", "sslmode")]
+    [InlineData("postgres://a,b,c/d?port=1,2", "one for each host")]
+    [InlineData("postgres://db/d?target_session_attrs=standby", "only the primary")]
+    [InlineData("mysql://u:secret@db/d", "neither a URL")]
+    [InlineData("Username=u;Password=secret", "no Host")]
+    public void A_mistake_is_named_without_quoting_the_text(string text, string hint)
+    {
+        string message = Assert.Throws<FormatException>(() => Destination.Parse(text)).Message;
+
+        Assert.Contains(hint, message, StringComparison.Ordinal);
+        Assert.DoesNotContain("sec", message, StringComparison.Ordinal);
+    }
+
+    private static NpgsqlConnectionStringBuilder SettingsOf(string url, string? password = null)
+    {
+        Destination destination = Destination.Parse(url);
+        return destination.SettingsFor(destination.Hosts[0], password);
+    }
+}

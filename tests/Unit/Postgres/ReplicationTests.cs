@@ -1,0 +1,25 @@
+using Holdfast.Postgres.Hosts;
+using Xunit;
+
+namespace Holdfast.Postgres.Tests;
+
+public sealed class ReplicationTests
+{
+    [Theory]
+    [InlineData("", "on", 0)]
+    [InlineData("a, b", "on", 1)]
+    [InlineData("*", "remote_write", 1)]
+    [InlineData("2 (a, b, c)", "on", 2)]
+    [InlineData("FIRST 3 (a, b, c)", "on", 3)]
+    [InlineData("any 2(a,b)", "remote_apply", 2)]
+    [InlineData("a", "local", 0)]
+    public void The_required_standbys_follow_from_two_settings(string names, string level, int required) =>
+        Assert.Equal(required, new Replication { StandbyNames = names, CommitLevel = level }.Required);
+
+    [Theory]
+    [InlineData("user=r fallback_application_name=15/main sslmode=prefer", "15/main")]
+    [InlineData("fallback_application_name=walreceiver application_name=db2", "db2")]
+    [InlineData("application_name='db 2' port=5432", "db 2")]
+    public void A_standby_knows_its_name(string upstream, string name) =>
+        Assert.Equal(name, new Replication { Upstream = upstream }.OwnName);
+}
