@@ -1,0 +1,46 @@
+# Sessions in PostgreSQL: its primary and its standbys, as the instances see them.
+groups:
+  - name: holdfast_postgres_alerts
+    rules:
+      - alert: PostgresNoPrimary
+        expr: sum by (job, instance) (holdfast_postgres_host_state{state="primary"}) == 0
+        for: 30s
+        labels: { severity: page }
+        annotations:
+          summary: 'Instance {{ $labels.instance }} finds no primary of PostgreSQL: it serves no session'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#postgresnoprimary
+      - alert: PostgresCommitsWaiting
+        expr: max by (job) (holdfast_postgres_commits_waiting) == 1
+        for: 15s
+        labels: { severity: page }
+        annotations:
+          summary: 'The primary waits for a synchronous standby: nobody can log in or out'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#postgrescommitswaiting
+      - alert: PostgresSecondPrimary
+        expr: max by (job, host) (holdfast_postgres_host_state{state=~"replaced|rival"}) == 1
+        for: 15s
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $labels.host }} runs as a primary beside another one: logouts can be undone'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#postgressecondprimary
+      - alert: PostgresHostOut
+        expr: sum by (job, instance, host) (holdfast_postgres_host_state{state=~"down|silent|starting"}) == 1
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Instance {{ $labels.instance }} has not been able to use {{ $labels.host }} for ten minutes'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#postgreshostout
+      - alert: PostgresNoSynchronousStandby
+        expr: |
+          max by (job) (holdfast_postgres_required_standbys) == 0
+          and max by (job) (count by (job, instance) (holdfast_postgres_host_state{state="standby"})) > 1
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'No commit waits for a standby: a failover would lose the newest sessions'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#postgresnosynchronousstandby

@@ -1,0 +1,63 @@
+# The alerts for PostgreSQL.
+rule_files: [../rules/postgres.yml]
+evaluation_interval: 15s
+
+tests:
+  - name: a quick failover is quiet, and the loss of both hosts pages
+    interval: 15s
+    input_series:
+      - { series: 'holdfast_postgres_host_state{job="holdfast", instance="a", host="db1", state="primary"}', values: "1x4 0x30" }
+      - { series: 'holdfast_postgres_host_state{job="holdfast", instance="a", host="db2", state="primary"}', values: "0x5 1x10 0x18" }
+    promql_expr_test:
+      - { eval_time: 2m, expr: 'ALERTS{alertname="PostgresNoPrimary", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 6m
+        expr: ALERTS{alertname="PostgresNoPrimary", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="PostgresNoPrimary", alertstate="firing", instance="a", job="holdfast", severity="page"}', value: 1 }
+
+  - name: a primary that has lost its synchronous standby pages
+    interval: 15s
+    input_series:
+      - { series: 'holdfast_postgres_commits_waiting{job="holdfast", instance="a"}', values: "0x8 1x8" }
+    promql_expr_test:
+      - { eval_time: 1m, expr: 'ALERTS{alertname="PostgresCommitsWaiting", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 3m
+        expr: ALERTS{alertname="PostgresCommitsWaiting", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="PostgresCommitsWaiting", alertstate="firing", job="holdfast", severity="page"}', value: 1 }
+
+  - name: an old primary that wakes up pages
+    interval: 15s
+    input_series:
+      - { series: 'holdfast_postgres_host_state{job="holdfast", instance="a", host="db1", state="replaced"}', values: "0x8 1x8" }
+    promql_expr_test:
+      - { eval_time: 1m, expr: 'ALERTS{alertname="PostgresSecondPrimary", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 3m
+        expr: ALERTS{alertname="PostgresSecondPrimary", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="PostgresSecondPrimary", alertstate="firing", host="db1", job="holdfast", severity="page"}', value: 1 }
+
+  - name: a host that stays away is a ticket, whatever the reason of the moment
+    interval: 15s
+    input_series:
+      - { series: 'holdfast_postgres_host_state{job="holdfast", instance="a", host="db2", state="silent"}', values: "0x8 1x20 0x40" }
+      - { series: 'holdfast_postgres_host_state{job="holdfast", instance="a", host="db2", state="down"}', values: "0x29 1x40" }
+    promql_expr_test:
+      - { eval_time: 1m, expr: 'ALERTS{alertname="PostgresHostOut", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 14m
+        expr: ALERTS{alertname="PostgresHostOut", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="PostgresHostOut", alertstate="firing", host="db2", instance="a", job="holdfast", severity="ticket"}', value: 1 }
+
+  - name: a standby that no commit waits for is a ticket
+    interval: 15s
+    input_series:
+      - { series: 'holdfast_postgres_required_standbys{job="holdfast", instance="a"}', values: "1x8 0x140" }
+      - { series: 'holdfast_postgres_host_state{job="holdfast", instance="a", host="db1", state="standby"}', values: "0x149" }
+      - { series: 'holdfast_postgres_host_state{job="holdfast", instance="a", host="db2", state="standby"}', values: "1x149" }
+    promql_expr_test:
+      - { eval_time: 1m, expr: 'ALERTS{alertname="PostgresNoSynchronousStandby", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 35m
+        expr: ALERTS{alertname="PostgresNoSynchronousStandby", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="PostgresNoSynchronousStandby", alertstate="firing", job="holdfast", severity="ticket"}', value: 1 }
