@@ -18,8 +18,11 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
     /// <summary>A contestant that starts again under the same name finds its data here.</summary>
     public string DataOf(string name) => Directory.CreateDirectory(Path.Combine(folder, name)).FullName;
 
-    public async Task<Contestant> HoldfastAsync(Build build, Dialect dialect)
+    public async Task<Contestant> HoldfastAsync(Build build, Dialect dialect, string? postgresUrl = null)
     {
+        var storage = postgresUrl is null
+            ? $"storage.embedded: {{path: '{Path.Combine(DataOf(build.Name), "data")}', durability: sync}}"
+            : $"postgres.url: '{postgresUrl}'";
         var (httpPort, redisPort) = (ServerProcess.FreePort(), ServerProcess.FreePort());
         var configuration = Path.Combine(DataOf(build.Name), "holdfast.yaml");
         await File.WriteAllTextAsync(
@@ -30,7 +33,7 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
             listen_port: {{httpPort}}
             redis: {listen_port: {{redisPort}}}
             admin: {listen_address: 127.0.0.1, listen_port: {{ServerProcess.FreePort()}}}
-            storage: {embedded: {path: '{{Path.Combine(DataOf(build.Name), "data")}}', durability: sync} }
+            {{storage}}
             shutdown: {drain: 0s}
             """
         );

@@ -1,0 +1,74 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Holdfast.SideBySide.Rounds;
+
+namespace Holdfast.SideBySide.Contestants;
+
+/// <summary>Debian's PostgreSQL with its default settings on loopback, and its <c>pgbench</c>.</summary>
+internal sealed partial class PostgresServer : IDisposable
+{
+    private const string Versions = "/usr/lib/postgresql";
+
+    private readonly string _programs;
+    private readonly string _folder;
+
+    public PostgresServer(string folder)
+    {
+        _programs = Directory.Exists(Versions)
+            ? Path.Combine(Directory.GetDirectories(Versions).Max()!, "bin")
+            : throw new InvalidOperationException("Debian's package postgresql is not installed.");
+        _folder = folder;
+        File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111);
+        RunAsOwner("initdb", "-D", Data, "-U", "bench", "-A", "trust", "--no-locale");
+        var options = $"-p {Port} -c listen_addresses=127.0.0.1 -c unix_socket_directories=";
+        RunAsOwner("pg_ctl", "start", "-D", Data, "-l", Path.Combine(folder, "log"), "-o", options);
+    }
+
+    public int Port { get; } = ServerProcess.FreePort();
+
+    public string Url => $"postgres://bench@127.0.0.1:{Port}/postgres";
+
+    private string Data => Path.Combine(_folder, "data");
+
+    public string Ask(string sql) => Tool.Run(Path.Combine(_programs, "psql"), "-XAtc", sql, Url).Trim();
+
+    /// <summary>Runs a script as a prepared statement from 32 clients. The sample has only its rate.</summary>
+    public Sample Bench(string script, TimeSpan length)
+    {
+        var file = Path.Combine(_folder, "script.sql");
+        File.WriteAllText(file, script);
+        var seconds = $"{Math.Ceiling(length.TotalSeconds)}";
+        var output = Tool.Run(
+            Path.Combine(_programs, "pgbench"),
+            "-n",
+            "-M",
+            "prepared",
+            "-c",
+            "32",
+            "-T",
+            seconds,
+            "-f",
+            file,
+            Url
+        );
+        return new Sample(
+            0,
+            TimeSpan.Zero,
+            double.Parse(Rate().Match(output).Groups[1].Value, CultureInfo.InvariantCulture),
+            0,
+            0
+        );
+    }
+
+    public void Dispose() => RunAsOwner("pg_ctl", "stop", "-D", Data, "-m", "immediate");
+
+    [GeneratedRegex(@"tps = ([0-9.]+)")]
+    private static partial Regex Rate();
+
+    /// <summary>PostgreSQL refuses to run as root.</summary>
+    private void RunAsOwner(string program, params string[] arguments)
+    {
+        string[] user = Environment.IsPrivilegedProcess ? ["--reuid", "postgres", "--regid", "postgres", "--init-groups"] : [];
+        Tool.Run("setpriv", [.. user, Path.Combine(_programs, program), .. arguments]);
+    }
+}
