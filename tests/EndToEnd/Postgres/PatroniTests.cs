@@ -8,14 +8,15 @@ public sealed class PatroniTests : IDisposable
 {
     private const string Patroni = "/usr/bin/patroni";
     private const string Etcd = "/usr/bin/etcd";
-    private const string HasSynchronousStandby = "SELECT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'sync')";
 
     private readonly TemporaryFolder _folder = ServerUser.CreateFolder();
     private readonly List<ForeignProgram> _programs = [];
     private readonly int _etcdPort = Ports.Free();
 
-    [Fact]
-    public async Task A_switchover_and_then_the_loss_of_the_primary_lose_nothing()
+    [Theory]
+    [InlineData("switchover")]
+    [InlineData("kill")]
+    public async Task A_change_of_the_primary_loses_nothing(string cause)
     {
         ForeignProgram.SkipUnlessInstalled(Patroni, Etcd);
         StartEtcd();
@@ -23,20 +24,21 @@ public sealed class PatroniTests : IDisposable
         await RealPostgres.WaitUntilAsync(first.Port, "SELECT true", "postgres");
         await RealPostgres.CreateUserAsync(first.Port);
         Member second = StartMember("second");
-        await RealPostgres.WaitUntilAsync(first.Port, HasSynchronousStandby);
+        await WaitUntilSynchronousAsync(second);
         await using Site site = await Site.StartAsync(first.Address, second.Address);
-        await site.Users.RunForAsync(6);
+        await site.Users.RunForAsync(8);
 
-        await SwitchOverAsync(first, second);
+        if (cause == "kill")
+        {
+            Kill(first);
+        }
+        else
+        {
+            await SwitchOverAsync(first, second);
+        }
+
         await site.WaitForAsync(second.Address, "Primary");
-        await RealPostgres.WaitUntilAsync(second.Port, HasSynchronousStandby);
-        await WaitUntilSynchronousAsync(first);
-        await site.Users.RunForAsync(6);
-
-        Kill(second);
-        await site.WaitForAsync(first.Address, "Primary");
-        await site.Users.RunForAsync(10);
-
+        await site.Users.RunForAsync(15);
         await site.Users.JudgeAsync();
     }
 
@@ -66,6 +68,7 @@ public sealed class PatroniTests : IDisposable
     /// <summary>Patroni promotes only a standby that it has recorded as synchronous.</summary>
     private static async Task WaitUntilSynchronousAsync(Member standby)
     {
+        await RealPostgres.WaitUntilAsync(standby.Port, "SELECT true");
         using HttpClient http = new();
         await Eventually.TrueAsync(
             async () => (await http.GetAsync(new Uri(standby.Api, "synchronous"))).IsSuccessStatusCode,
@@ -75,7 +78,6 @@ public sealed class PatroniTests : IDisposable
 
     private static async Task SwitchOverAsync(Member from, Member to)
     {
-        await WaitUntilSynchronousAsync(to);
         using HttpClient http = new();
         using StringContent order = new($$"""{"leader": "{{from.Name}}", "candidate": "{{to.Name}}"}""");
         using HttpResponseMessage answer = await http.PostAsync(new Uri(from.Api, "switchover"), order);

@@ -1,4 +1,3 @@
-using Holdfast.Embedded.RocksDb;
 using Holdfast.Sealing;
 using Xunit;
 
