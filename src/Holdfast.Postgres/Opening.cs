@@ -88,6 +88,6 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
         return hosts.FindObstacle() is not null || hosts.Stopping.IsCancellationRequested
             ? null
             : $"the tables cannot be created or read ({result.Reason}). "
-                + "Have an administrator run the statements that 'holdfast schema' prints";
+                + "Have an administrator run the statements that 'holdfast schema' prints with this --postgres or --config";
     }
 }

@@ -12,6 +12,8 @@ internal static class Failures
     public static string Explain(Exception failure) =>
         failure switch
         {
+            PostgresException { SqlState: PostgresErrorCodes.InvalidPassword } error =>
+                $"{error.MessageText}. Correct the password, and restart Holdfast",
             PostgresException error => $"{error.MessageText} (SQLSTATE {error.SqlState})",
             OperationCanceledException or TimeoutException => "it does not answer",
             EndOfStreamException => "it has closed the connection",

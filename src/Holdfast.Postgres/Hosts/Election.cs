@@ -7,12 +7,18 @@ namespace Holdfast.Postgres.Hosts;
 /// An old primary does not know that it was replaced, and a read from it would undo a logout. So the primary is the host with
 /// the highest timeline that was ever seen. Instances learn of a promotion at different moments. To cover that, each one
 /// serves only while its news of the other hosts is younger than <see cref="Lease"/>, and uses a new primary only after
-/// that time. By then, the others have asked it or are waiting.
+/// that time. By then, the others have asked it or are waiting. A host that keeps answering late is not waited for, or a slow
+/// standby would stop all requests.
 /// </remarks>
 internal sealed class Election(IReadOnlyList<HostAddress> addresses)
 {
     public static readonly TimeSpan Lease = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>One late interval may be a pause of this process.</summary>
+    private const int SlowFrom = 2;
+    private const int LatenessMax = 10;
+
+    private readonly int[] _lateness = new int[addresses.Count];
     private readonly HostReport[] _hosts =
     [
         .. addresses.Select(address => new HostReport(address, HostState.Connecting, TimeSpan.Zero, null, null)),
@@ -42,6 +48,10 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
         Enter(host, state, now);
         Judge(now);
     }
+
+    /// <summary>Notes at the end of each interval whether the host has answered its last question at once.</summary>
+    public void NotePace(int host, bool isLate) =>
+        _lateness[host] = Math.Clamp(_lateness[host] + (isLate ? 1 : -1), 0, LatenessMax);
 
     /// <summary>Notes a timeline from any source, such as the answer to a read.</summary>
     public void Saw(long timeline, TimeSpan now)
@@ -85,7 +95,7 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
     {
         for (int host = 0; host < _hosts.Length; host++)
         {
-            if (host != primary && (_knownAt[host] is not { } known || now - known > Lease))
+            if (host != primary && (_knownAt[host] is not { } known || (now - known > Lease && _lateness[host] < SlowFrom)))
             {
                 return _hosts[host];
             }

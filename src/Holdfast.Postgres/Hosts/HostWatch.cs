@@ -109,7 +109,8 @@ internal sealed class HostWatch : IAsyncDisposable
         {
             using CancellationTokenSource giveUp = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
             Task asking = AskAsync(host, link, withReplication: round % RoundsPerReplication == 0, giveUp.Token);
-            for (int intervals = 1; await PauseAsync().ConfigureAwait(false) && !asking.IsCompleted; intervals++)
+            int intervals = 1;
+            for (; await PauseAsync().ConfigureAwait(false) && !asking.IsCompleted; intervals++)
             {
                 Update(election => NoteWaiting(election, host, intervals));
                 if (intervals == IntervalsUntilReconnect)
@@ -119,6 +120,10 @@ internal sealed class HostWatch : IAsyncDisposable
             }
 
             await asking.ConfigureAwait(false);
+            if (intervals == 1)
+            {
+                Update(election => election.NotePace(host, isLate: false));
+            }
         }
     }
 
@@ -129,17 +134,12 @@ internal sealed class HostWatch : IAsyncDisposable
         return !_stopping.IsCancellationRequested;
     }
 
-    /// <summary>Requests do not wait again for a host that has failed.</summary>
     private void NoteWaiting(Election election, int host, int intervals)
     {
-        HostReport report = election.Hosts[host];
+        election.NotePace(host, isLate: true);
         if (intervals >= IntervalsUntilSilent)
         {
             election.Failed(host, HostState.Silent, null, Now);
-        }
-        else if (report is { Answer: null, State: not HostState.Connecting })
-        {
-            election.Failed(host, report.State, report.Problem, Now);
         }
     }
 

@@ -8,6 +8,8 @@ internal sealed class Commit(RowChange[] changes, Waiting waiting)
 {
     public RowChange[] Changes => changes;
 
+    public bool Flushes => changes is [{ Kind: ChangeKind.Flush }, ..];
+
     /// <summary>True if it needs no new space.</summary>
     public bool OnlyDeletes => Array.TrueForAll(changes, change => change.Kind is not (ChangeKind.Put or ChangeKind.Renew));
 }

@@ -30,7 +30,21 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
     private long _id = DrawId();
     private long _batch;
 
+    /// <summary>A flush can take minutes, so it comes last and alone.</summary>
     public async Task SendAsync(List<Commit> batch)
+    {
+        if (batch.FindAll(commit => !commit.Flushes) is [_, ..] quick)
+        {
+            await SendTogetherAsync(quick).ConfigureAwait(false);
+        }
+
+        foreach (Commit flush in batch.Where(commit => commit.Flushes))
+        {
+            await SendTogetherAsync([flush]).ConfigureAwait(false);
+        }
+    }
+
+    private async Task SendTogetherAsync(List<Commit> batch)
     {
         metrics.CountBatch("write", batch.Count);
         short[] outcomes = [];
@@ -69,7 +83,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
 
         if (deletes.Count > 0)
         {
-            await SendAsync(deletes).ConfigureAwait(false);
+            await SendTogetherAsync(deletes).ConfigureAwait(false);
         }
     }
 
@@ -115,7 +129,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
     private NpgsqlParameter[] ArgumentsOf(List<Commit> batch, Primary primary)
     {
         List<RowChange> changes = [.. batch.SelectMany(commit => commit.Changes)];
-        bool locksDatabases = changes.Count > KeyLocksMax || changes.Exists(change => change.Kind == ChangeKind.Flush);
+        bool locksDatabases = changes.Count > KeyLocksMax || batch.Exists(commit => commit.Flushes);
         long clockAtZeroMs = hosts.NowMs - (long)hosts.Now.TotalMilliseconds;
         int lastChange = 0;
         return

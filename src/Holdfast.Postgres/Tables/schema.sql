@@ -52,7 +52,6 @@ DECLARE
   results smallint[];
   outcome smallint;
   first_change integer := 1;
-  clock_ms bigint;
   live record;
 BEGIN
   IF ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint <> timeline THEN
@@ -78,10 +77,9 @@ BEGIN
     PERFORM pg_advisory_xact_lock(number) FROM unnest(key_locks) number;
   END IF;
 
-  clock_ms := extract(epoch FROM clock_timestamp()) * 1000;
   FOR c IN 1..cardinality(last_changes) LOOP
     -- Its client has got an error, and may have logged out since.
-    outcome := CASE WHEN clock_ms > deadlines_ms[c] THEN 3 ELSE 0 END;
+    outcome := CASE WHEN date_part('epoch', clock_timestamp()) * 1000 > deadlines_ms[c] THEN 3 ELSE 0 END;
 
     FOR i IN first_change..last_changes[c] LOOP
       CONTINUE WHEN outcome <> 0 OR conditions[i] = 0;

@@ -48,6 +48,21 @@ public sealed class ElectionTests
     }
 
     [Fact]
+    public void A_standby_that_keeps_answering_late_is_not_waited_for_until_it_is_quick_again()
+    {
+        Settle(1, null);
+        _now += Election.Lease * 2;
+
+        _election.NotePace(Second, isLate: true);
+        Assert.Null(_election.Choose(_now));
+        _election.NotePace(Second, isLate: true);
+        Assert.Equal(First, _election.Choose(_now));
+
+        _election.NotePace(Second, isLate: false);
+        Assert.Null(_election.Choose(_now));
+    }
+
+    [Fact]
     public void A_promotion_ends_the_old_primary_at_once_and_the_new_one_waits_for_the_other_instances()
     {
         Settle(1, null);
