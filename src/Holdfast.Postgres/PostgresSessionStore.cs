@@ -51,11 +51,13 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore
         _links = [.. Enumerable.Range(0, 2 * options.Connections).Select(_ => new PrimaryLink(Hosts, metrics, time))];
         _reads = new(
             _links[..options.Connections].Select(link => new Reader(link, Hosts, metrics, () => NowMs)),
-            options.CompletesInline
+            options.CompletesInline,
+            time
         );
         _commits = new(
             _links[options.Connections..].Select(link => new Writer(link, Hosts, metrics, _writeHealth, () => NowMs)),
-            options.CompletesInline
+            options.CompletesInline,
+            time
         );
         Sweeper = new Sweeper(Hosts, _chores, metrics, () => NowMs, time, logger);
         _background = OpenAndSweepAsync();

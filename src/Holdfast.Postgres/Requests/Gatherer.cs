@@ -3,8 +3,8 @@ using System.Threading.Channels;
 namespace Holdfast.Postgres.Requests;
 
 /// <summary>
-/// A queue with several connections behind it. A free connection takes a request at once. Requests that arrive while all are
-/// busy form the next batch.
+/// A queue with several connections behind it. If all are free, a request leaves at once. Those that arrive meanwhile form
+/// the next batch. It leaves when the statement has returned, or on another connection if it is large or has waited long.
 /// </summary>
 internal sealed class Gatherer<TRequest, TResult>
     where TRequest : Request<TResult>
@@ -18,13 +18,22 @@ internal sealed class Gatherer<TRequest, TResult>
     /// <summary>With this much for each request, at most 16,384 wait.</summary>
     private const long LeastBytes = 4 * 1024;
 
+    /// <summary>A statement costs far more than a row, so a smaller batch is not worth a second connection.</summary>
+    private const int CrowdRequests = 16;
+
+    private static readonly TimeSpan s_crowdPatience = TimeSpan.FromMilliseconds(2);
+
+    private readonly TimeProvider _time;
     private readonly Channel<TRequest> _queue;
     private readonly Task _serving;
     private long _queuedBytes;
+    private int _busy;
+    private TaskCompletionSource? _crowd;
 
     /// <param name="senders">One for each connection.</param>
-    public Gatherer(IEnumerable<ISender<TRequest>> senders, bool completesInline)
+    public Gatherer(IEnumerable<ISender<TRequest>> senders, bool completesInline, TimeProvider time)
     {
+        _time = time;
         _queue = Channel.CreateUnbounded<TRequest>(new() { AllowSynchronousContinuations = completesInline });
         _serving = Task.WhenAll(senders.Select(ServeAsync));
     }
@@ -36,6 +45,11 @@ internal sealed class Gatherer<TRequest, TResult>
         long queued = Interlocked.Add(ref _queuedBytes, cost);
         if ((queued <= QueuedBytesMax || queued == cost) && _queue.Writer.TryWrite(request))
         {
+            if (_queue.Reader.Count >= CrowdRequests)
+            {
+                Interlocked.Exchange(ref _crowd, null)?.TrySetResult();
+            }
+
             return true;
         }
 
@@ -57,6 +71,13 @@ internal sealed class Gatherer<TRequest, TResult>
         List<TRequest> batch = [];
         while (await _queue.Reader.WaitToReadAsync().ConfigureAwait(false))
         {
+            if (Volatile.Read(ref _busy) > 0 && _queue.Reader.Count < CrowdRequests)
+            {
+                TaskCompletionSource crowd = new();
+                Volatile.Write(ref _crowd, crowd);
+                await crowd.Task.WaitAsync(s_crowdPatience, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             (int keys, long bytes) = (0, 0);
             while (keys < BatchKeys && bytes < BatchBytes && _queue.Reader.TryRead(out TRequest? request))
             {
@@ -70,7 +91,9 @@ internal sealed class Gatherer<TRequest, TResult>
 
             if (batch.Count > 0)
             {
+                Interlocked.Increment(ref _busy);
                 await sender.SendAsync(batch).ConfigureAwait(false);
+                Interlocked.Decrement(ref _busy);
                 batch.Clear();
             }
         }
