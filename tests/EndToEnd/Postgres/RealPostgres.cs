@@ -18,7 +18,7 @@ internal sealed class RealPostgres : IAsyncDisposable
     public static string Programs { get; } =
         Path.Combine((Directory.Exists(Versions) ? Directory.GetDirectories(Versions).Max() : null) ?? Versions, "bin");
 
-    public int Port { get; } = Ports.Free();
+    public int Port { get; private set; }
 
     public string Address => $"127.0.0.1:{Port}";
 
@@ -43,12 +43,14 @@ internal sealed class RealPostgres : IAsyncDisposable
         );
 
         // No test cuts the power. A killed server leaves no shared memory behind with mmap.
+        // The snapshot of an automatic ANALYZE would change the sizes that a test compares.
         await File.AppendAllTextAsync(
             Path.Combine(primary.Data, "postgresql.conf"),
             """
             listen_addresses = '127.0.0.1'
             unix_socket_directories = ''
             fsync = off
+            autovacuum = off
             shared_buffers = 32MB
             wal_keep_size = 256MB
             dynamic_shared_memory_type = mmap
@@ -56,7 +58,7 @@ internal sealed class RealPostgres : IAsyncDisposable
             wal_retrieve_retry_interval = 100ms
             """
         );
-        await primary.StartAsync();
+        await primary.StartOnFreePortAsync();
         await CreateUserAsync(primary.Port);
         return primary;
     }
@@ -108,7 +110,7 @@ internal sealed class RealPostgres : IAsyncDisposable
     {
         RealPostgres standby = new();
         await standby.RunAsync("pg_basebackup", "-D", standby.Data, "-d", ConnectionFor(name), "-R", "-N", "-c", "fast");
-        await standby.StartAsync();
+        await standby.StartOnFreePortAsync();
         await WaitUntilAsync(
             $"SELECT EXISTS (SELECT FROM pg_stat_replication WHERE application_name = '{name}' AND state = 'streaming')"
         );
@@ -131,16 +133,7 @@ internal sealed class RealPostgres : IAsyncDisposable
         await WaitUntilAsync($"SELECT reset_val = '{value}' FROM pg_settings WHERE name = '{setting}'");
     }
 
-    public async Task StartAsync()
-    {
-        _server?.Dispose();
-        _server = ServerUser.Start(_folder.Path, Path.Combine(Programs, "postgres"), "-D", Data, "-p", $"{Port}");
-        await Eventually.TrueAsync(
-            () => _server.HasExited || _server.Printed.Contains("ready to accept", StringComparison.Ordinal),
-            "PostgreSQL"
-        );
-        Assert.False(_server.HasExited, _server.Printed);
-    }
+    public async Task StartAsync() => Assert.True(await TryStartAsync(), _server!.Printed);
 
     /// <summary>Starts a server that was stopped in good order as a standby of another.</summary>
     public async Task FollowAsync(RealPostgres primary)
@@ -182,6 +175,28 @@ internal sealed class RealPostgres : IAsyncDisposable
 
         _server?.Dispose();
         _folder.Dispose();
+    }
+
+    /// <summary>Another test can take the port before the server does.</summary>
+    private async Task StartOnFreePortAsync()
+    {
+        Port = Ports.Free();
+        if (!await TryStartAsync())
+        {
+            Port = Ports.Free();
+            await StartAsync();
+        }
+    }
+
+    private async Task<bool> TryStartAsync()
+    {
+        _server?.Dispose();
+        _server = ServerUser.Start(_folder.Path, Path.Combine(Programs, "postgres"), "-D", Data, "-p", $"{Port}");
+        await Eventually.TrueAsync(
+            () => _server.HasExited || _server.Printed.Contains("ready to accept", StringComparison.Ordinal),
+            "PostgreSQL"
+        );
+        return !_server.HasExited;
     }
 
     private string ConnectionFor(string standby) => $"host=127.0.0.1 port={Port} user=admin application_name={standby}";
