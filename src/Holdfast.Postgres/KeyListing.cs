@@ -34,7 +34,7 @@ internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores
 
     public bool CanList => ids is not null;
 
-    /// <summary>Keys are hashes, so the position at which the exact count ends tells which share of the database it has seen.</summary>
+    /// <summary>Counts the first rows exactly, and extrapolates from the last key, because hashes are spread evenly.</summary>
     public async ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken)
     {
         KeyCount count = default;

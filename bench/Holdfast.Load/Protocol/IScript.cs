@@ -11,6 +11,6 @@ internal interface IScript
 
     void Prepare(int session, int step);
 
-    /// <summary>False while more bytes must come. Otherwise <paramref name="error"/> says what is wrong, or is null.</summary>
+    /// <summary>Returns false for an incomplete answer. For a correct answer, <paramref name="error"/> is null.</summary>
     bool TryCheck(ReadOnlySpan<byte> answer, out string? error);
 }

@@ -57,7 +57,7 @@ internal sealed class MillionSessions(ComparisonRun run)
             starts.Add(Starter.Redis, () => starter.RedisAsync(Starter.Redis, "redis-server"));
         }
 
-        // Filling takes most of the time, so the other builds get a copy of what the first has left.
+        // Filling is slow, so the other builds start from a copy of the first build's data folder.
         await FillAndKillAsync(await starter.HoldfastAsync(run.Builds[0], Dialect.Redis), sessions);
         foreach (var build in run.Builds.Skip(1))
         {

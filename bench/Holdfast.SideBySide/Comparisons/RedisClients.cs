@@ -48,7 +48,7 @@ internal static class RedisClients
         all.ForEach(contestant => Generator.Fill(contestant, run.Sessions, batch: 16));
         Measure("A page", Generator.Of(run.Sessions, Operation.Page));
 
-        // Another seed gives other keys than those of the strings.
+        // The hashes get their own seed, so their keys differ from the strings' keys.
         var hashes = new SessionSet(run.Sessions.Count, run.Sessions.ValueBytes, seed: 1UL << 60);
         all.ForEach(contestant => Generator.Fill(contestant, hashes, Operation.FillHashes));
         Measure("A page with a Spring-like hash", Generator.Of(hashes, Operation.HashPage));

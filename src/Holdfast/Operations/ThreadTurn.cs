@@ -1,7 +1,7 @@
 namespace Holdfast.Operations;
 
 /// <summary>
-/// Keeps a client that sends without a pause from holding a thread that others need, such as that of the sockets or of the commits. Each
+/// Many clients share a socket thread and the commit thread. One busy client must not block them. Each
 /// thread counts its requests. From time to time, the connection whose request is next moves to the thread pool.
 /// </summary>
 internal static class ThreadTurn

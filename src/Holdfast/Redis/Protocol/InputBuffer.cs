@@ -2,7 +2,8 @@ using System.Buffers;
 
 namespace Holdfast.Redis.Protocol;
 
-/// <summary>The received bytes of a connection, in one piece. It grows with what arrives, never with what a client announces.</summary>
+/// <summary>The received bytes of a connection, in one piece.</summary>
+/// <remarks>The buffer grows only as bytes arrive. A large length in a header reserves no memory.</remarks>
 internal sealed class InputBuffer : IDisposable
 {
     /// <summary>An idle connection keeps this much, or the size of its last burst up to the window.</summary>
