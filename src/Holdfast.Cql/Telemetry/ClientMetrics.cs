@@ -165,7 +165,7 @@ internal sealed class ClientMetrics(ClusterLock core, IReadOnlyList<CqlStatement
             // Attempts to reach a host that is away have their own level.
             Log(change.Reason is StateChangeReason.Connecting or StateChangeReason.ConnectFailed
                 ? () => logger.Tried(host, address, from, to, reason)
-                : () => logger.Moved(host, address, from, to, reason));
+                : () => logger.Moved(host, address, StateChangeText.Describe(change), from, to, reason));
             return;
         }
 
@@ -173,9 +173,7 @@ internal sealed class ClientMetrics(ClusterLock core, IReadOnlyList<CqlStatement
         string? by = evidence.ContradictedBy is { } id ? nameOf(id) : null;
         (int? required, int? alive) = evidence.Required > 0 ? (evidence.Required, evidence.Alive) : default((int?, int?));
         string level = evidence.Level.ToString();
-        string within = evidence.Within > TimeSpan.Zero ? FormattableString.Invariant($" within {evidence.Within.TotalSeconds:0.#} s") : "";
-        string replicas = required is null ? "" : $", required {required}, alive {alive}";
-        string text = $"{evidence.Count}{within} at {level}{replicas}{(by is null ? "" : $", contradicted by {by}")}";
+        string text = StateChangeText.Describe(change.Reason, evidence, by);
         Log(change.Withheld
             ? () => logger.EjectionWithheld(host, address, reason, text, level, required, alive, by)
             : () => logger.Ejected(

@@ -9,25 +9,25 @@ namespace Holdfast.Cql.Telemetry;
 /// </summary>
 internal static partial class LogMessages
 {
-    [LoggerMessage(300, LogLevel.Information, "Coordinator {Host} ({Address}) is {To}, was {From}: {Reason}")]
-    public static partial void Moved(this ILogger logger, string host, string address, string from, string to, string reason);
+    [LoggerMessage(300, LogLevel.Information, "{Address} {Change}")]
+    public static partial void Moved(this ILogger logger, string host, string address, string change, string from, string to, string reason);
 
-    [LoggerMessage(301, LogLevel.Warning, "Coordinator {Host} ({Address}) is {To}, was {From}: {Reason}, {Evidence}, replica set {ReplicaSet}")]
+    [LoggerMessage(301, LogLevel.Warning, "{Address} gets no requests: {Evidence}")]
     public static partial void Ejected(this ILogger logger, string host, string address, string from, string to, string reason, string evidence, int replicaSet, int count, double withinSeconds, string consistency, int? required, int? alive, string? contradictedBy);
 
-    [LoggerMessage(302, LogLevel.Warning, "Coordinator {Host} ({Address}) stays in service although {Reason} would eject it: too few others serve ({Evidence})")]
+    [LoggerMessage(302, LogLevel.Warning, "{Address} still gets requests although {Evidence}: too few other nodes serve, or health.mode is observe")]
     public static partial void EjectionWithheld(this ILogger logger, string host, string address, string reason, string evidence, string consistency, int? required, int? alive, string? contradictedBy);
 
-    [LoggerMessage(303, LogLevel.Warning, "Coordinator {Host} ({Address}) has no connection: {Reason}")]
+    [LoggerMessage(303, LogLevel.Warning, "Holdfast has no connection to {Address}: {Reason}")]
     public static partial void Troubled(this ILogger logger, string host, string address, string reason);
 
-    [LoggerMessage(304, LogLevel.Error, "The cluster cannot serve {Level} for {UnavailableRanges} of {Ranges} replica sets ({Reason}): requests for them wait")]
+    [LoggerMessage(304, LogLevel.Error, "The cluster cannot serve the sessions of {UnavailableRanges} of {Ranges} replica sets, and their requests wait: too few nodes answer for {Level} ({Reason})")]
     public static partial void CircuitOpened(this ILogger logger, string level, int unavailableRanges, int ranges, string reason, string? requestId, string? traceId);
 
-    [LoggerMessage(305, LogLevel.Information, "The cluster serves {Level} again for every replica set")]
+    [LoggerMessage(305, LogLevel.Information, "The cluster serves all sessions again: enough nodes answer for {Level}")]
     public static partial void CircuitsClosed(this ILogger logger, string level);
 
-    [LoggerMessage(306, LogLevel.Information, "The cluster has {Hosts} hosts, {Coordinators} of them coordinators in data centre {DataCenter}, and {Ranges} replica sets")]
+    [LoggerMessage(306, LogLevel.Information, "The cluster has {Hosts} nodes. This instance uses the {Coordinators} in data centre {DataCenter}")]
     public static partial void Topology(this ILogger logger, int hosts, int coordinators, string dataCenter, int ranges);
 
     [LoggerMessage(307, LogLevel.Warning, "No local data centre is configured: using {DataCenter}, whose contact point answered first. Set cassandra.local_dc, so that all instances use the same one")]

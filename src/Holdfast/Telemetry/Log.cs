@@ -53,7 +53,7 @@ internal static partial class Log
     [LoggerMessage(1104, LogLevel.Information, "Stopped")]
     public static partial void Stopped(this ILogger logger);
 
-    [LoggerMessage(1105, LogLevel.Information, "The storage has answered: ready")]
+    [LoggerMessage(1105, LogLevel.Information, "The storage has answered, and sessions can be served")]
     public static partial void Ready(this ILogger logger);
 
     [LoggerMessage(1106, LogLevel.Warning, "The storage cannot serve ({Reason})")]
@@ -113,6 +113,6 @@ internal static partial class Log
     [LoggerMessage(1124, LogLevel.Warning, "systemd holds the port {Address}, but no setting names it: requests to it get no answer")]
     public static partial void UnusedSocket(this ILogger logger, string address);
 
-    [LoggerMessage(1114, LogLevel.Information, "{Method} {Path} by an operator, through {Listener}: answered {StatusCode}")]
+    [LoggerMessage(1114, LogLevel.Information, "An operator sent {Method} {Path} through {Listener}, and got the status {StatusCode}")]
     public static partial void AdminAction(this ILogger logger, string method, string path, string listener, int statusCode);
 }

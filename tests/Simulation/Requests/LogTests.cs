@@ -37,12 +37,12 @@ public sealed class LogTests(ITestOutputHelper output)
         Assert.Empty(Outages());
 
         Alternate(times: 5, refuses: 2, serves: 3);
-        Assert.Contains(" Error The cluster cannot serve LocalQuorum for 1 of 1 replica sets", Assert.Single(Outages()), StringComparison.Ordinal);
+        Assert.Contains(" Error The cluster cannot serve the sessions of 1 of 1 replica sets", Assert.Single(Outages()), StringComparison.Ordinal);
 
         site.Run(10);
         load.Stop();
         Assert.Equal(2, Outages().Length);
-        Assert.EndsWith(" Information The cluster serves LocalQuorum again for every replica set", Outages()[1], StringComparison.Ordinal);
+        Assert.EndsWith(" Information The cluster serves all sessions again: enough nodes answer for LocalQuorum", Outages()[1], StringComparison.Ordinal);
 
         void Alternate(int times, double refuses, double serves)
         {
@@ -70,11 +70,11 @@ public sealed class LogTests(ITestOutputHelper output)
         site.Run(5);
         load.Stop();
 
-        string ejected = site.Log.First(line => line.Contains("is Ejected", StringComparison.Ordinal));
+        string ejected = site.Log.First(line => line.Contains($"Warning {sick} gets no requests: ", StringComparison.Ordinal));
         output.WriteLine(ejected);
-        Assert.Equal(reports, ejected.Contains(", required 2, alive 1, ", StringComparison.Ordinal));
-        Assert.Equal(reports, ejected.Contains("required", StringComparison.Ordinal));
-        Assert.Equal(reports, ejected.Contains("alive", StringComparison.Ordinal));
+        Assert.Equal(reports, ejected.Contains("it reached 1 of the 2 replicas that it needs", StringComparison.Ordinal));
+        Assert.Equal(reports, ejected.Contains("replicas", StringComparison.Ordinal));
+        Assert.Matches(@" \d+ (requests|test reads) that [\d.:]+ could serve", ejected);
     }
 
     [Theory]

@@ -60,7 +60,7 @@ public sealed class RecentEventsTests : IDisposable
         var events = JsonNode.Parse(await http.GetStringAsync(new Uri(server.AdminAddress, "/admin/events")))!.AsArray().Select(line => (string)line!["text"]!).ToList();
 
         Assert.Contains(events, text => text.StartsWith("Serving sessions at ", StringComparison.Ordinal));
-        Assert.Contains("POST /admin/action by an operator, through the admin port: answered 403", events);
+        Assert.Contains("An operator sent POST /admin/action through the admin port, and got the status 403", events);
         Assert.Equal(404, (await server.SendAsync("GET", "/admin/events")).Status);
     }
 }
