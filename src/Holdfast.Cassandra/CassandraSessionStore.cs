@@ -12,7 +12,7 @@ namespace Holdfast.Cassandra;
 /// Sessions in a Cassandra cluster, with Kask's table and statements, so that Kask can run beside Holdfast. The client handles failures of single
 /// coordinators. If the cluster cannot serve a request, that is a result.
 /// </summary>
-public sealed class CassandraSessionStore : ISessionStore
+public sealed class CassandraSessionStore : ISessionStore, ITruncation
 {
     private readonly SessionStatements _statements;
     private readonly CassandraStoreOptions _options;
@@ -21,6 +21,7 @@ public sealed class CassandraSessionStore : ISessionStore
     private readonly ILogger _logger;
     private readonly DeleteFallback? _deleteFallback;
     private readonly ClusterWatch _watch;
+    private readonly TableTruncation _truncation;
 
     /// <summary>Starts to connect and returns at once. Without a reachable cluster, it keeps trying.</summary>
     /// <param name="options">The table and the consistency levels.</param>
@@ -56,6 +57,7 @@ public sealed class CassandraSessionStore : ISessionStore
             : null;
         meters?.Create("Holdfast.Cassandra").CreateObservableCounter(
             "holdfast_deletes_local_only", () => DeletesLocalOnly, "{delete}", "Deletes that succeeded in the local data centre only");
+        _truncation = new TableTruncation(this, _statements.Truncate, time, _logger);
         Cluster.Start();
         _watch = new ClusterWatch(Cluster, options, DeleteReach, time, _logger);
     }
@@ -126,6 +128,13 @@ public sealed class CassandraSessionStore : ISessionStore
             : Cluster.ExecuteAsync(_statements.Delete, values, timestamp, _deadline - _time.GetElapsedTime(began), cancellationToken);
         return ToWriteResult(await delete.ConfigureAwait(false), cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public Task<WriteResult> TruncateAsync() => _truncation.TruncateAsync();
+
+    /// <inheritdoc/>
+    public Task<bool?> WasTruncatedWithinAsync(TimeSpan time, CancellationToken cancellationToken) =>
+        _truncation.WasTruncatedWithinAsync(time, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>

@@ -31,6 +31,7 @@ internal sealed class SessionStatements
             Deadline = DeleteFallsBack ? s_deleteEverywhereMax : null,
         };
         DeleteLocally = new CqlStatement("delete_locally", delete, ConsistencyLevel.LocalQuorum);
+        Truncate = $"TRUNCATE {table}";
     }
 
     public CqlStatement Get { get; }
@@ -49,6 +50,9 @@ internal sealed class SessionStatements
     public CqlStatement GetAtQuorum { get; }
 
     public CqlStatement SetAtQuorum { get; }
+
+    /// <summary>Rare, so it is not prepared.</summary>
+    public string Truncate { get; }
 
     public IReadOnlyList<CqlStatement> All => [.. new[] { Get, GetWriteTime, Set, Delete, DeleteLocally, GetAtQuorum, SetAtQuorum }.Distinct()];
 

@@ -19,4 +19,11 @@ internal static partial class StoreLog
 
     [LoggerMessage(420, LogLevel.Warning, "Deletes reach only the local data centre ({Reason}): Cassandra sends them to the others later")]
     public static partial void DeletesLocalOnly(this ILogger logger, string? reason);
+
+    [LoggerMessage(
+        712,
+        LogLevel.Warning,
+        "The other instances cannot be told that an operator ended all sessions ({Reason}): expect a false alarm SessionLoss"
+    )]
+    public static partial void TruncationNotMarked(this ILogger logger, string? reason);
 }

@@ -31,15 +31,17 @@ internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals,
     {
         long keys = 0;
         long expiring = 0;
+        long bytes = 0;
         double share = 1;
-        WriteResult result = Walk(range, 0, (storedKey, _, state) =>
+        WriteResult result = Walk(range, 0, (storedKey, entry, state) =>
         {
             keys++;
+            bytes += storedKey.Length + entry.Length;
             expiring += state.EndsAtMs == 0 ? 0 : 1;
             share = keys > KeyCount.ExactUpTo ? (range.PositionOf(storedKey) + 1.0) / KeyRange.Positions : 1;
             return keys <= KeyCount.ExactUpTo;
         });
-        return new KeyCount(result, (long)(keys / share), (long)(expiring / share));
+        return new KeyCount(result, (long)(keys / share), (long)(expiring / share)) { Bytes = (long)(bytes / share) };
     }
 
     private KeyPage List(KeyRange range, long cursor, int count)

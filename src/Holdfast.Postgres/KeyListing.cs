@@ -20,9 +20,11 @@ internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores
     private const string LiveRows =
         "FROM holdfast_entries WHERE key >= $1 AND key < $2 AND (ends_at_ms = 0 OR ends_at_ms > $3) ORDER BY key LIMIT $4";
 
+    /// <summary>PostgreSQL knows the length of a large entry without reading it.</summary>
     private const string CountSql = $"""
-        SELECT count(*), count(*) FILTER (WHERE ends_at_ms <> 0), decode(max(encode(key, 'hex') COLLATE "C"), 'hex')
-        FROM (SELECT key, ends_at_ms {LiveRows}) live
+        SELECT count(*), count(*) FILTER (WHERE ends_at_ms <> 0), decode(max(encode(key, 'hex') COLLATE "C"), 'hex'),
+          coalesce(sum(bytes), 0)
+        FROM (SELECT key, ends_at_ms, octet_length(key) + octet_length(entry) AS bytes {LiveRows}) live
         """;
 
     /// <summary>The header has at most 12 bytes and the sealed id, whose length is in the last two of them.</summary>
@@ -48,7 +50,10 @@ internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores
             long keys = row.GetInt64(0);
             double share =
                 keys > KeyCount.ExactUpTo ? (RowKeys.PositionOf(row.GetFieldValue<byte[]>(2)) + 1.0) / RowKeys.Positions : 1;
-            count = new KeyCount(WriteResult.Ok, (long)(keys / share), (long)(row.GetInt64(1) / share));
+            count = new KeyCount(WriteResult.Ok, (long)(keys / share), (long)(row.GetInt64(1) / share))
+            {
+                Bytes = (long)(row.GetInt64(3) / share),
+            };
         }
     }
 

@@ -25,6 +25,12 @@ public readonly record struct KeyCount(WriteResult Result, long Keys = 0, long E
 {
     /// <summary>Larger counts may be estimates.</summary>
     public const int ExactUpTo = 100_000;
+
+    /// <summary>The size of the live entries as they are stored, with their keys. Indexes and free room of the storage are left out.</summary>
+    public long Bytes { get; init; }
+
+    /// <summary>Whether the figures may be extrapolated from a part of the database.</summary>
+    public bool IsEstimate => Keys > ExactUpTo;
 }
 
 /// <summary>Some keys of a database.</summary>

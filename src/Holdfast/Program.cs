@@ -20,6 +20,7 @@ RootCommand root = new($"Holdfast is a server that keeps web sessions.{Environme
     TokenCommand.Create(terminal),
     SchemaCommand.Create(terminal),
     StatusCommand.Create(terminal),
+    SessionsCommand.Create(terminal),
     OkToStopCommand.Create(terminal),
     PoolCommands.Depool(terminal),
     PoolCommands.Pool(terminal),

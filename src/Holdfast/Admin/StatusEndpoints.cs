@@ -19,12 +19,15 @@ internal static class StatusEndpoints
 
     public static IEnumerable<AdminEndpoint> Create(
         IEngine engine, Func<InstanceView> instance, StatusHistory history, RecentEvents events, Func<RequestReport> requests,
-        Depooling depooling, Func<CanaryReport> canaries, Refusals refusals, TimeProvider time, ILogger logger) =>
+        Depooling depooling, Func<CanaryReport> canaries, Refusals refusals, SessionCounter sessions, TimeProvider time,
+        ILogger logger) =>
     [
         new("GET", StatusPath, async context =>
-            await AdminHttp.AnswerAsync(
-                context, await ReadAsync(instance(), engine, canaries(), RefusalView.ReadRecent(refusals, time), context.RequestAborted),
-                AdminJson.Default.StatusView)),
+        {
+            var count = await sessions.ReadSoonAsync();
+            var status = await ReadAsync(instance(), engine, canaries(), RefusalView.ReadRecent(refusals, time), context.RequestAborted);
+            await AdminHttp.AnswerAsync(context, status with { Sessions = count }, AdminJson.Default.StatusView);
+        }),
         new("GET", "/", async context =>
         {
             context.Response.ContentType = "text/html; charset=utf-8";
@@ -86,6 +89,9 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 
     public EmbeddedView? Embedded { get; init; }
 
+    /// <summary>A server of an older version sends none.</summary>
+    public SessionCount? Sessions { get; init; }
+
     /// <summary>What can lose sessions or undo logouts, checks that could not run, and failing canaries.</summary>
     /// <remarks>A server of an older version sends none.</remarks>
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
@@ -97,7 +103,11 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 /// <param name="Address">Where it serves sessions.</param>
 /// <param name="IsInUse">Whether it asks for requests.</param>
 /// <param name="Depooled">The reason of an operator who took it out of use; null otherwise.</param>
-internal sealed record InstanceView(string Address, string Version, DateTimeOffset Started, bool IsInUse, Depooled? Depooled);
+internal sealed record InstanceView(string Address, string Version, DateTimeOffset Started, bool IsInUse, Depooled? Depooled)
+{
+    /// <summary>The name of its machine. A server of an older version sends none.</summary>
+    public string? Machine { get; init; }
+}
 
 /// <param name="Depooled">The reason to take the instance out of use; null takes it back.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]

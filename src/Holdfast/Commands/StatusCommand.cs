@@ -94,6 +94,11 @@ internal static class StatusCommand
             );
         }
 
+        if (status.Sessions is { } sessions)
+        {
+            console.WriteLine($"sessions       {sessions.Summary}");
+        }
+
         if (status.Embedded is { } disk)
         {
             console.WriteLine($"disk           {Size(disk.FreeBytes)} of {Size(disk.SizeBytes)} free");

@@ -17,6 +17,7 @@ internal sealed class Terminal
         Error = Create(Console.Error);
         Screen = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Out) });
         IsOutputWatched = !Console.IsOutputRedirected;
+        CanAsk = !Console.IsInputRedirected && !Console.IsErrorRedirected;
     }
 #pragma warning restore RS0030
 
@@ -29,6 +30,20 @@ internal sealed class Terminal
 
     /// <summary>Whether standard output is a terminal.</summary>
     public bool IsOutputWatched { get; }
+
+    /// <summary>Whether a person can see a question and type the answer.</summary>
+    public bool CanAsk { get; }
+
+    /// <summary>Asks on standard error. Only the whole word "yes" agrees.</summary>
+    /// <exception cref="OperationCanceledException">The user pressed Ctrl+C.</exception>
+    public async Task<bool> ConfirmAsync(string question, CancellationToken cancellation)
+    {
+        Error.Write(new Text($"{question} Type yes to go on: "));
+#pragma warning disable RS0030 // the keyboard is the command line's too
+        var answer = await Task.Run(Console.ReadLine, cancellation).WaitAsync(cancellation);
+#pragma warning restore RS0030
+        return string.Equals(answer?.Trim(), "yes", StringComparison.OrdinalIgnoreCase);
+    }
 
     /// <summary>Prints why the command failed, and returns the exit code.</summary>
     public int Fail(string message, int exitCode)

@@ -84,7 +84,7 @@ internal sealed class SentinelSessions
                     .Take(ReadsPerRound)
                     .ToList();
                 await Task.WhenAll(due.Select(sentinel => ReadAsync(store, sentinel, stopping))).ConfigureAwait(false);
-                _sentinels.RemoveAll(sentinel => sentinel.Misses == MissesUntilLost);
+                _sentinels.RemoveAll(sentinel => sentinel.Misses == MissesUntilLost || sentinel.WasEnded);
             }
 
             await WriteAsync(stopping).ConfigureAwait(false);
@@ -98,11 +98,19 @@ internal sealed class SentinelSessions
         {
             var read = await store.GetAsync(sentinel.Key, stopping).ConfigureAwait(false);
             read.Value?.Dispose();
-            status = read.Status;
+            status =
+                read.Status == StoreStatus.NotFound
+                    ? await JudgeMissAsync(sentinel, stopping).ConfigureAwait(false)
+                    : read.Status;
         }
         catch (Exception) when (!stopping.IsCancellationRequested)
         {
             // No answer is no miss. Users' requests meet the same fault, and log it.
+        }
+
+        if (sentinel.WasEnded)
+        {
+            return;
         }
 
         sentinel.ReadAt = _time.GetTimestamp();
@@ -120,6 +128,20 @@ internal sealed class SentinelSessions
             _lost.Add(1);
             _checks.Logger.SessionLost(_time.GetElapsedTime(sentinel.WrittenAt).TotalSeconds, _life.TotalSeconds);
         }
+    }
+
+    /// <summary>A truncation by an operator, through any instance, takes the sentinels too. That is no loss.</summary>
+    private async Task<StoreStatus> JudgeMissAsync(Sentinel sentinel, CancellationToken stopping)
+    {
+        if (_store is not ITruncation truncation)
+        {
+            return StoreStatus.NotFound;
+        }
+
+        var age = _time.GetElapsedTime(sentinel.WrittenAt);
+        var wasEnded = await truncation.WasTruncatedWithinAsync(age, stopping).ConfigureAwait(false);
+        sentinel.WasEnded = wasEnded is true;
+        return wasEnded is null ? StoreStatus.Unavailable : StoreStatus.NotFound;
     }
 
     private async Task WriteAsync(CancellationToken stopping)
@@ -151,5 +173,7 @@ internal sealed class SentinelSessions
         public long ReadAt { get; set; }
 
         public int Misses { get; set; }
+
+        public bool WasEnded { get; set; }
     }
 }

@@ -104,7 +104,9 @@ internal sealed class HoldfastServer : IAsyncDisposable
         Doors doors = new(_options, _store, _access, _health, meters, _time, _logger);
         var hosts = _engine.GetFeature<IHosts>();
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
-        HttpRouter router = new(_options, doors.Http, Operators(), Actions(history, doors), _kestrel.IsAdmin, _logger);
+        SessionCounter sessions = new(doors.Sessions);
+        SessionMetrics.Register(meters, sessions);
+        HttpRouter router = new(_options, doors.Http, Operators(sessions), Actions(history, doors, sessions), _kestrel.IsAdmin, _logger);
         _kestrel.Sessions = doors.Sessions;
         _kestrel.ServeRedis(doors.Redis);
         _gate.Open(router.HandleAsync);
@@ -226,28 +228,32 @@ internal sealed class HoldfastServer : IAsyncDisposable
     }
 
     /// <summary>The endpoints of the admin listener, each behind the guard.</summary>
-    private IEnumerable<AdminEndpoint> Actions(StatusHistory history, Doors doors)
+    private IEnumerable<AdminEndpoint> Actions(StatusHistory history, Doors doors, SessionCounter sessions)
     {
         var status = StatusEndpoints.Create(
             _engine,
-            () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current),
+            () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current)
+            {
+                Machine = Environment.MachineName,
+            },
             history,
             _events,
             () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, doors.Metrics.ReadCounts()),
             _depooling,
             () => _canary?.Report() ?? CanaryReport.None,
             doors.Sessions.Refusals,
+            sessions,
             _time,
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
-        return _adminEndpoints.Concat(status).Select(guard.Protect);
+        return _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions)).Select(guard.Protect);
     }
 
-    private Dictionary<string, RequestDelegate> Operators() => new()
+    private Dictionary<string, RequestDelegate> Operators(SessionCounter sessions) => new()
     {
         ["/healthz"] = _endpoints.HealthAsync,
         ["/readyz"] = _endpoints.ReadyAsync,
-        ["/metrics"] = ScrapeEndpoint.Create(_app.Services, context => _kestrel.IsAdmin(context)),
+        ["/metrics"] = SessionMetrics.CountBefore(ScrapeEndpoint.Create(_app.Services, context => _kestrel.IsAdmin(context)), sessions),
         ["/openapi"] = _endpoints.DescriptionAsync,
         ["/openapi.json"] = _endpoints.DescriptionAsJsonAsync,
     };

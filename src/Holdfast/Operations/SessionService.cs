@@ -39,6 +39,9 @@ internal sealed class SessionService(
     /// <summary>For the warning that a list leaves out keys, which each of its pages would give.</summary>
     public OnceAMinute UnlistedWarning { get; } = new(time);
 
+    /// <summary>Null for a store that cannot count its keys.</summary>
+    public KeyspaceCounts? Keyspace { get; } = store.GetFeature<IKeyListing>() is { } listing ? new(listing, time) : null;
+
     public KeyTurns Turns { get; } = new();
 
     public Watches Watches { get; } = new();

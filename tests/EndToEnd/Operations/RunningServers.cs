@@ -28,7 +28,8 @@ public sealed class RunningServers : IAsyncLifetime
             Path.Combine(_data.FullName, "data"), durability: "relaxed", environment: [canary, ("HOLDFAST__TLS__CERT", certificate), ("HOLDFAST__TLS__KEY", key)]);
         OnCluster = await ServeAsync(onCluster, null, "holdfast_coordinator_probe_duration_seconds_count", "holdfast_canary_duration_seconds_count");
         Embedded = await ServeAsync(
-            embedded, thumbprint, "holdfast_embedded_commit_duration_seconds_count", "holdfast_embedded_sync_duration_seconds_count", "holdfast_canary_duration_seconds_count");
+            embedded, thumbprint, "holdfast_embedded_commit_duration_seconds_count", "holdfast_embedded_sync_duration_seconds_count",
+            "holdfast_sessions_bytes", "holdfast_canary_duration_seconds_count");
     }
 
     public ValueTask DisposeAsync()

@@ -21,7 +21,8 @@ public sealed class StatusPageTests
         await UntilShownAsync(holdfast, "one host may go down");
 
         await cluster.BeginAsync(FaultPlan.Of(new PlannedFault(TimeSpan.Zero, "rejoin-blind", "eqiad-2", "down=1s", "stuck=true")));
-        await UntilShownAsync(holdfast, $"no host may go down: {cluster.AddressOf("eqiad-2").Split(':')[0]} is out of service", "Ejected: cannot reach a quorum", "Z: cannot reach a quorum");
+        await UntilShownAsync(holdfast, $"no host may go down: {cluster.AddressOf("eqiad-2").Split(':')[0]} is out of service", "Ejected: cannot reach a quorum", "Z: cannot reach a quorum",
+            @"gets no requests: it failed \d+ (test reads|requests) that [\d.:]+ could serve", "Not counted: Cassandra");
     }
 
     [Fact]
@@ -33,6 +34,7 @@ public sealed class StatusPageTests
         await using HoldfastProcess holdfast = await HoldfastProcess.StartAsync(folder.Combine("data"));
 
         await UntilShownAsync(holdfast, @"Takes writes\. [\d.]+ [GM]iB of [\d.]+ GiB free\. Last backup: never");
+        await UntilShownAsync(holdfast, "<header><strong>Holdfast<", Regex.Escape($"on {Environment.MachineName}, at {holdfast.Root}"), "0 sessions in 0 bytes");
     }
 
     [Fact]

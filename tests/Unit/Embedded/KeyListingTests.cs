@@ -88,10 +88,14 @@ public sealed class KeyListingTests : IDisposable
     {
         await using var store = _folder.Open();
         await store.Commit([.. Enumerable.Range(0, KeyCount.ExactUpTo).Select(number => Put(Key($"a{number}", 2), "v"))]);
-        Assert.Equal(KeyCount.ExactUpTo, await store.Count(2));
+        var exact = await store.GetFeature<IKeyListing>()!.CountAsync(2, CancellationToken.None);
+        Assert.Equal((KeyCount.ExactUpTo, false), (exact.Keys, exact.IsEstimate));
 
         await store.Commit([.. Enumerable.Range(0, 2 * KeyCount.ExactUpTo).Select(number => Put(Key($"b{number}", 2), "v"))]);
 
         Assert.InRange(await store.Count(2), 294_000, 306_000);
+        var estimate = await store.GetFeature<IKeyListing>()!.CountAsync(2, CancellationToken.None);
+        Assert.True(estimate.IsEstimate);
+        Assert.InRange(estimate.Bytes / (double)exact.Bytes, 2.9, 3.1);
     }
 }

@@ -1,7 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Scripting;
-using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Commands;
 
@@ -20,9 +19,8 @@ internal sealed class RedisServer(SessionService sessions, CommandMetrics metric
 
     public ClientCounts Clients { get; } = new();
 
-    /// <summary>Null for a store that cannot count its keys.</summary>
-    public KeyspaceCounts? Keyspace { get; } =
-        sessions.Store.GetFeature<IKeyListing>() is { } listing ? new(listing, sessions.Time) : null;
+    /// <inheritdoc cref="SessionService.Keyspace"/>
+    public KeyspaceCounts? Keyspace => sessions.Keyspace;
 
     public TimeSpan Uptime => sessions.Time.GetElapsedTime(_started);
 }

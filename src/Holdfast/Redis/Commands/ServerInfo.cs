@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;

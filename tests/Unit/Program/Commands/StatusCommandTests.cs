@@ -51,6 +51,14 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
+    public void The_sessions_have_a_line()
+    {
+        var lines = Write(new(StatusHealth.Healthy, "Well.", true, s_instance) { Sessions = SessionCount.Of([new(0, 1204, 2048, false)]) });
+
+        Assert.Contains("sessions       1,204 sessions in 2.0 KiB", lines);
+    }
+
+    [Fact]
     public void Warnings_follow_the_state()
     {
         var lines = Write(new(StatusHealth.Healthy, "All sessions are served.", true, s_instance) { Warnings = ["Hints: too short"] });

@@ -1,9 +1,9 @@
-using Holdfast.Redis.Commands;
+using Holdfast.Operations;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
-namespace Holdfast.Tests.Redis;
+namespace Holdfast.Tests.Operations;
 
 public sealed class KeyspaceCountsTests
 {

@@ -1,8 +1,8 @@
 using Holdfast.Sessions;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Operations;
 
-/// <summary>The sizes of the databases for <c>INFO</c>. Thread-safe.</summary>
+/// <summary>The sizes of the databases for <c>INFO</c>, the metrics and the status. Thread-safe.</summary>
 /// <remarks>Tools ask every second, and some clients on each connection. So a count that was costly is reused for a while.</remarks>
 internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
 {
@@ -33,6 +33,15 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
             }
 
             return latest;
+        }
+    }
+
+    /// <summary>The next caller gets a new count, whatever it costs.</summary>
+    public void Forget()
+    {
+        lock (_latest)
+        {
+            Array.Clear(_latest);
         }
     }
 

@@ -1,0 +1,108 @@
+using Holdfast.Operations;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Admin;
+
+/// <summary>Sums up the databases for operators. <see cref="KeyspaceCounts"/> decides how often the store is walked. Thread-safe.</summary>
+internal sealed class SessionCounter(SessionService service)
+{
+    private const string NoCountOnPlainStore =
+        "Cassandra would have to read the whole table, and its own estimate includes expired and deleted sessions. "
+        + "'nodetool tablestats' shows the space of the table.";
+
+    /// <summary>The status and the metrics are needed most while the storage hangs.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
+
+    private static readonly TimeSpan s_freshFor = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private Task<SessionCount>? _running;
+    private long _startedAt;
+    private volatile SessionCount _latest = SessionCount.Unknown("the first count is still running.");
+
+    /// <summary>Callers that come during a count share it. Never throws.</summary>
+    public Task<SessionCount> CountAsync()
+    {
+        lock (_lock)
+        {
+            if (_running is not { IsCompleted: false })
+            {
+                _startedAt = service.Time.GetTimestamp();
+                _running = CountAndKeepAsync();
+            }
+
+            return _running;
+        }
+    }
+
+    /// <summary>Counts. If that takes long, the count goes on, and the caller gets the previous one.</summary>
+    public async Task<SessionCount> ReadSoonAsync()
+    {
+        Task counting = CountAsync();
+        var left = s_patience - SinceStart();
+        if (left > TimeSpan.Zero)
+        {
+            await counting.WaitAsync(left, service.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return _latest;
+    }
+
+    /// <summary>For a caller that cannot wait: returns the previous count, and begins one for the next call.</summary>
+    public SessionCount ReadNow()
+    {
+        if (SinceStart() > s_freshFor)
+        {
+            _ = CountAsync();
+        }
+
+        return _latest;
+    }
+
+    private TimeSpan SinceStart()
+    {
+        lock (_lock)
+        {
+            return _running is null ? TimeSpan.MaxValue : service.Time.GetElapsedTime(_startedAt);
+        }
+    }
+
+    private async Task<SessionCount> CountAndKeepAsync()
+    {
+        try
+        {
+            return _latest = await SumUpAsync();
+        }
+        catch (Exception fault)
+        {
+            service.Failures.Faulted(StoreOperation.Read, fault, null);
+            return _latest = SessionCount.Unknown("an internal error, see the log of Holdfast.");
+        }
+    }
+
+    private async Task<SessionCount> SumUpAsync()
+    {
+        if (service.Keyspace is not { } keyspace)
+        {
+            return SessionCount.Unknown(service.Store.IsPlain ? NoCountOnPlainStore : "this storage cannot count its sessions.");
+        }
+
+        List<DatabaseCount> databases = [];
+        for (var database = 0; database < Databases.Count; database++)
+        {
+            var count = await keyspace.ReadAsync(database);
+            if (count.Result.Status != StoreStatus.Ok)
+            {
+                return SessionCount.Unknown($"the storage failed ({count.Result.Reason}).");
+            }
+
+            if (count.Keys > 0)
+            {
+                databases.Add(new(database, count.Keys, count.Bytes, count.IsEstimate));
+            }
+        }
+
+        return SessionCount.Of(databases);
+    }
+}

@@ -1,0 +1,112 @@
+using Holdfast.Http;
+using Holdfast.Operations;
+using Holdfast.Sessions;
+
+namespace Holdfast.Admin;
+
+/// <summary>GET /admin/sessions counts the sessions. POST /admin/sessions/end-all on the Unix socket logs everybody out.</summary>
+internal static partial class SessionsEndpoints
+{
+    public const string CountPath = "/admin/sessions";
+    public const string EndAllPath = "/admin/sessions/end-all";
+
+    public static IEnumerable<AdminEndpoint> Create(SessionService service, SessionCounter counter) =>
+        [
+            new("GET", CountPath, async context =>
+                await AdminHttp.AnswerAsync(context, await counter.CountAsync(), AdminJson.Default.SessionCount)
+            ),
+            new("POST", EndAllPath, context => HandleEndAllAsync(context, service)),
+        ];
+
+    /// <summary>Returns null after a success. A client that disconnects does not cancel it.</summary>
+    internal static async Task<AdminError?> EndAllAsync(SessionService service, EndAllRequest request)
+    {
+        if (request.Database is < 0 or >= Databases.Count)
+        {
+            return AdminError.BadRequest($"The database must be a number from 0 to {Databases.Count - 1}.");
+        }
+
+        var failure = await (service.Store.IsPlain ? TruncateAsync(service, request) : FlushAsync(service, request));
+        service.Keyspace?.Forget();
+        if (failure is null)
+        {
+            service.Logger.SessionsEnded(request.Describe());
+        }
+        else
+        {
+            service.Logger.SessionsNotEnded(request.Describe(), failure.Detail);
+        }
+
+        return failure;
+    }
+
+    private static async Task HandleEndAllAsync(HttpContext context, SessionService service)
+    {
+        var type = AdminJson.Default.EndAllRequest;
+        if (await AdminHttp.ReadAsync(context, type, """{"database": 1}, or {"database": null} for all""") is not { } request)
+        {
+            return;
+        }
+
+        await (
+            await EndAllAsync(service, request) is { } failure
+                ? AdminHttp.RefuseAsync(context, failure)
+                : AdminHttp.AnswerAsync(context, request, type)
+        );
+    }
+
+    private static async Task<AdminError?> FlushAsync(SessionService service, EndAllRequest request)
+    {
+        var databases = request.Database is { } one ? [one] : Enumerable.Range(0, Databases.Count);
+        using Transaction transaction = new(service, borrowedBytes: 0);
+        try
+        {
+            return await transaction.RunAsync(databases, Flush);
+        }
+        catch (OperationException failure)
+        {
+            return StorageFailed(
+                $"The storage did not confirm it ({failure.Message}), so the sessions may be left. The log has the cause."
+            );
+        }
+
+        ValueTask<AdminError?> Flush(IEnumerable<int> all)
+        {
+            foreach (var database in all)
+            {
+                transaction.Flush(database);
+            }
+
+            return default;
+        }
+    }
+
+    private static async Task<AdminError?> TruncateAsync(SessionService service, EndAllRequest request)
+    {
+        if (request.Database > 0)
+        {
+            return AdminError.BadRequest("This storage has only database 0. No session was ended.");
+        }
+
+        if (service.Store.GetFeature<ITruncation>() is not { } truncation)
+        {
+            return new(
+                "Conflict",
+                StatusCodes.Status409Conflict,
+                "This storage cannot end all sessions now, and none was ended. If a move is under way, finish it first."
+            );
+        }
+
+        var result = await truncation.TruncateAsync();
+        return result.Status == StoreStatus.Ok ? null : StorageFailed($"{result.Reason}, and run the command again.");
+    }
+
+    /// <summary>Not 503, which tells a command that the server is still starting.</summary>
+    private static AdminError StorageFailed(string detail) => new("Storage failed", StatusCodes.Status502BadGateway, detail);
+
+    [LoggerMessage(710, LogLevel.Warning, "An operator ended {Sessions}: their users are logged out")]
+    private static partial void SessionsEnded(this ILogger logger, string sessions);
+
+    [LoggerMessage(711, LogLevel.Warning, "An operator tried to end {Sessions}: {Problem}")]
+    private static partial void SessionsNotEnded(this ILogger logger, string sessions, string problem);
+}

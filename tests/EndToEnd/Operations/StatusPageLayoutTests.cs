@@ -1,0 +1,49 @@
+using Xunit;
+
+namespace Holdfast.Acceptance.Operations;
+
+/// <summary>The status page in a real browser, with answers that the test gives.</summary>
+public sealed class StatusPageLayoutTests
+{
+    private const string Browser = "/usr/bin/chromium";
+
+    /// <summary>Replaces <c>fetch</c>, and later notes where the curves lie.</summary>
+    private const string Answers = """
+        <script>
+          const at = new Date().toISOString();
+          const answers = {
+            'admin/history': Array(120).fill({ at, requests: 4321000, errors: 0, p99: 12345.6, hosts: {} }),
+            'admin/events': [{ at, level: 'Warning', text: '<b>an event</b>', count: 1 }],
+            'admin/status': {
+              health: 'healthy', summary: 'Well.', warnings: [], refusals: [], hosts: [], sessions: { summary: '3 sessions' },
+              instance: { machine: 'app1', address: 'http://app1/', version: '1', started: at, isInUse: true },
+              move: { summary: '<b>copying</b>', done: 25, total: 100 },
+            },
+          };
+          window.fetch = async path => ({ ok: true, json: async () => answers[path] });
+          setTimeout(() => {
+            const bottoms = [...document.querySelectorAll('svg')].map(svg => svg.getBoundingClientRect().bottom);
+            const zeros = document.querySelectorAll('polyline')[1].getBoundingClientRect().bottom;
+            document.body.dataset.zerosAtBottom = bottoms.every(bottom => Math.abs(bottom - zeros) < 4);
+          }, 1000);
+        </script>
+        """;
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task Zeros_lie_at_the_bottom_a_move_has_a_bar_and_text_stays_text()
+    {
+        ForeignProgram.SkipUnlessInstalled(Browser);
+        using TemporaryFolder folder = new();
+        string source = await File.ReadAllTextAsync(RepositoryRoot.Combine("src", "Holdfast", "Admin", "status.html"));
+        string file = folder.Write("status.html", source.Replace("<script>", $"{Answers}<script>", StringComparison.Ordinal));
+
+        string[] options = ["--headless", "--no-sandbox", "--disable-gpu", "--window-size=900,700", "--virtual-time-budget=1500"];
+        (_, string page) = await ForeignProgram.RunAsync(folder.Path, Browser, [.. options, "--dump-dom", $"file://{file}"]);
+
+        Assert.Contains("data-zeros-at-bottom=\"true\"", page, StringComparison.Ordinal);
+        Assert.Matches("""Move</h2><p[^>]*>&lt;b&gt;copying&lt;/b&gt;</p><progress[^>]* max="100" value="25""", page);
+        Assert.Contains("&lt;b&gt;an event&lt;/b&gt;", page, StringComparison.Ordinal);
+        Assert.Contains("<title>healthy – Holdfast on app1</title>", page, StringComparison.Ordinal);
+    }
+}
