@@ -1,9 +1,8 @@
 using System.CommandLine;
-using System.Net;
 using System.Net.Sockets;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
-using Holdfast.Admin;
+using Holdfast.Configuration;
+using Holdfast.Engines;
+using Holdfast.Engines.Features;
 using Holdfast.Hosting;
 
 namespace Holdfast.Commands;
@@ -13,54 +12,7 @@ namespace Holdfast.Commands;
 /// <param name="Sockets">The possible paths of the Unix socket.</param>
 internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Sockets)
 {
-    /// <summary>Where the server serves sessions, by its configuration file; 0 without one.</summary>
-    public int SessionPort { get; init; }
-
-    /// <summary>The Unix socket ignores host and port.</summary>
-    public Uri Url => Port ?? new Uri("http://localhost");
-
-    /// <summary>The socket or the port that answers now. It is searched for each request, because the server may be restarting.</summary>
-    public AdminListener Locate() => FindSocket() is { } socket ? this with { Port = null, Sockets = [socket] } : this with { Sockets = [] };
-
-    /// <summary>
-    /// The Unix socket; null for the admin port. Sockets are tried before the port, because another instance on this machine may use the port.
-    /// </summary>
-    public string? FindSocket() => Sockets.FirstOrDefault(path => AdminSocket.Connect(path) == SocketError.Success)
-        ?? (Port is null ? Sockets.FirstOrDefault(File.Exists) ?? Sockets[0] : null);
-
-    public override string ToString() => FindSocket() ?? Url.ToString();
-
-    /// <summary>Adds the options that name the server, and runs the command against it.</summary>
-    /// <param name="changes">Whether it changes something. Then it needs the Unix socket, and has no option <c>--admin</c>.</param>
-    public static Command Attach(
-        Terminal terminal, Command command, bool changes, Func<AdminListener, ParseResult, CancellationToken, Task<int>> run)
-    {
-        var file = ConfigCommand.FileOption();
-        var admin = Option();
-        command.Add(file);
-        if (!changes)
-        {
-            command.Add(admin);
-        }
-
-        command.SetAction(async (parsed, cancellation) =>
-        {
-            var (listener, exitCode) = !changes && parsed.GetValue(admin) is { } told
-                ? (new AdminListener(told), ExitCode.Success)
-                : Find(terminal, parsed.GetValue(file), changes);
-            try
-            {
-                return listener is null ? exitCode : await run(listener, parsed, cancellation);
-            }
-            catch (AdminRequestException failure)
-            {
-                return terminal.Fail(failure.Message, ExitCode.Failure);
-            }
-        });
-        return command;
-    }
-
-    private static Option<Uri?> Option() => new("--admin")
+    private static readonly Option<Uri?> s_admin = new("--admin")
     {
         Description = "The server's admin port; without it, the server of the configuration.",
         HelpName = "URL",
@@ -76,105 +28,137 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
         },
     };
 
-    /// <summary>Finds the server of a configuration. If there is none, prints the reason and returns null and the exit code.</summary>
-    private static (AdminListener? Listener, int ExitCode) Find(Terminal terminal, string? file, bool changes)
+    /// <summary>The port for sessions of the instance that the user has named; 0 for any.</summary>
+    public int SessionPort { get; init; }
+
+    /// <summary>The data folder of the instance that the user has named; null for any.</summary>
+    public IDataFolder? Data { get; init; }
+
+    /// <summary>The sockets at which <see cref="Locate"/> found no server, in the order of the search.</summary>
+    public IReadOnlyList<string> Passed { get; private init; } = [];
+
+    /// <summary>The Unix socket ignores host and port.</summary>
+    public Uri Url => Port ?? new Uri("http://localhost");
+
+    /// <summary>The data folder, while it is the only lead to the server.</summary>
+    private IDataFolder? OnlyData => Port is null && Sockets.Count == 0 ? Data : null;
+
+    /// <summary>The socket or the port that answers now. It is searched for each request, because the server may be restarting.</summary>
+    /// <exception cref="AdminRequestException">The data folder names no socket.</exception>
+    public AdminListener Locate()
     {
-        if (ConfigCommand.Load(terminal, file, needsSecrets: false) is not { Options: var options })
+        var socket = FindSocket();
+        var located = this with { Passed = [.. Sockets.TakeWhile(path => path != socket)] };
+        return socket is null ? located with { Sockets = [] } : located with { Port = null, Sockets = [socket] };
+    }
+
+    /// <summary>
+    /// The Unix socket; null for the admin port. Sockets are tried before the port, because another instance on this machine may use the port.
+    /// </summary>
+    public string? FindSocket()
+    {
+        if (OnlyData is { } data)
         {
-            return (null, ExitCode.BadConfiguration);
+            return ReadNote(data);
+        }
+
+        var socket = Sockets.FirstOrDefault(path => AdminSocket.Connect(path) == SocketError.Success);
+        return socket ?? (Port is null ? Sockets[^1] : null);
+    }
+
+    public override string ToString() => OnlyData?.Folder ?? FindSocket() ?? Url.ToString();
+
+    /// <summary>Adds the options that name the server, and runs the command against it.</summary>
+    /// <param name="changes">Whether it changes something. Then it needs the Unix socket, and has no option <c>--admin</c>.</param>
+    public static Command Attach(
+        Terminal terminal, Command command, bool changes, Func<AdminListener, ParseResult, CancellationToken, Task<int>> run)
+    {
+        ConfigCommand.AddOptions(command, [SettingOption.Port, SettingOption.Data]);
+        if (!changes)
+        {
+            command.Add(s_admin);
+        }
+
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            try
+            {
+                return Find(terminal, parsed, changes) is { } listener
+                    ? await run(listener, parsed, cancellation)
+                    : ExitCode.BadConfiguration;
+            }
+            catch (AdminRequestException failure)
+            {
+                return terminal.Fail(failure.Message, ExitCode.Failure);
+            }
+        });
+        return command;
+    }
+
+    /// <summary>Finds the server that a command line names. Returns null if the configuration has errors, which it prints.</summary>
+    private static AdminListener? Find(Terminal terminal, ParseResult parsed, bool changes)
+    {
+        var admin = parsed.GetValue(s_admin);
+        if (admin is not null && changes)
+        {
+            throw new AdminRequestException("the admin port changes nothing: replace --admin by --port, --data or --config.");
+        }
+
+        if (admin is not null && SettingOption.Read(parsed).Count == 0)
+        {
+            return new(admin);
+        }
+
+        if (ConfigCommand.Load(terminal, parsed, needsSecrets: false) is not { Options: var options } configuration)
+        {
+            return null;
+        }
+
+        var data = SettingOption.Data.IsGiven(parsed) ? EngineChoice.For(options, TimeProvider.System).GetFeature<IDataFolder>() : null;
+        AdminListener named = new(admin)
+        {
+            Data = data,
+            SessionPort = NamesPort(parsed, configuration, data is not null) ? options.Service.ListenPort : 0,
+        };
+        if (admin is not null || data is not null)
+        {
+            return named;
         }
 
         var sockets = AdminSocket.Paths(options);
         var port = changes || options.Admin.ListenPort == 0 ? null : new UriBuilder("http", options.Admin.ListenAddress, options.Admin.ListenPort).Uri;
         return port is null && sockets.Count == 0
-            ? (null, terminal.Fail("listen_port is 0, any free port: set admin.socket, so that commands find the server.", ExitCode.Failure))
-            : (new(port, sockets) { SessionPort = file is null ? 0 : options.Service.ListenPort }, ExitCode.Success);
-    }
-}
-
-/// <summary>Sends requests of operators to a running server, and explains failures.</summary>
-internal static class AdminClient
-{
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
-
-    /// <summary>No proxy: the listener is on this machine. No time limit: some answers take as long as the disk does.</summary>
-    public static HttpClient Connect(AdminListener admin)
-    {
-        SocketsHttpHandler handler = new() { UseProxy = false, ConnectTimeout = s_patience };
-        if (admin.FindSocket() is { } path)
-        {
-            handler.ConnectCallback = async (_, cancellation) =>
-            {
-                Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-                await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellation);
-                return new NetworkStream(socket, ownsSocket: true);
-            };
-        }
-
-        return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
+            ? throw new AdminRequestException("listen_port is 0, any free port: set admin.socket, so that commands find the server.")
+            : named with { Port = port, Sockets = sockets };
     }
 
-    /// <summary>Sends a request and returns the answer.</summary>
-    /// <param name="patience">How long to wait for the answer; 30 seconds by default.</param>
-    /// <exception cref="AdminRequestException">The request failed. The message contains the cause and the remedy.</exception>
-    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
-    public static async Task<T> AskAsync<T>(
-        AdminListener admin, HttpMethod method, string path, HttpContent? content, JsonTypeInfo<T> type, CancellationToken cancellation,
-        TimeSpan? patience = null)
+    /// <summary>Whether the user has named the port. <c>--data</c> overrides the port of a file or a variable, as options do.</summary>
+    private static bool NamesPort(ParseResult parsed, LoadedConfiguration configuration, bool hasData)
     {
-        admin = admin.Locate();
-        using var client = Connect(admin);
-        client.Timeout = patience ?? s_patience;
-        using HttpRequestMessage request = new(method, new Uri(admin.Url, path)) { Content = content };
+        var setting = Settings.ByPath[SettingOption.Port.Path];
+        var isConfigured = ConfigCommand.FileOf(parsed) is not null || configuration.SourceOf(setting.Path).Place == setting.Variable;
+        return SettingOption.Port.IsGiven(parsed) || (isConfigured && !hasData);
+    }
+
+    private static string ReadNote(IDataFolder data)
+    {
         try
         {
-            using var response = await client.SendAsync(request, cancellation);
-            return response.IsSuccessStatusCode
-                ? (await response.Content.ReadFromJsonAsync(type, cancellation))!
-                : throw await RefusalAsync(response, admin, cancellation);
-        }
-        catch (HttpRequestException unreachable)
-        {
-            throw Unreachable(admin, unreachable);
-        }
-        catch (JsonException strange)
-        {
-            throw new AdminRequestException($"{admin} answered what no Holdfast of this version does: {strange.Message}", strange);
-        }
-        catch (TaskCanceledException late) when (!cancellation.IsCancellationRequested)
-        {
-            throw new AdminRequestException($"{admin} did not answer within {s_patience.TotalSeconds:0} s.", late) { MayPass = true };
-        }
-    }
-
-    /// <summary>Sends a request with a body and returns the answer.</summary>
-    /// <inheritdoc cref="AskAsync"/>
-    public static async Task<TAnswer> PostAsync<T, TAnswer>(
-        AdminListener admin, string path, T body, JsonTypeInfo<T> bodyType, JsonTypeInfo<TAnswer> type, CancellationToken cancellation,
-        TimeSpan? patience = null)
-    {
-        using var content = JsonContent.Create(body, bodyType);
-        return await AskAsync(admin, HttpMethod.Post, path, content, type, cancellation, patience);
-    }
-
-    private static AdminRequestException Unreachable(AdminListener admin, HttpRequestException unreachable) =>
-        unreachable.InnerException is SocketException { SocketErrorCode: SocketError.AccessDenied }
-            ? new($"no permission to use {admin}: run the command as root or as the user of the server.", unreachable)
-            : new($"no Holdfast answers at {admin} ({(admin.FindSocket() is not { } socket || File.Exists(socket) ? unreachable.Message : "no such file")}). Is it running? --config FILE names the configuration of the server.", unreachable)
+            return data.ReadSocket() ?? throw new AdminRequestException(
+                $"no Holdfast answers for {data.Folder}: {data.SocketNote} is missing or names no socket. Is the server running on this "
+                + "folder? If it is, name it with --port or --config. With listen_port 0, it needs admin.socket.")
             {
                 MayPass = true,
             };
-
-    private static async Task<AdminRequestException> RefusalAsync(HttpResponseMessage response, AdminListener admin, CancellationToken cancellation) =>
-        response.StatusCode == HttpStatusCode.ServiceUnavailable ? new($"{admin} is still starting. Try again in a moment.") { MayPass = true }
-        : response.Content.Headers.ContentType?.MediaType != "application/problem+json"
-            ? new($"{admin} answered {(int)response.StatusCode}: this is not a Holdfast's admin listener.")
-        : new($"the server refused ({(int)response.StatusCode}): {(await response.Content.ReadFromJsonAsync(AdminJson.Default.AdminError, cancellation))!.Detail}");
-}
-
-/// <summary>A request to the admin listener failed for a reason that an operator can fix.</summary>
-internal sealed class AdminRequestException(string message, Exception? inner = null) : Exception(message, inner)
-{
-    /// <summary>True if the same request may succeed later, because the server is down or starting.</summary>
-    public bool MayPass { get; init; }
+        }
+        catch (UnauthorizedAccessException denied)
+        {
+            throw new AdminRequestException($"no permission to use {data.SocketNote}: {AdminClient.PermissionRemedy}", denied);
+        }
+        catch (IOException unreadable)
+        {
+            throw new AdminRequestException(
+                $"{data.SocketNote} cannot be read ({unreadable.Message}): name the server with --port or --config.", unreadable);
+        }
+    }
 }

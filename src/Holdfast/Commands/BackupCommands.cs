@@ -33,16 +33,15 @@ internal static class BackupCommands
     public static Command Restore(Terminal terminal)
     {
         Argument<string> folder = new("DIR") { Description = "The backup." };
-        var file = ConfigCommand.FileOption();
-        Command restore = new("restore", "Makes a store from a backup, in the configured storage.embedded.path, which must be absent or empty.") { folder, file };
+        Command restore = new("restore", "Makes a store from a backup, in the data folder, which must be absent or empty.") { folder };
         restore.SetAction((parsed, cancellation) => RestoreAsync(
-            terminal, Path.GetFullPath(parsed.GetRequiredValue(folder)), parsed.GetValue(file), cancellation));
-        return restore;
+            terminal, Path.GetFullPath(parsed.GetRequiredValue(folder)), parsed, cancellation));
+        return ConfigCommand.AddOptions(restore);
     }
 
-    private static async Task<int> RestoreAsync(Terminal terminal, string directory, string? file, CancellationToken cancellation)
+    private static async Task<int> RestoreAsync(Terminal terminal, string directory, ParseResult parsed, CancellationToken cancellation)
     {
-        if (ConfigCommand.Load(terminal, file, needsSecrets: false) is not { Options: var options })
+        if (ConfigCommand.Load(terminal, parsed, needsSecrets: false) is not { Options: var options })
         {
             return ExitCode.BadConfiguration;
         }
@@ -51,7 +50,7 @@ internal static class BackupCommands
         if (engine.GetFeature<IRestore>() is not { } restore)
         {
             return terminal.Fail(
-                $"{file ?? "the environment"} keeps sessions in {engine.Name}, so there is no folder to restore into: "
+                $"{ConfigCommand.FileOf(parsed) ?? "this configuration"} keeps sessions in {engine.Name}, so there is no folder to restore into: "
                 + $"a backup is of the embedded store. {engine.BackupAdvice} "
                 + "Name another file with --config, or set storage.engine to embedded.",
                 ExitCode.BadConfiguration);

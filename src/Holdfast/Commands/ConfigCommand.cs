@@ -10,42 +10,57 @@ namespace Holdfast.Commands;
 /// <summary><c>holdfast config</c>: looks at a configuration without starting anything.</summary>
 internal static class ConfigCommand
 {
+    private static readonly Option<string?> s_file = new("--config", "-c")
+    {
+        Description = "The configuration file (YAML; Kask's works unchanged). Without it, a built-in configuration is used.",
+        HelpName = "FILE",
+    };
+
+    private static readonly Argument<string?> s_fileArgument = new("FILE")
+    {
+        Description = "The configuration file.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
     public static Command Create(Terminal terminal) => new("config", "Checks and shows the configuration.")
     {
         Check(terminal),
         Show(terminal),
     };
 
-    /// <summary>The option of all commands that need a configuration.</summary>
-    public static Option<string?> FileOption() => new("--config", "-c")
+    /// <summary>Gives a command without a server its options. <see cref="Load"/> then reads them.</summary>
+    /// <param name="settings">The options beside <c>--config</c>; by default <c>--port</c>, <c>--data</c> and <c>--postgres</c>.</param>
+    public static Command AddOptions(Command command, IReadOnlyList<SettingOption>? settings = null)
     {
-        Description = "The configuration file (YAML; Kask's works unchanged). Without it, a built-in configuration is used.",
-        HelpName = "FILE",
-    };
+        command.Add(s_file);
+        foreach (var setting in settings ?? [SettingOption.Port, SettingOption.Data, SettingOption.Postgres])
+        {
+            command.Add(setting.Option);
+        }
 
-    public static Option<string?> PostgresOption() => new("--postgres")
-    {
-        Description = "Keeps sessions in PostgreSQL, such as postgres://holdfast@db1,db2/sessions.",
-        HelpName = "URL",
-    };
+        return command;
+    }
 
-    /// <summary>Loads the configuration and writes its warnings and errors to standard error. Returns null if there are errors.</summary>
+    /// <summary>The configuration file of a command line; null for the built-in configuration.</summary>
+    public static string? FileOf(ParseResult parsed) => parsed.GetValue(s_fileArgument) ?? parsed.GetValue(s_file);
+
+    /// <summary>
+    /// Loads the configuration that a command line names, and writes its warnings and errors to standard error. Returns null if there are
+    /// errors.
+    /// </summary>
     /// <param name="needsSecrets">False for a command that also works outside the systemd unit, where its credentials are
     /// missing.</param>
-    public static LoadedConfiguration? Load(
-        Terminal terminal, string? file, IReadOnlyList<(string Option, string Path, string Text)>? arguments = null,
-        bool needsSecrets = true)
+    public static LoadedConfiguration? Load(Terminal terminal, ParseResult parsed, bool needsSecrets = true)
     {
-        var configuration = ConfigurationLoader.Load(file, arguments, needsSecrets);
+        var configuration = ConfigurationLoader.Load(FileOf(parsed), SettingOption.Read(parsed), needsSecrets);
         var isValid = configuration.Errors.Count == 0;
         Print(terminal, isValid ? configuration.Warnings.Select(warning => $"warning: {warning}") : configuration.Errors);
         return isValid ? configuration : null;
     }
 
     /// <summary>As <see cref="Load"/>, and also checks the access file.</summary>
-    public static LoadedConfiguration? LoadToServe(
-        Terminal terminal, string? file, IReadOnlyList<(string Option, string Path, string Text)>? arguments = null) =>
-        Load(terminal, file, arguments) is { } configuration && CheckAccessFile(terminal, configuration) ? configuration : null;
+    public static LoadedConfiguration? LoadToServe(Terminal terminal, ParseResult parsed) =>
+        Load(terminal, parsed) is { } configuration && CheckAccessFile(terminal, configuration) ? configuration : null;
 
     private static bool CheckAccessFile(Terminal terminal, LoadedConfiguration configuration)
     {
@@ -74,12 +89,11 @@ internal static class ConfigCommand
 
     private static Command Check(Terminal terminal)
     {
-        Command check = new("check", "Lists all errors in the settings and in the files that they name.");
-        var readFile = AddFile(check);
+        Command check = new("check", "Lists all errors in the settings and in the files that they name.") { s_fileArgument };
+        AddOptions(check, SettingOption.All);
         check.SetAction(parsed =>
         {
-            var path = readFile(parsed);
-            if (Load(terminal, path, needsSecrets: false) is not { } configuration)
+            if (Load(terminal, parsed, needsSecrets: false) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;
             }
@@ -95,7 +109,7 @@ internal static class ConfigCommand
             }
 
             var exception = configuration.OutOfReach.Count == 0 ? "" : ", apart from what was not checked";
-            terminal.Output.MarkupLineInterpolated($"{path ?? "built-in"}: [green]ok[/]{exception}");
+            terminal.Output.MarkupLineInterpolated($"{FileOf(parsed) ?? "built-in"}: [green]ok[/]{exception}");
             return ExitCode.Success;
         });
         return check;
@@ -103,11 +117,11 @@ internal static class ConfigCommand
 
     private static Command Show(Terminal terminal)
     {
-        Command show = new("show", "Shows every setting in force and where it comes from; secrets are masked.");
-        var readFile = AddFile(show);
+        Command show = new("show", "Shows every setting in force and where it comes from; secrets are masked.") { s_fileArgument };
+        AddOptions(show, SettingOption.All);
         show.SetAction(parsed =>
         {
-            if (Load(terminal, readFile(parsed), needsSecrets: false) is not { } configuration)
+            if (Load(terminal, parsed, needsSecrets: false) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;
             }
@@ -120,15 +134,5 @@ internal static class ConfigCommand
             return ExitCode.Success;
         });
         return show;
-    }
-
-    /// <summary>Adds the file as an argument, and as the option that all other commands have.</summary>
-    private static Func<ParseResult, string?> AddFile(Command command)
-    {
-        Argument<string?> file = new("FILE") { Description = "The configuration file.", Arity = ArgumentArity.ZeroOrOne };
-        var option = FileOption();
-        command.Add(file);
-        command.Add(option);
-        return parsed => parsed.GetValue(file) ?? parsed.GetValue(option);
     }
 }

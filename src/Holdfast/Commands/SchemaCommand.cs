@@ -39,7 +39,6 @@ internal static class SchemaCommand
         Terminal terminal, string name, string description, string dataCenterDescription, bool isRequired,
         Func<ISchema, KeyValuePair<string, int>[], CancellationToken, Task<int>> run)
     {
-        var file = ConfigCommand.FileOption();
         Option<KeyValuePair<string, int>[]> dataCenters = new("--dc")
         {
             Description = dataCenterDescription,
@@ -47,12 +46,10 @@ internal static class SchemaCommand
             AllowMultipleArgumentsPerToken = true,
             CustomParser = Parse,
         };
-        var postgres = ConfigCommand.PostgresOption();
-        Command command = new(name, description) { file, postgres, dataCenters };
+        var command = ConfigCommand.AddOptions(new(name, description) { dataCenters });
         command.SetAction(async (parsed, cancellation) =>
         {
-            (string, string, string)[] arguments = parsed.GetValue(postgres) is { } url ? [(postgres.Name, "postgres.url", url)] : [];
-            if (ConfigCommand.Load(terminal, parsed.GetValue(file), arguments) is not { Options: var options })
+            if (ConfigCommand.Load(terminal, parsed) is not { Options: var options })
             {
                 return ExitCode.BadConfiguration;
             }

@@ -14,49 +14,15 @@ internal static class ServeCommand
 {
     public static Command Create(Terminal terminal)
     {
-        var file = ConfigCommand.FileOption();
-        (Option<string?> Option, string Path)[] settings =
-        [
-            (new("--port", "-p") { Description = "The port for sessions; 0 takes any free port.", HelpName = "PORT" }, "listen_port"),
-            (new("--listen", "-l") { Description = "The address for sessions; 0.0.0.0 for all addresses.", HelpName = "ADDRESS" }, "listen_address"),
-            (new("--data", "-d") { Description = "The folder for the embedded store.", HelpName = "FOLDER" }, "storage.embedded.path"),
-            (ConfigCommand.PostgresOption(), "postgres.url"),
-            (new("--redis", "-r") { Description = "Serves Redis clients on this port, too.", HelpName = "[ADDRESS:]PORT" },
-                "redis.listen_port"),
-        ];
-        Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C).") { file };
-        foreach (var (option, _) in settings)
-        {
-            serve.Add(option);
-        }
-
-        serve.SetAction((parsed, cancellation) =>
-        {
-            (string, string, string)[] arguments =
-                [.. settings.Where(one => parsed.GetValue(one.Option) is not null).Select(one => (one.Option.Name, one.Path, parsed.GetValue(one.Option)!))];
-            return RunAsync(terminal, parsed.GetValue(file), [.. arguments.SelectMany(SplitAddress)], cancellation);
-        });
-        return serve;
+        Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C). With --port 0, it takes any free port.");
+        serve.SetAction((parsed, cancellation) => RunAsync(terminal, parsed, cancellation));
+        return ConfigCommand.AddOptions(serve, SettingOption.All);
     }
 
-    /// <summary><c>--redis ADDRESS:PORT</c> gives two settings.</summary>
-    internal static (string Option, string Path, string Text)[] SplitAddress((string Option, string Path, string Text) argument)
+    private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, CancellationToken cancellation)
     {
-        var (option, path, text) = argument;
-        var colon = text.LastIndexOf(':');
-
-        // Without brackets, the end of an IPv6 address could be taken for the port.
-        var hasAddress = path == "redis.listen_port" && colon > 0
-            && (text[colon - 1] == ']' || text.IndexOf(':', StringComparison.Ordinal) == colon);
-        return hasAddress
-            ? [(option, "redis.listen_address", text[..colon].Trim('[', ']')), (option, path, text[(colon + 1)..])]
-            : [argument];
-    }
-
-    private static async Task<int> RunAsync(
-        Terminal terminal, string? file, IReadOnlyList<(string Option, string Path, string Text)> arguments, CancellationToken cancellation)
-    {
-        if (ConfigCommand.LoadToServe(terminal, file, arguments) is not { } configuration)
+        var file = ConfigCommand.FileOf(parsed);
+        if (ConfigCommand.LoadToServe(terminal, parsed) is not { } configuration)
         {
             return ExitCode.BadConfiguration;
         }

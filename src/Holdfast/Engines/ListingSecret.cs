@@ -39,7 +39,7 @@ internal static class ListingSecret
             );
         }
 
-        if (Directory.Exists(dataFolder) && Resolve(path).StartsWith($"{Resolve(dataFolder)}/", StringComparison.Ordinal))
+        if (Directory.Exists(dataFolder) && RealPath.Of(path).StartsWith($"{RealPath.Of(dataFolder)}/", StringComparison.Ordinal))
         {
             throw new IOException(
                 $"{Setting}: {path} lies in the data folder, so whoever has the data could list the keys. Move it elsewhere."
@@ -61,13 +61,5 @@ internal static class ListingSecret
         {
             return [$"{configuration.SourceOf(Setting).Place}: {unusable.Message}"];
         }
-    }
-
-    /// <summary>The absolute path without links.</summary>
-    private static string Resolve(string path)
-    {
-        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        var target = new FileInfo(full).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? full;
-        return Path.GetDirectoryName(target) is { } parent ? Path.Combine(Resolve(parent), Path.GetFileName(target)) : target;
     }
 }

@@ -1,5 +1,7 @@
 using System.Net.Sockets;
 using Holdfast.Configuration;
+using Holdfast.Engines.Features;
+using Holdfast.Telemetry;
 
 namespace Holdfast.Hosting;
 
@@ -52,6 +54,19 @@ internal static class AdminSocket
         }
 
         return (null, problem);
+    }
+
+    /// <summary>Notes the socket in the data folder, if the engine has one. Sessions are served without the note too.</summary>
+    public static void Note(string? path, IDataFolder? data, ILogger logger)
+    {
+        try
+        {
+            data?.NoteSocket(path);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            logger.SocketNotNoted(data!.SocketNote, failure.Message);
+        }
     }
 
     /// <summary>Whether a process answers at this path.</summary>

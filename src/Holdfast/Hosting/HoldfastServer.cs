@@ -98,6 +98,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
 
         var meters = _app.Services.GetRequiredService<IMeterFactory>();
         _store = _engine.Open(_app.Services.GetRequiredService<ILoggerFactory>(), meters);
+        AdminSocket.Note(_kestrel.SocketPath, _engine.GetFeature<IDataFolder>(), _logger);
         ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.GetFeature<ICertificates>());
         BackgroundLoops loops = new(meters, _time, _logger);
 
@@ -246,7 +247,9 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _time,
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
-        return _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions)).Select(guard.Protect);
+        InstanceGuard instanceGuard = new(Address, _engine.GetFeature<IDataFolder>()?.Folder);
+        var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions));
+        return endpoints.Select(instanceGuard.Protect).Select(guard.Protect);
     }
 
     private Dictionary<string, RequestDelegate> Operators(SessionCounter sessions) => new()

@@ -77,6 +77,9 @@ internal sealed class KestrelConfiguration
     /// <summary>Where the server listens; known once it has started.</summary>
     public IEnumerable<EndPoint> EndPoints => SessionEndPoints.Append(_admin?.IPEndPoint).OfType<EndPoint>();
 
+    /// <summary>The path of the Unix socket; null if the server has none. Known once the server has started.</summary>
+    public string? SocketPath { get; private set; }
+
     /// <summary>Where sessions are served; known once the server has started.</summary>
     public IEnumerable<IPEndPoint> SessionEndPoints => new[] { _main!.IPEndPoint, _redis?.IPEndPoint }.OfType<IPEndPoint>();
 
@@ -191,6 +194,7 @@ internal sealed class KestrelConfiguration
         if (socket is { LocalEndPoint: { } path })
         {
             _bound.Add(path, socket);
+            SocketPath = path.ToString();
             kestrel.Listen(path, listen => listen.Use(_adminConnections.Count));
         }
         else if (problem is not null)

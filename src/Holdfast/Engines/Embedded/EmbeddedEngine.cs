@@ -31,6 +31,9 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public string Describe() => $"{Target} (durability: {options.Durability.ToString().ToLowerInvariant()})";
 
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => this as TFeature ?? new DataFolder(options.Path) as TFeature;
+
     public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
         options.CompletesOnWriter = true;

@@ -78,7 +78,7 @@ public sealed class OrdinaryValueTests
             "f.yaml",
             () => Stream.Null,
             new Dictionary<string, string>(),
-            ServeCommand.SplitAddress(("--redis", "redis.listen_port", text))
+            SettingOption.SplitAddress(("--redis", "redis.listen_port", text))
         );
 
         var redis = configuration.Options.Redis;

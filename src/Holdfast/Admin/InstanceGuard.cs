@@ -1,0 +1,40 @@
+using System.Globalization;
+using Holdfast.Http;
+
+namespace Holdfast.Admin;
+
+/// <summary>
+/// Refuses a request that is meant for another instance. A command says in headers which one it means, because the admin port
+/// or a socket can belong to any instance on the machine.
+/// </summary>
+/// <param name="address">Where this instance serves sessions.</param>
+/// <param name="dataFolder">Its data folder without links; null if it has none.</param>
+internal sealed class InstanceGuard(Uri address, string? dataFolder)
+{
+    /// <summary>The port for sessions.</summary>
+    public const string PortHeader = "Holdfast-Instance-Port";
+
+    /// <summary>The data folder without links, percent-encoded.</summary>
+    public const string DataHeader = "Holdfast-Instance-Data";
+
+    /// <summary>The same endpoint behind this check.</summary>
+    public AdminEndpoint Protect(AdminEndpoint endpoint) =>
+        endpoint with
+        {
+            HandleAsync = context => IsMeant(context.Request.Headers) ? endpoint.HandleAsync(context) : RefuseAsync(context),
+        };
+
+    private bool IsMeant(IHeaderDictionary headers)
+    {
+        string? port = headers[PortHeader];
+        string? data = headers[DataHeader];
+        return (port is null || port == address.Port.ToString(CultureInfo.InvariantCulture))
+            && (data is null || Uri.UnescapeDataString(data) == dataFolder);
+    }
+
+    private Task RefuseAsync(HttpContext context) =>
+        AdminHttp.RefuseAsync(
+            context,
+            new("Misdirected request", StatusCodes.Status421MisdirectedRequest, $"belongs to another instance ({address})")
+        );
+}
