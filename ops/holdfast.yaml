@@ -31,6 +31,12 @@ listen_address: 127.0.0.1
 #  hosts: [10.0.0.1, 10.0.0.2, 10.0.0.3]
 #  local_dc: datacenter1
 
+# A backup each day, of which the last seven stay. The systemd unit may write below /var/lib/holdfast only. See docs/backup.md.
+#backup:
+#  path: /var/lib/holdfast/backups
+#  interval: 1d
+#  keep: 7
+
 storage:
   embedded:
     path: /var/lib/holdfast/data

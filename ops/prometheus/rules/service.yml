@@ -117,6 +117,24 @@ groups:
           summary: 'The disk of {{ $labels.instance }} will be full within three days, as it fills now'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/runbook.md#diskfilling
+      # A failed backup is tried again within ten minutes, so one failure is no alert.
+      - alert: BackupFailing
+        expr: holdfast_embedded_backup_failing == 1
+        for: 30m
+        labels: { severity: ticket, because: error }
+        annotations:
+          summary: 'Scheduled backups of {{ $labels.instance }} have had errors for 30 minutes'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#backupfailing
+      # Also finds a backup that hangs, and a server that restarts before each one is complete.
+      - alert: BackupFailing
+        expr: holdfast_embedded_backup_age_seconds > 2 * holdfast_embedded_backup_interval_seconds
+        for: 30m
+        labels: { severity: ticket, because: age }
+        annotations:
+          summary: 'Instance {{ $labels.instance }} has made no scheduled backup for {{ $value | humanizeDuration }}'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#backupfailing
       # Most frameworks swallow the errors of their store, so one refusal is enough. What client libraries only probe is not counted.
       - alert: RequestsRefused
         expr: increase(holdfast_refusals_total[1h]) > 0

@@ -58,7 +58,13 @@ public static class StoreBackup
     /// <param name="cancellationToken">Stops the restore. The folder is then not a store and must be emptied.</param>
     /// <exception cref="IOException">The backup is unfinished or damaged, or does not fit, or the target holds something.</exception>
     /// <exception cref="StoreOpenException">Another process holds the target.</exception>
-    public static async Task RestoreAsync(string directory, EmbeddedStoreOptions options, CancellationToken cancellationToken)
+    public static Task RestoreAsync(string directory, EmbeddedStoreOptions options, CancellationToken cancellationToken) =>
+        RestoreAsync(directory, options, null, cancellationToken);
+
+    /// <summary>Makes a store from a backup, and reports the number of bytes copied.</summary>
+    /// <inheritdoc cref="RestoreAsync(string, EmbeddedStoreOptions, CancellationToken)"/>
+    public static async Task RestoreAsync(
+        string directory, EmbeddedStoreOptions options, IProgress<BackupProgress>? progress, CancellationToken cancellationToken)
     {
         BackupManifest manifest = BackupManifest.Read(directory);
         string target = Path.GetFullPath(options.Path);
@@ -70,9 +76,12 @@ public static class StoreBackup
 
         string database = folder.DatabaseOf(manifest.Format);
         AtomicFile.MakePrivateFolder(database);
+        long total = manifest.BytesTotal;
+        long done = 0;
+        Copied(0);
         foreach ((string name, (long length, string sha256)) in manifest.Files)
         {
-            if (await VerifiedCopy.CopyAsync(Path.Combine(directory, name), Path.Combine(database, name), _ => { }, cancellationToken) != (length, sha256))
+            if (await VerifiedCopy.CopyAsync(Path.Combine(directory, name), Path.Combine(database, name), Copied, cancellationToken) != (length, sha256))
             {
                 throw new IOException(
                     $"{Path.Combine(directory, name)}: is not what was backed up (length or SHA-256 differ). "
@@ -82,6 +91,8 @@ public static class StoreBackup
 
         AtomicFile.SyncFolder(database);
         folder.Format.Write(manifest.Format); // the first start converts an old store
+
+        void Copied(long bytes) => progress?.Report(new BackupProgress(done = Math.Min(total, done + bytes), total));
     }
 
     /// <summary>

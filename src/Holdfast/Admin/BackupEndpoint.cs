@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;
@@ -6,12 +7,15 @@ using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;
 
-/// <summary>POST /admin/backup on the Unix socket: copies the running store to a folder, and answers when the backup is complete.</summary>
+/// <summary>
+/// POST /admin/backup on the Unix socket: copies the running store to a folder, and answers when the backup is complete. A client that
+/// accepts <see cref="BackupLine.MediaType"/> gets lines with the progress meanwhile.
+/// </summary>
 internal sealed class BackupEndpoint(IEngine engine)
 {
     public const string Path = "/admin/backup";
 
-    private int _running;
+    private static readonly TimeSpan s_progressInterval = TimeSpan.FromMilliseconds(200);
 
     public static AdminEndpoint Create(IEngine engine) => new("POST", Path, new BackupEndpoint(engine).HandleAsync);
 
@@ -25,31 +29,81 @@ internal sealed class BackupEndpoint(IEngine engine)
         {
             await (request.Directory is not { } directory || !System.IO.Path.IsPathFullyQualified(directory) || directory.Contains('\0')
                     ? AdminHttp.RefuseAsync(context, AdminError.BadRequest("'directory' must be an absolute path on the server's machine."))
-                : Interlocked.Exchange(ref _running, 1) != 0
-                    ? AdminHttp.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, "A backup is running already; one at a time."))
                 : BackUpAsync(context, backup, request));
         }
     }
 
-    private async Task BackUpAsync(HttpContext context, IBackup backup, BackupRequest request)
+    private static async Task BackUpAsync(HttpContext context, IBackup backup, BackupRequest request)
     {
         try
         {
-            await backup.BackUpAsync(System.IO.Path.GetFullPath(request.Directory), context.RequestAborted);
-            await AdminHttp.AnswerAsync(context, request, AdminJson.Default.BackupRequest);
+            CopyProgress? latest = null;
+            var copy = backup.TryBackUpAsync(
+                System.IO.Path.GetFullPath(request.Directory), progress => Volatile.Write(ref latest, progress), context.RequestAborted);
+            if (context.Request.Headers.Accept.ToString().Contains(BackupLine.MediaType, StringComparison.OrdinalIgnoreCase))
+            {
+                await SendProgressAsync(context, copy, () => Volatile.Read(ref latest));
+            }
+
+            if (!await copy)
+            {
+                await AdminHttp.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, "A backup is running already; one at a time."));
+            }
+            else if (context.Response.HasStarted)
+            {
+                await SendAsync(context, new(Directory: request.Directory));
+            }
+            else
+            {
+                await AdminHttp.AnswerAsync(context, request, AdminJson.Default.BackupRequest);
+            }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await AdminHttp.RefuseAsync(context, new("Unprocessable", StatusCodes.Status422UnprocessableEntity, failure.Message));
+            await (context.Response.HasStarted
+                ? SendAsync(context, new(Error: failure.Message))
+                : AdminHttp.RefuseAsync(context, new("Unprocessable", StatusCodes.Status422UnprocessableEntity, failure.Message)));
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
-            context.Response.StatusCode = RequestMetrics.ClientGone;
+            if (!context.Response.HasStarted)
+            {
+                context.Response.StatusCode = RequestMetrics.ClientGone;
+            }
         }
-        finally
+    }
+
+    /// <summary>Sends the latest progress until the copy has ended. A client that reads slowly does not slow the copy down.</summary>
+    private static async Task SendProgressAsync(HttpContext context, Task copy, Func<CopyProgress?> readLatest)
+    {
+        CopyProgress? sent = null;
+        while (!context.RequestAborted.IsCancellationRequested)
         {
-            Volatile.Write(ref _running, 0);
+            var hasEnded = copy.IsCompleted;
+            if (readLatest() is { } progress && progress != sent)
+            {
+                sent = progress;
+                await SendAsync(context, new(progress));
+            }
+
+            if (hasEnded)
+            {
+                return;
+            }
+
+            await Task.WhenAny(copy, Task.Delay(s_progressInterval, TimeProvider.System, context.RequestAborted));
         }
+    }
+
+    /// <summary>Does not throw if the client is gone: the request must last until the copy has removed its files.</summary>
+    private static async Task SendAsync(HttpContext context, BackupLine line)
+    {
+        if (!context.Response.HasStarted)
+        {
+            context.Response.ContentType = BackupLine.MediaType;
+        }
+
+        await context.Response.WriteAsync($"{JsonSerializer.Serialize(line, BackupLineJson.Default.BackupLine)}\n", CancellationToken.None);
     }
 }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;
@@ -9,6 +10,10 @@ namespace Holdfast.Commands;
 /// <summary><c>holdfast backup</c> has the running server copy its store. <c>holdfast restore</c> makes a store from the copy.</summary>
 internal static class BackupCommands
 {
+    private const string LogoutsUndone =
+        "sessions that were logged out since this backup are valid again. To log everybody out, start the server where no client "
+        + "reaches it, and run 'holdfast sessions end-all' with the same --port, --data or --config.";
+
     public static Command Backup(Terminal terminal)
     {
         Argument<string> folder = new("DIR") { Description = "Where the backup shall lie, on the server's machine: an absent or empty folder." };
@@ -16,10 +21,9 @@ internal static class BackupCommands
         return AdminListener.Attach(terminal, backup, changes: true, async (listener, parsed, cancellation) =>
         {
             var directory = Path.GetFullPath(parsed.GetRequiredValue(folder));
-            var type = AdminJson.Default.BackupRequest;
             try
             {
-                await AdminClient.PostAsync(listener, BackupEndpoint.Path, new(directory), type, type, cancellation, Timeout.InfiniteTimeSpan);
+                await ProgressDisplay.ShowAsync(terminal, "backup", report => RequestAsync(listener, directory, report, cancellation));
                 terminal.Output.MarkupLineInterpolated($"[green]backed up[/] to {directory}");
                 return ExitCode.Success;
             }
@@ -33,10 +37,54 @@ internal static class BackupCommands
     public static Command Restore(Terminal terminal)
     {
         Argument<string> folder = new("DIR") { Description = "The backup." };
-        Command restore = new("restore", "Makes a store from a backup, in the data folder, which must be absent or empty.") { folder };
+        Command restore = new(
+            "restore",
+            "Makes a store from a backup, in an absent or empty data folder. Sessions that were logged out since the backup come back.")
+        {
+            folder,
+        };
         restore.SetAction((parsed, cancellation) => RestoreAsync(
             terminal, Path.GetFullPath(parsed.GetRequiredValue(folder)), parsed, cancellation));
         return ConfigCommand.AddOptions(restore);
+    }
+
+    /// <summary>Asks the server for a backup, and waits until it is complete.</summary>
+    internal static async Task RequestAsync(AdminListener listener, string directory, Action<CopyProgress> report, CancellationToken cancellation)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Post, BackupEndpoint.Path)
+        {
+            Content = JsonContent.Create(new BackupRequest(directory), AdminJson.Default.BackupRequest),
+        };
+        request.Headers.Accept.ParseAdd(BackupLine.MediaType);
+        await AdminClient.SendAsync(
+            listener, request, (answer, waiting) => ReadAnswerAsync(answer, report, waiting), Timeout.InfiniteTimeSpan, cancellation);
+    }
+
+    /// <summary>Returns only if the answer says that the backup is complete.</summary>
+    internal static async Task ReadAnswerAsync(HttpContent answer, Action<CopyProgress> report, CancellationToken cancellation)
+    {
+        if (answer.Headers.ContentType?.MediaType != BackupLine.MediaType)
+        {
+            _ = await answer.ReadFromJsonAsync(AdminJson.Default.BackupRequest, cancellation); // an older server sends no progress
+            return;
+        }
+
+        using StreamReader lines = new(await answer.ReadAsStreamAsync(cancellation));
+        while (await lines.ReadLineAsync(cancellation) is { } text)
+        {
+            switch (JsonSerializer.Deserialize(text, BackupLineJson.Default.BackupLine))
+            {
+                case { Error: { } error }:
+                    throw new AdminRequestException($"the backup failed: {error}");
+                case { Progress: { } progress }:
+                    report(progress);
+                    break;
+                case { Directory: not null }:
+                    return;
+            }
+        }
+
+        throw new AdminRequestException("the server's answer ended before the backup was complete. See the server's log.");
     }
 
     private static async Task<int> RestoreAsync(Terminal terminal, string directory, ParseResult parsed, CancellationToken cancellation)
@@ -59,8 +107,9 @@ internal static class BackupCommands
         var target = restore.Target;
         try
         {
-            await restore.RestoreAsync(directory, cancellation);
+            await ProgressDisplay.ShowAsync(terminal, "restore", report => restore.RestoreAsync(directory, report, cancellation));
             terminal.Output.MarkupLineInterpolated($"[green]restored[/] {directory} to {target}");
+            terminal.Error.MarkupLineInterpolated($"[yellow]warning:[/] {LogoutsUndone}");
             return ExitCode.Success;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Engines;
+using Holdfast.Engines.Features;
 using Holdfast.Hosting;
 using Spectre.Console;
 
@@ -54,13 +55,30 @@ internal static class ConfigCommand
     {
         var configuration = ConfigurationLoader.Load(FileOf(parsed), SettingOption.Read(parsed), needsSecrets);
         var isValid = configuration.Errors.Count == 0;
-        Print(terminal, isValid ? configuration.Warnings.Select(warning => $"warning: {warning}") : configuration.Errors);
+        Print(terminal, isValid ? FindWarnings(configuration).Select(warning => $"warning: {warning}") : configuration.Errors);
         return isValid ? configuration : null;
     }
 
     /// <summary>As <see cref="Load"/>, and also checks the access file.</summary>
     public static LoadedConfiguration? LoadToServe(Terminal terminal, ParseResult parsed) =>
         Load(terminal, parsed) is { } configuration && CheckAccessFile(terminal, configuration) ? configuration : null;
+
+    /// <summary>The loader's warnings, and those that depend on the features of the engine.</summary>
+    internal static IEnumerable<string> FindWarnings(LoadedConfiguration configuration)
+    {
+        var options = configuration.Options;
+        if (options.Backup.Path is null)
+        {
+            return configuration.Warnings;
+        }
+
+        var engine = EngineChoice.For(options, TimeProvider.System);
+        return engine.GetFeature<IBackup>() is not null
+            ? configuration.Warnings
+            : configuration.Warnings.Append(
+                $"{configuration.SourceOf("backup.path").Place}: backup.path: no backups are made, because sessions are in {engine.Name}: "
+                + $"remove it. {engine.BackupAdvice}");
+    }
 
     private static bool CheckAccessFile(Terminal terminal, LoadedConfiguration configuration)
     {

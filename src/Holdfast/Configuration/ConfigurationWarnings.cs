@@ -40,6 +40,11 @@ internal static class ConfigurationWarnings
             unused.Add(("listing.key_file", "Holdfast cannot list the keys of Kask's table on Cassandra: remove it"));
         }
 
+        if (options.Backup.Path is null)
+        {
+            unused.Add(("backup", "backup.path is not set: set it to get backups on a schedule"));
+        }
+
         if (options.Redis.ListenPort is null)
         {
             unused.Add(("redis", "redis.listen_port is not set: set it to serve Redis clients"));

@@ -13,6 +13,7 @@ internal sealed class HoldfastOptions
     /// <summary>Kask's top-level keys.</summary>
     public ServiceOptions Service { get; } = new();
     public StorageOptions Storage { get; } = new();
+    public BackupOptions Backup { get; } = new();
     public LimitsOptions Limits { get; } = new();
     public bool RequireBackend;
     public ShutdownOptions Shutdown { get; } = new();

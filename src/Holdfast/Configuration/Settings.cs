@@ -119,6 +119,12 @@ internal static class Settings
         Create("storage.embedded.max_queued_writes", Integer(1, 1_000_000),
             o => o.Storage.Embedded.MaxQueuedWrites, (o, v) => o.Storage.Embedded.MaxQueuedWrites = v,
             "Writes that may wait for the disk at one time; further ones are answered 503."),
+        Create("backup.path", OptionalText("a folder's path", text => !text.Contains('\0')).AsPath(), o => ref o.Backup.Path,
+            "The folder for [scheduled backups](backup.md#on-a-schedule) of the embedded store, created when absent. Without it, none are made."),
+        Create("backup.interval", Duration(TimeSpan.FromMinutes(1), TimeSpan.FromDays(30)), o => ref o.Backup.Interval,
+            "The time from the start of one scheduled backup to the start of the next."),
+        Create("backup.keep", Integer(1, 1_000), o => ref o.Backup.Keep,
+            "How many scheduled backups stay. Older ones are deleted after a new one is complete."),
     ];
 
     private static IEnumerable<Setting> Limits() =>

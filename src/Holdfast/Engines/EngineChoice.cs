@@ -13,7 +13,10 @@ internal static class EngineChoice
     public static IEngine For(HoldfastOptions options, TimeProvider time) =>
         options.Storage.Engine switch
         {
-            StorageEngine.Embedded => new EmbeddedEngine(options.Storage.Embedded, options.ListingKeyFile, time),
+            StorageEngine.Embedded => new EmbeddedEngine(options.Storage.Embedded, options.ListingKeyFile, time)
+            {
+                Schedule = options.Backup,
+            },
             StorageEngine.Postgres => new PostgresEngine(options.Storage.Postgres, options.ListingKeyFile, time),
             StorageEngine.Cassandra => new CassandraEngine(options, time),
             _ => throw new UnreachableException($"The engine {options.Storage.Engine} has no class."),

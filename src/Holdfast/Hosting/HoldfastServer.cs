@@ -119,6 +119,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),
             .. StoreChecks(_store, meters),
+            .. BackupLoop(),
         ];
         _background = Task.WhenAll(background.Select(loop => loops.RunAsync(loop.Name, loop.RunAsync, _stopping.Token)));
     }
@@ -207,6 +208,9 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _log.Dispose();
         await _logQueue.DisposeAsync();
     }
+
+    private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> BackupLoop() =>
+        _engine.GetFeature<IBackup>()?.ScheduleLoop is { } loop ? [("backups", loop)] : [];
 
     /// <summary>The loops that check the store with test entries.</summary>
     private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> StoreChecks(ISessionStore store, IMeterFactory meters)

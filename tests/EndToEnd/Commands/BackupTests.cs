@@ -35,6 +35,7 @@ public sealed class BackupTests : IDisposable
 
             Assert.True(exitCode == 0, error);
             Assert.Contains(_folder.Combine("copy"), output, StringComparison.Ordinal);
+            Assert.Contains("backup: 100 % of ", error, StringComparison.Ordinal);
             Assert.True(written > 0, "nothing was written while the backup ran");
 
             var again = await HoldfastProcess.RunAsync(_folder.Path, ["backup", "copy"]);
@@ -45,6 +46,7 @@ public sealed class BackupTests : IDisposable
 
         var restored = await HoldfastProcess.RunAsync(_folder.Path, ["restore", "copy", "--config", "two.yaml"]);
         Assert.True(restored.ExitCode == 0, restored.Error);
+        Assert.Matches("(?s)^restore: 0 % of .*restore: 100 % of .*logged out since this backup.*holdfast sessions end-all", restored.Error);
         var twice = await HoldfastProcess.RunAsync(_folder.Path, ["restore", "copy", "--config", "two.yaml"]);
         Assert.Equal(1, twice.ExitCode);
         Assert.Contains(_folder.Combine("two"), twice.Error, StringComparison.Ordinal);
@@ -105,6 +107,18 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(1, exitCode);
         Assert.Contains($"no Holdfast answers at {_folder.Combine("admin.sock")}", error, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_folder.Combine("copy")));
+    }
+
+    [Fact]
+    public async Task On_a_terminal_a_restore_shows_a_bar()
+    {
+        var backup = RepositoryRoot.Combine("tests", "EndToEnd", "Released", "Stores", "format-2-backup");
+        using HoldfastOnTerminal terminal = new($"restore --data '{_folder.Combine("data")}' '{backup}'", columns: 110, rows: 40);
+
+        var screen = await terminal.Process.StandardOutput.ReadToEndAsync().WithinLimitAsync();
+
+        Assert.Matches("(?s)restore of .*100%.*restored", screen);
+        Assert.DoesNotContain("restore: ", screen, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -24,8 +24,9 @@ public sealed class RunningServers : IAsyncLifetime
         await using HoldfastProcess onCluster = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true, canary);
         (string certificate, string key) = (Path.Combine(_data.FullName, "cert.pem"), Path.Combine(_data.FullName, "key.pem"));
         string thumbprint = TestCertificate.Write(certificate, key);
+        (string, string) backups = ("HOLDFAST__BACKUP__PATH", Path.Combine(_data.FullName, "backups"));
         await using HoldfastProcess embedded = await HoldfastProcess.StartAsync(
-            Path.Combine(_data.FullName, "data"), durability: "relaxed", environment: [canary, ("HOLDFAST__TLS__CERT", certificate), ("HOLDFAST__TLS__KEY", key)]);
+            Path.Combine(_data.FullName, "data"), durability: "relaxed", environment: [canary, backups, ("HOLDFAST__TLS__CERT", certificate), ("HOLDFAST__TLS__KEY", key)]);
         OnCluster = await ServeAsync(onCluster, null, "holdfast_coordinator_probe_duration_seconds_count", "holdfast_canary_duration_seconds_count");
         Embedded = await ServeAsync(
             embedded, thumbprint, "holdfast_embedded_commit_duration_seconds_count", "holdfast_embedded_sync_duration_seconds_count",

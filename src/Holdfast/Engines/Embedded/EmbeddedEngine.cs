@@ -1,12 +1,8 @@
-using System.Buffers;
 using System.Diagnostics.Metrics;
-using System.Globalization;
-using System.Text;
 using Holdfast.Configuration;
 using Holdfast.Embedded;
 using Holdfast.Embedded.Backup;
 using Holdfast.Engines.Features;
-using Holdfast.Health;
 using Holdfast.Sessions;
 
 namespace Holdfast.Engines.Embedded;
@@ -19,6 +15,10 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         IFileCheck
 {
     private EmbeddedSessionStore? _store;
+    private EmbeddedBackups? _backups;
+    private ScheduledBackups? _scheduled;
+
+    public BackupOptions Schedule { get; init; } = new();
 
     public string Name => "the embedded store";
 
@@ -27,12 +27,13 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public string Target => Path.GetFullPath(options.Path);
 
+    public Func<CancellationToken, Task>? ScheduleLoop => _scheduled is null ? null : _scheduled.RunAsync;
+
+    private EmbeddedBackups Backups => _backups ?? throw new InvalidOperationException("The store is not open.");
+
     private EmbeddedSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
 
     public string Describe() => $"{Target} (durability: {options.Durability.ToString().ToLowerInvariant()})";
-
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => this as TFeature ?? new DataFolder(options.Path) as TFeature;
 
     public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
@@ -40,7 +41,9 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         options.ListingSecret = ListingSecret.Read(listingKeyFile, options.Path);
         try
         {
-            return _store = EmbeddedSessionStore.Open(options, time, loggers.CreateLogger<EmbeddedSessionStore>(), meters);
+            _store = EmbeddedSessionStore.Open(options, time, loggers.CreateLogger<EmbeddedSessionStore>(), meters);
+            PrepareBackups(loggers.CreateLogger("Holdfast"), meters);
+            return _store;
         }
         catch (StoreOpenException failure)
         {
@@ -52,29 +55,31 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
     {
         var storage = await Store.CheckHealthAsync(cancellationToken);
         var status = EngineStatus.Of(storage);
+        if (_scheduled?.Warning is { } warning)
+        {
+            status = status with { Warnings = [warning] };
+        }
+
         if (status.Health == StatusHealth.Unavailable)
         {
             return status;
         }
 
-        var lastBackup = await ReadLastBackupAsync(cancellationToken);
+        var lastBackup = await Backups.ReadLastAsync(cancellationToken);
         return status with { Disk = new(Store.FreeBytes, Store.SizeBytes, lastBackup, storage.IsHealthy) };
     }
 
-    public async Task BackUpAsync(string directory, CancellationToken cancellationToken)
-    {
-        await Store.BackupAsync(directory, new Progress<BackupProgress>(), cancellationToken);
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => this as TFeature ?? new DataFolder(options.Path) as TFeature;
 
-        // Only the status reads this entry, so a failed write does not fail the backup.
-        var now = Encoding.UTF8.GetBytes(time.GetUtcNow().ToString("O", CultureInfo.InvariantCulture));
-        _ = await Store.SetAsync(InternalKeys.LastBackup, new ReadOnlySequence<byte>(now), default, CancellationToken.None);
-    }
+    public Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken) =>
+        Backups.TryBackUpAsync(directory, report, cancellationToken);
 
-    public async Task RestoreAsync(string directory, CancellationToken cancellationToken)
+    public async Task RestoreAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken)
     {
         try
         {
-            await StoreBackup.RestoreAsync(directory, options, cancellationToken);
+            await StoreBackup.RestoreAsync(directory, options, new ProgressRelay(report), cancellationToken);
         }
         catch (StoreOpenException failure)
         {
@@ -88,13 +93,38 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         List<string> errors = File.Exists(options.Path)
             ? [$"{configuration.SourceOf(Setting).Place}: {Setting}: this is a file: name a folder"]
             : [];
+        if (FindScheduleProblem() is { } problem)
+        {
+            errors.Add($"{configuration.SourceOf("backup.path").Place}: backup.path: {problem}");
+        }
+
         return [.. errors, .. ListingSecret.Check(configuration, options.Path)];
     }
 
-    private async Task<DateTimeOffset?> ReadLastBackupAsync(CancellationToken cancellationToken)
+    private string? FindScheduleProblem()
     {
-        using var value = (await Store.GetAsync(InternalKeys.LastBackup, cancellationToken)).Value;
-        var text = value is null ? null : Encoding.UTF8.GetString(value.Copy());
-        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var backup) ? backup : null;
+        if (Schedule.Path is not { } path)
+        {
+            return null;
+        }
+
+        if (File.Exists(path))
+        {
+            return "this is a file: name a folder";
+        }
+
+        var isInside = $"{Path.GetFullPath(path)}/".StartsWith($"{Target.TrimEnd('/')}/", StringComparison.Ordinal);
+        return isInside ? "this lies in the data folder: name a folder outside it" : null;
+    }
+
+    private void PrepareBackups(ILogger logger, IMeterFactory meters)
+    {
+        _backups = new(Store, time, logger);
+        if (Schedule.Path is { } path)
+        {
+            BackupSeries series = new(Path.GetFullPath(path), RealPath.Of(options.Path));
+            _scheduled = new(new(Schedule.Interval, Schedule.Keep), series, _backups.BackUpInTurnAsync, time, logger);
+            _scheduled.RegisterMetrics(meters);
+        }
     }
 }

@@ -1,9 +1,14 @@
 namespace Holdfast.Engines.Features;
 
-/// <summary>The engine copies its open store to a folder while it serves: <c>holdfast backup</c>.</summary>
+/// <summary>The engine copies its open store to a folder while it serves: <c>holdfast backup</c> and <c>backup.path</c>.</summary>
 internal interface IBackup
 {
+    /// <summary>Makes the scheduled backups until the token is cancelled; null without a schedule. The store must be open.</summary>
+    Func<CancellationToken, Task>? ScheduleLoop { get; }
+
+    /// <summary>Returns false if another backup is running, also a scheduled one.</summary>
     /// <param name="directory">An absolute path that is absent or empty.</param>
+    /// <param name="report">Must not block.</param>
     /// <exception cref="IOException">The message explains the cause to an operator.</exception>
-    Task BackUpAsync(string directory, CancellationToken cancellationToken);
+    Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken);
 }

@@ -7,5 +7,5 @@ internal interface IRestore
     string Target { get; }
 
     /// <exception cref="IOException">The message explains the cause to an operator.</exception>
-    Task RestoreAsync(string directory, CancellationToken cancellationToken);
+    Task RestoreAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken);
 }

@@ -5,6 +5,7 @@ using Holdfast.Admin;
 using Holdfast.Commands;
 using Holdfast.Configuration;
 using Holdfast.Engines;
+using Holdfast.Engines.Features;
 using Holdfast.Hosting;
 using Xunit;
 
@@ -43,9 +44,25 @@ public sealed class BackupEndpointTests : IAsyncLifetime
         using var answer = await AskAsync(_folder.Combine("copy"));
 
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+        Assert.Equal("application/json", answer.Content.Headers.ContentType!.MediaType);
         Assert.Equal(_folder.Combine("copy"), (string?)JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["directory"]);
         Assert.True(File.Exists(_folder.Combine("copy/BACKUP")));
         Assert.NotEmpty(Directory.GetFiles(_folder.Combine("copy")));
+    }
+
+    [Fact]
+    public async Task A_client_that_asks_for_progress_gets_it_up_to_the_last_byte()
+    {
+        List<CopyProgress> reports = [];
+        AdminListener listener = new(null, _folder.Combine("admin.sock"));
+
+        await BackupCommands.RequestAsync(listener, _folder.Combine("copy"), reports.Add, CancellationToken.None);
+
+        var bytes = new DirectoryInfo(_folder.Combine("copy")).GetFiles().Where(file => file.Name != "BACKUP").Sum(file => file.Length);
+        Assert.Equal(new CopyProgress(bytes, bytes), reports[^1]);
+        var refused = await Assert.ThrowsAsync<AdminRequestException>(
+            () => BackupCommands.RequestAsync(listener, _folder.Combine("copy"), reports.Add, CancellationToken.None));
+        Assert.Contains("(422)", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -13,9 +13,9 @@ public sealed class ReferencePageTests
     [
         ("Kask's keys", (setting, section) => setting.IsKaskKey && section != "cassandra"),
         ("Access", (setting, section) => !setting.IsKaskKey && section is "tls" or "access"),
-        ("Storage", (_, section) => section == "storage"),
+        ("Storage", (_, section) => section is "storage" or "backup"),
         ("Limits", (_, section) => section == "limits"),
-        ("Running it", (setting, section) => !setting.IsKaskKey && section is not ("tls" or "access" or "storage" or "limits" or "postgres" or "cassandra" or "health")),
+        ("Running it", (setting, section) => !setting.IsKaskKey && section is not ("tls" or "access" or "storage" or "backup" or "limits" or "postgres" or "cassandra" or "health")),
         ("PostgreSQL", (_, section) => section == "postgres"),
         ("Cassandra, as Kask has it", (setting, section) => setting.IsKaskKey && section == "cassandra"),
         ("Cassandra, beyond Kask", (setting, section) => !setting.IsKaskKey && section is "cassandra" or "health"),

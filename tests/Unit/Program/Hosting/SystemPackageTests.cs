@@ -49,6 +49,22 @@ public sealed class SystemPackageTests : IDisposable
         Assert.Contains("StartLimitIntervalSec=0", unit);
     }
 
+    /// <summary>With <c>ProtectSystem=strict</c> and a dynamic user, the service can write only the folders that systemd makes for it.</summary>
+    [Theory]
+    [InlineData("docs/backup.md")]
+    [InlineData("ops/holdfast.yaml")]
+    public void The_unit_can_write_the_suggested_folder_for_scheduled_backups(string file)
+    {
+        var state = File.ReadLines(RepositoryRoot.Combine("ops", "systemd", "holdfast.service"))
+            .Single(line => line.StartsWith("StateDirectory=", StringComparison.Ordinal))
+            .Split('=')[1];
+        var suggested = File.ReadLines(RepositoryRoot.Combine(file))
+            .SkipWhile(line => line.TrimStart('#') != "backup:")
+            .ElementAt(1);
+
+        Assert.Matches($"^#?  path: /var/lib/{state}/(?!data)[a-z]+$", suggested);
+    }
+
     private void Install(string state, params string[] files)
     {
         foreach (var file in files.Select(file => $"{state}/{file}").Append("etc/holdfast/access"))

@@ -1,0 +1,10 @@
+namespace Holdfast.Configuration;
+
+/// <summary>Backups on a schedule.</summary>
+internal sealed class BackupOptions
+{
+    /// <summary>Null for no schedule.</summary>
+    public string? Path;
+    public TimeSpan Interval = TimeSpan.FromDays(1);
+    public int Keep = 7;
+}

@@ -1,0 +1,72 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using Holdfast.Embedded;
+using Holdfast.Engines.Features;
+using Holdfast.Health;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Engines.Embedded;
+
+/// <summary>Backs the open store up, one backup at a time, and remembers the time of the last one.</summary>
+internal sealed class EmbeddedBackups(EmbeddedSessionStore store, TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan s_turnInterval = TimeSpan.FromSeconds(1);
+
+    private int _running;
+
+    /// <inheritdoc cref="IBackup.TryBackUpAsync"/>
+    public async Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryCopyAsync(directory, report, cancellationToken);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            logger.BackupFailed(directory, failure.Message);
+            throw;
+        }
+    }
+
+    /// <summary>Waits until no other backup is running, and makes one. The caller reports a failure.</summary>
+    public async Task BackUpInTurnAsync(string directory, CancellationToken cancellationToken)
+    {
+        while (!await TryCopyAsync(directory, _ => { }, cancellationToken))
+        {
+            await Task.Delay(s_turnInterval, time, cancellationToken);
+        }
+    }
+
+    public async Task<DateTimeOffset?> ReadLastAsync(CancellationToken cancellationToken)
+    {
+        using var value = (await store.GetAsync(InternalKeys.LastBackup, cancellationToken)).Value;
+        var text = value is null ? null : Encoding.UTF8.GetString(value.Copy());
+        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var backup) ? backup : null;
+    }
+
+    private async Task<bool> TryCopyAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _running, 1) != 0)
+        {
+            return false;
+        }
+
+        try
+        {
+            await store.BackupAsync(directory, new ProgressRelay(report), cancellationToken);
+
+            // Only the status reads this entry, so a failed write does not fail the backup.
+            var now = Encoding.UTF8.GetBytes(time.GetUtcNow().ToString("O", CultureInfo.InvariantCulture));
+            _ = await store.SetAsync(InternalKeys.LastBackup, new ReadOnlySequence<byte>(now), default, CancellationToken.None);
+
+            // A write completes on the store's writer thread. All writes would wait while the caller deletes old backups there.
+            await Task.Yield();
+            return true;
+        }
+        finally
+        {
+            Volatile.Write(ref _running, 0);
+        }
+    }
+}
