@@ -113,6 +113,11 @@ internal static class ConfigurationRules
             yield return ([path], "once a second at most: give 1s or more, or 0s for never");
         }
 
+        foreach (var error in options.FinalLogout.Check())
+        {
+            yield return error;
+        }
+
         bool IsSet(string path) => Settings.ByPath[path].Show(options) is not null || unread.Contains(path);
     }
 

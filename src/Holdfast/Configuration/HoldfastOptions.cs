@@ -23,6 +23,7 @@ internal sealed class HoldfastOptions
     public TelemetryOptions Telemetry { get; } = new();
     public AdminOptions Admin { get; } = new();
     public RedisOptions Redis { get; } = new();
+    public FinalLogoutOptions FinalLogout { get; } = new();
 
     /// <summary>Null to let everybody use the sessions.</summary>
     public string? AccessFile;

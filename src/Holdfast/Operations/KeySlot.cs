@@ -21,6 +21,9 @@ internal sealed class KeySlot(SessionKey key)
 
     public ChangeKind Change { get; set; } = ChangeKind.Check;
 
+    /// <summary>All that the commands so far have asked.</summary>
+    public Intent Intent { get; set; }
+
     /// <summary>Whether the store still has what it had.</summary>
     public bool IsSameAs(Entry? now) => (now?.Version, now?.EndsAtMs) == (Basis?.Version, Basis?.EndsAtMs);
 

@@ -42,6 +42,8 @@ internal sealed class SessionService(
     /// <summary>Null for a store that cannot count its keys.</summary>
     public KeyspaceCounts? Keyspace { get; } = store.GetFeature<IKeyListing>() is { } listing ? new(listing, time) : null;
 
+    public FinalLogouts Logouts { get; } = new(options.FinalLogout, store, meters, time, logger);
+
     public KeyTurns Turns { get; } = new();
 
     public Watches Watches { get; } = new();
@@ -90,14 +92,15 @@ internal sealed class SessionService(
             {
                 Value = value,
                 EndsAtMs = (life ?? options.Service.DefaultTtl).EndFrom(store.NowMs),
-            }
+            },
+            condition == Condition.Absent ? Intent.Create : Intent.None
         );
 
     /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if the condition does not hold.</returns>
     public ValueTask<Outcome> DeleteAsync(SessionKey key, Condition condition) =>
         condition == Condition.Absent
             ? ConfirmAbsenceAsync(key)
-            : CommitInTurnAsync(new Change(ChangeKind.Delete, key, condition));
+            : CommitInTurnAsync(new Change(ChangeKind.Delete, key, condition), Intent.LogOut);
 
     /// <summary>
     /// Gives a new life to an entry that is being served, unless its value has been replaced since. There is no outcome: a failed renewal
@@ -120,15 +123,18 @@ internal sealed class SessionService(
                 )
                 .AsTask();
 
+    /// <param name="marks">What <see cref="FinalLogouts.Plan"/> has made of the changes.</param>
     /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if a condition does not hold.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Outcome> CommitAsync(Change[] changes)
+    public async ValueTask<Outcome> CommitAsync(Change[] changes, List<Mark>? marks = null)
     {
         var writes = Array.Exists(changes, change => change.Kind is ChangeKind.Put or ChangeKind.Renew);
         var operation = writes ? StoreOperation.Write : StoreOperation.Delete;
         try
         {
-            var committed = await store.CommitAsync(changes, CancellationToken.None);
+            var committed = await (
+                marks is null ? store.CommitAsync(changes, CancellationToken.None) : Logouts.CommitAsync(changes, marks)
+            );
             if (committed.Status == StoreStatus.Ok)
             {
                 Watches.NoteWritten(changes);
@@ -142,14 +148,16 @@ internal sealed class SessionService(
         }
     }
 
-    private ValueTask<Outcome> CommitInTurnAsync(in Change change)
+    private ValueTask<Outcome> CommitInTurnAsync(in Change change, Intent intent)
     {
-        return Turns.IsTaken(change.Key) ? WaitAndCommitAsync(change) : CommitAsync([change]);
+        List<Mark>? marks = null;
+        Logouts.Plan(change, 0, intent, ref marks);
+        return Turns.IsTaken(change.Key) ? WaitAndCommitAsync(change, marks) : CommitAsync([change], marks);
 
-        async ValueTask<Outcome> WaitAndCommitAsync(Change change)
+        async ValueTask<Outcome> WaitAndCommitAsync(Change change, List<Mark>? marks)
         {
             using var turn = await Turns.TakeAsync([change.Key]);
-            return await CommitAsync([change]);
+            return await CommitAsync([change], marks);
         }
     }
 

@@ -90,7 +90,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
 
     /// <summary>Replaces what the key has. An end in the past deletes it.</summary>
     /// <param name="bytes">Must not change until the transaction is disposed.</param>
-    public void Put(SessionKey key, EntryKind kind, ReadOnlyMemory<byte> bytes, long endsAtMs)
+    public void Put(SessionKey key, EntryKind kind, ReadOnlyMemory<byte> bytes, long endsAtMs, Intent intent = Intent.None)
     {
         if (service.Limits.KeyBytes.Refuses(Databases.NameOf(key).Length))
         {
@@ -99,7 +99,9 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
 
         CheckValueSize(bytes.Length);
         Done |= Operation.Write;
-        Change(SlotOf(key), IsOver(endsAtMs) ? null : new Item(kind, bytes, endsAtMs), ChangeKind.Put);
+        var slot = SlotOf(key);
+        slot.Intent |= intent;
+        Change(slot, IsOver(endsAtMs) ? null : new Item(kind, bytes, endsAtMs), ChangeKind.Put);
     }
 
     /// <summary>Gives another end to an entry that <see cref="ReadAsync"/> has found. An end in the past deletes it.</summary>
@@ -135,6 +137,32 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
         Done |= Operation.Delete;
         Change(SlotOf(key), null, ChangeKind.Delete);
         return true;
+    }
+
+    /// <summary>As <see cref="DeleteAsync"/>, for a client that asks for the delete of this very key.</summary>
+    /// <remarks>A missing key gets its mark too, because the first write of a session can be the slow one.</remarks>
+    public ValueTask<bool> LogOutAsync(SessionKey key)
+    {
+        if (service.Logouts.Covers(key) && !IsTooLong(key))
+        {
+            SlotOf(key).Intent |= Intent.LogOut;
+            _needsCommit = true;
+        }
+
+        return DeleteAsync(key);
+    }
+
+    /// <summary>Whether a write of the key would be dropped. A write with <see cref="Intent.MoveTo"/> demands that it still is not.</summary>
+    public async ValueTask<bool> IsLoggedOutAsync(SessionKey key)
+    {
+        if (!service.Logouts.Covers(key) || (_slots.TryGetValue(key, out var slot) && (slot.Intent & Intent.Create) != 0))
+        {
+            return false;
+        }
+
+        var mark = Found(await service.ReadAsync(FinalLogouts.MarkOf(key), CancellationToken.None));
+        mark?.Value.Dispose();
+        return mark is not null;
     }
 
     public void Flush(int database)
@@ -270,6 +298,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
             }
         }
 
+        List<Mark>? marks = null;
         foreach (var slot in _slots.Values)
         {
             if (!hasTurn && service.Turns.IsTaken(slot.Key))
@@ -277,10 +306,12 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
                 return false;
             }
 
-            changes[count++] = slot.ToChange(isPlain);
+            changes[count] = slot.ToChange(isPlain);
+            service.Logouts.Plan(changes[count], count, slot.Intent, ref marks);
+            count++;
         }
 
-        var outcome = await service.CommitAsync(changes);
+        var outcome = await service.CommitAsync(changes, marks);
         if (outcome is Outcome.Missing or Outcome.Exists)
         {
             return false;

@@ -25,12 +25,17 @@ internal sealed class ExampleApplication : IDisposable
         return await application.StartAsync("php", ["-c", "php.ini", "-S", application.Address.Authority, "index.php"]);
     }
 
-    public static async Task<ExampleApplication> StartExpressAsync(Uri store)
+    public static Task<ExampleApplication> StartExpressAsync(Uri store) => StartExpressWithAsync(store, "");
+
+    /// <param name="store">The store's address.</param>
+    /// <param name="moreCode">Is appended to app.js.</param>
+    public static async Task<ExampleApplication> StartExpressWithAsync(Uri store, string moreCode)
     {
         await ForeignProgram.RequireAsync("node", "-e", "if (parseInt(process.versions.node) < 20) throw 'needs Node.js 20 or later'");
         string example = RepositoryRoot.Combine("examples", "express");
         await ForeignProgram.RequireNodePackagesAsync(example);
         ExampleApplication application = new("express", store);
+        await File.AppendAllTextAsync(application._folder.Combine("app.js"), moreCode);
         Directory.CreateSymbolicLink(application._folder.Combine("node_modules"), Path.Combine(example, "node_modules"));
         return await application.StartAsync("node", ["app.js"], ("PORT", $"{application.Address.Port}"));
     }

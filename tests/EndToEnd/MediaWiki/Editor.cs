@@ -46,6 +46,15 @@ internal sealed class Editor : IDisposable
         _token = await TokenAsync("csrf");
     }
 
+    public async Task LogOutAsync()
+    {
+        using JsonDocument answer = await PostAsync(new() { ["action"] = "logout", ["token"] = _token });
+        if (answer.RootElement.TryGetProperty("error", out JsonElement error))
+        {
+            throw new InvalidOperationException($"{Name} cannot log out: {error}");
+        }
+    }
+
     /// <summary>One visit: a login, and one edit where it went well.</summary>
     public async Task<EditOutcome> LogInAndEditAsync(int number)
     {

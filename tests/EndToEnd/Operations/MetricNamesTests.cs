@@ -72,7 +72,7 @@ internal static class MetricsPage
     [
         ("Requests and the objective", name => name.StartsWith("http_", StringComparison.Ordinal) || name.Contains("_slo_", StringComparison.Ordinal)
             || name.Contains("_storage_", StringComparison.Ordinal) || name.Contains("_limit_", StringComparison.Ordinal)
-            || name.Contains("_redis_", StringComparison.Ordinal) || name == "holdfast_refusals_total"),
+            || name.Contains("_redis_", StringComparison.Ordinal) || name is "holdfast_refusals_total" or "holdfast_logout_dropped_writes_total"),
         ("Coordinators", name => name.StartsWith("holdfast_coordinator_", StringComparison.Ordinal)),
         ("Requests to the cluster", name => name.StartsWith("holdfast_cql_", StringComparison.Ordinal) || name.StartsWith("holdfast_deletes_", StringComparison.Ordinal)
             || name.StartsWith("db_client_", StringComparison.Ordinal)),

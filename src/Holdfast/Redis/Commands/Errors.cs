@@ -16,6 +16,13 @@ internal static class Errors
 
     public static CommandException NoSuchKey() => new("ERR no such key");
 
+    public static CommandException LoggedOut()
+    {
+        const string Cause = "the new name of a key was deleted within sessions.final_logout";
+        const string Remedy = "Use another name, or remove its prefix from sessions.final_logout_prefixes.";
+        return new($"ERR {Cause}. {Remedy}", refusal: new(RefusalKind.Limit, Cause, Remedy));
+    }
+
     /// <param name="subcommand">In small letters, for a command that has such.</param>
     public static CommandException WrongArity(Command command, string? subcommand = null) =>
         new(

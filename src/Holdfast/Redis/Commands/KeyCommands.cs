@@ -15,8 +15,8 @@ internal static class KeyCommands
         new("EXISTS", -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync), Traits.Plain),
         new("TOUCH", -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync)),
         new("TYPE", 2, Keys.First, Operation.Read, TypeAsync),
-        new("DEL", -2, Keys.All, Operation.Delete, call => CountAsync(call, call.Transaction.DeleteAsync), Traits.Plain),
-        new("UNLINK", -2, Keys.All, Operation.Delete, call => CountAsync(call, call.Transaction.DeleteAsync), Traits.Plain),
+        new("DEL", -2, Keys.All, Operation.Delete, call => CountAsync(call, call.Transaction.LogOutAsync), Traits.Plain),
+        new("UNLINK", -2, Keys.All, Operation.Delete, call => CountAsync(call, call.Transaction.LogOutAsync), Traits.Plain),
         new("RENAME", 3, Keys.FirstTwo, Move, RenameAsync),
         new("RENAMENX", 3, Keys.FirstTwo, Move, async call => Reply.Integer(await MoveAsync(call, replaces: false))),
         new("COPY", -3, Keys.FirstTwo, Operation.Read | Operation.Write, CopyAsync),
@@ -57,7 +57,17 @@ internal static class KeyCommands
     {
         var (from, to) = (call.Key, call.KeyAt(1));
         var item = await call.Transaction.ReadAsync(from) ?? throw Errors.NoSuchKey();
-        return from != to && await TryPutAsync(call, to, item, replaces) && await call.Transaction.DeleteAsync(from);
+        if (from == to)
+        {
+            return false;
+        }
+
+        if (await call.Transaction.IsLoggedOutAsync(to))
+        {
+            throw Errors.LoggedOut();
+        }
+
+        return await TryPutAsync(call, to, item, replaces, Intent.MoveTo) && await call.Transaction.LogOutAsync(from);
     }
 
     private static async ValueTask<Reply> CopyAsync(Call call)
@@ -83,18 +93,18 @@ internal static class KeyCommands
         }
 
         return Reply.Integer(
-            await call.Transaction.ReadAsync(call.Key) is { } item && await TryPutAsync(call, to, item, replaces)
+            await call.Transaction.ReadAsync(call.Key) is { } item && await TryPutAsync(call, to, item, replaces, Intent.None)
         );
     }
 
-    private static async ValueTask<bool> TryPutAsync(Call call, SessionKey key, Item item, bool replaces)
+    private static async ValueTask<bool> TryPutAsync(Call call, SessionKey key, Item item, bool replaces, Intent intent)
     {
         if (!replaces && await call.Transaction.ExistsAsync(key))
         {
             return false;
         }
 
-        call.Transaction.Put(key, item.Kind, item.Bytes, item.EndsAtMs);
+        call.Transaction.Put(key, item.Kind, item.Bytes, item.EndsAtMs, intent);
         return true;
     }
 }

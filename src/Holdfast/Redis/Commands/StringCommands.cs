@@ -26,7 +26,7 @@ internal static class StringCommands
         new("SETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Seconds), Traits.Plain),
         new("PSETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Millis), Traits.Plain),
         new("GETSET", 3, Keys.First, ReadAndWrite, call => SetAsync(call, new StringOptions { ReturnsOld = true })),
-        new("MSET", -3, Keys.Pairs, Operation.Write, SetAll),
+        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, Intent.None)),
         new("MSETNX", -3, Keys.Pairs, Operation.Write, SetAllIfAbsentAsync),
         new("APPEND", 3, Keys.First, Operation.Write, AppendAsync),
         new("SETRANGE", 4, Keys.First, Operation.Write, SetRangeAsync),
@@ -50,7 +50,7 @@ internal static class StringCommands
     private static async ValueTask<Reply> GetDelAsync(Call call)
     {
         var value = await GetAsync(call);
-        await call.Transaction.DeleteAsync(call.Key);
+        await call.Transaction.LogOutAsync(call.Key);
         return value;
     }
 
@@ -114,7 +114,8 @@ internal static class StringCommands
                 key,
                 EntryKind.Bytes,
                 call.Arguments[2],
-                end ?? (options.KeepsEnd ? old?.EndsAtMs : null) ?? Lives.DefaultEnd(call)
+                end ?? (options.KeepsEnd ? old?.EndsAtMs : null) ?? Lives.DefaultEnd(call),
+                options.IfAbsent ? Intent.Create : Intent.None
             );
         }
 
@@ -132,12 +133,12 @@ internal static class StringCommands
         return Reply.Ok;
     }
 
-    private static Reply SetAll(Call call)
+    private static Reply SetAll(Call call, Intent intent)
     {
         CheckPairs(call);
         for (var key = 0; key < call.KeyCount; key++)
         {
-            call.Transaction.Put(call.KeyAt(key), EntryKind.Bytes, call.Arguments[2 + (2 * key)], Lives.DefaultEnd(call));
+            call.Transaction.Put(call.KeyAt(key), EntryKind.Bytes, call.Arguments[2 + (2 * key)], Lives.DefaultEnd(call), intent);
         }
 
         return Reply.Ok;
@@ -154,7 +155,7 @@ internal static class StringCommands
             }
         }
 
-        SetAll(call);
+        SetAll(call, Intent.Create);
         return Reply.Integer(1);
     }
 
