@@ -31,6 +31,7 @@ if django.VERSION < (4,):  # has no RedisCache; install django-redis
 
 settings.configure(
     SESSION_ENGINE=SESSION_ENGINE,
+    SESSION_CACHE_ALIAS=SESSION_CACHE_ALIAS,
     CACHES=CACHES,
     MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware"],
     ROOT_URLCONF=__name__,
