@@ -35,11 +35,6 @@ internal sealed class TableTruncation(CassandraSessionStore store, string cql, T
 
         CqlResult result = await truncating;
         result.Rows?.Dispose();
-        if (result.Outcome == CqlOutcome.Refused)
-        {
-            return WriteResult.Unavailable($"Cassandra refused TRUNCATE, and no session was ended: {result.Reason}");
-        }
-
         if (result.Reason?.Contains(NodeIsDown, StringComparison.Ordinal) is true)
         {
             return WriteResult.Unavailable(
@@ -48,6 +43,7 @@ internal sealed class TableTruncation(CassandraSessionStore store, string cql, T
             );
         }
 
+        // After any other error, some nodes may have emptied their tables.
         if (await MarkAsync() is { Status: not StoreStatus.Ok } unmarked)
         {
             logger.TruncationNotMarked(unmarked.Reason);
@@ -57,7 +53,7 @@ internal sealed class TableTruncation(CassandraSessionStore store, string cql, T
             ? WriteResult.Ok
             : WriteResult.Unavailable(
                 $"Cassandra did not confirm TRUNCATE ({result.Reason}), so sessions may be left. "
-                    + "Check that every node of every data centre is up"
+                    + "Check the nodes of every data centre and the right MODIFY"
             );
     }
 

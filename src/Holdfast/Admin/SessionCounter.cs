@@ -7,9 +7,13 @@ namespace Holdfast.Admin;
 /// <summary>Sums up the databases for operators. <see cref="KeyspaceCounts"/> decides how often the store is walked. Thread-safe.</summary>
 internal sealed class SessionCounter(SessionService service)
 {
-    private const string NoCountOnPlainStore =
-        "Cassandra would have to read the whole table, and its own estimate includes expired and deleted sessions. "
-        + "'nodetool tablestats' shows the space of the table.";
+    /// <summary>The status shows the summary all the time, so it is short.</summary>
+    private static readonly SessionCount s_onPlainStore = new("Not counted on Cassandra. 'holdfast sessions count' says why.")
+    {
+        Problem =
+            "Cassandra would have to read the whole table, and its own estimate includes expired and deleted sessions. "
+            + "'nodetool tablestats' shows the space of the table.",
+    };
 
     /// <summary>The status and the metrics are needed most while the storage hangs.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
@@ -85,7 +89,7 @@ internal sealed class SessionCounter(SessionService service)
     {
         if (service.Keyspace is not { } keyspace)
         {
-            return SessionCount.Unknown(service.Store.IsPlain ? NoCountOnPlainStore : "this storage cannot count its sessions.");
+            return service.Store.IsPlain ? s_onPlainStore : SessionCount.Unknown("this storage cannot count its sessions.");
         }
 
         List<DatabaseCount> databases = [];

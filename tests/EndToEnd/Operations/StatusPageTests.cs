@@ -22,7 +22,7 @@ public sealed class StatusPageTests
 
         await cluster.BeginAsync(FaultPlan.Of(new PlannedFault(TimeSpan.Zero, "rejoin-blind", "eqiad-2", "down=1s", "stuck=true")));
         await UntilShownAsync(holdfast, $"no host may go down: {cluster.AddressOf("eqiad-2").Split(':')[0]} is out of service", "Ejected: cannot reach a quorum", "Z: cannot reach a quorum",
-            @"gets no requests: it failed \d+ (test reads|requests) that [\d.:]+ could serve", "Not counted: Cassandra");
+            @"gets no requests: it failed \d+ (test reads|requests) that [\d.:]+ could serve", "Not counted on Cassandra");
     }
 
     [Fact]

@@ -65,6 +65,17 @@ public sealed class TruncationTests
         Assert.Equal(0, sentinels.Read()[Lost]);
     }
 
+    [Fact]
+    public void After_another_error_of_Cassandra_it_does_not_claim_that_nothing_has_changed()
+    {
+        using WatchedSite site = new(24);
+        site.Lab.Fault("failing", "all", "kind=truncate-error");
+
+        WriteResult result = site.Await(new ValueTask<WriteResult>(site.Stores[0].TruncateAsync()));
+
+        Assert.Matches("Truncate timed out.*sessions may be left", result.Reason);
+    }
+
     private static void LogIn(WatchedSite site)
     {
         ValueTask<WriteResult> write = site.Stores[0]

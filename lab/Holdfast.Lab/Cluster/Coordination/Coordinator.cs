@@ -172,7 +172,7 @@ internal sealed class Coordinator : ReadOperation.IAsker
         var alive = all.Count(process.Gossiper.IsAlive);
         if (alive < all.Count)
         {
-            answer(new Unavailable(ConsistencyLevel.All, all.Count, alive));
+            answer(new TruncateFailed($"Error during truncate: {new Unavailable(ConsistencyLevel.All, all.Count, alive).Message}"));
             return;
         }
 

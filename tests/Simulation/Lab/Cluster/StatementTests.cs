@@ -62,8 +62,8 @@ public sealed class StatementTests
         lab.Cluster.Fault("stop", 2);
         lab.Cluster.Run(1);
         var refused = lab.Ask(lab.Client.Query("TRUNCATE s.t"), FrameLab.Error);
-        Assert.Equal((0x1000, "Cannot achieve consistency level ALL"), (refused.Code, refused.Message));
-        Assert.Equal("0005" + "00000003" + "00000002", FrameLab.FieldsOf(refused));
+        Assert.Equal((0x1003, "Error during truncate: Cannot achieve consistency level ALL"), (refused.Code, refused.Message));
+        Assert.Equal("", FrameLab.FieldsOf(refused));
         Assert.Equal(3, Holders());
     }
 
