@@ -12,7 +12,7 @@ namespace Holdfast.Cassandra;
 /// Sessions in a Cassandra cluster, with Kask's table and statements, so that Kask can run beside Holdfast. The client handles failures of single
 /// coordinators. If the cluster cannot serve a request, that is a result.
 /// </summary>
-public sealed class CassandraSessionStore : ISessionStore, ITruncation
+public sealed class CassandraSessionStore : ISessionStore, ITruncation, IBackdatedWrites
 {
     private readonly SessionStatements _statements;
     private readonly CassandraStoreOptions _options;
@@ -78,14 +78,14 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
         ToReadResultAsync(Cluster.ExecuteAsync(_statements.Get, new SessionValues(key), null, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
-    public async ValueTask<WriteResult> SetAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken)
-    {
-        _watch.LongestTtl.Note(ttl);
-        SessionValues values = new(key, value, ttl);
-        return ToWriteResult(
-            await Cluster.ExecuteAsync(_statements.Set, values, Cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false), cancellationToken);
-    }
+    public ValueTask<WriteResult> SetAsync(
+        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
+        SetAtAsync(key, value, ttl, Cluster.NextTimestamp(), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> SetAsOfAsync(
+        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, long writtenAtMs, CancellationToken cancellationToken) =>
+        SetAtAsync(key, value, ttl, writtenAtMs * TimeSpan.MicrosecondsPerMillisecond, cancellationToken);
 
     /// <summary>As <see cref="GetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
     public ValueTask<ReadResult> GetAtQuorumAsync(SessionKey key, CancellationToken cancellationToken) =>
@@ -209,6 +209,14 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
         CqlOutcome.Refused => $"refused by Cassandra: {result.Reason}",
         _ => result.Reason ?? result.Outcome.ToString(),
     };
+
+    private async ValueTask<WriteResult> SetAtAsync(
+        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, long timestamp, CancellationToken cancellationToken)
+    {
+        _watch.LongestTtl.Note(ttl);
+        SessionValues values = new(key, value, ttl);
+        return ToWriteResult(await Cluster.ExecuteAsync(_statements.Set, values, timestamp, cancellationToken).ConfigureAwait(false), cancellationToken);
+    }
 
     private ConditionalWrites WithOneDeadline()
     {

@@ -6,10 +6,11 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Embedded;
 
-/// <summary>Counts and lists by walking over the headers of a database. One walk runs at a time, so that walks cannot crowd out reads.</summary>
+/// <summary>Counts, lists and exports by walking over the headers of a database. One walk runs at a time, so that walks cannot crowd out reads.</summary>
 /// <param name="secret">Empty if no ids are stored.</param>
 internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals, ReadOnlyMemory<byte> secret, TimeProvider time)
-    : IKeyListing
+    : IKeyListing,
+        ISealedExport
 {
     private readonly TaskScheduler _oneAtATime = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
@@ -22,6 +23,9 @@ internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals,
 
     public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
         RunAsync(() => List(new KeyRange(database), cursor, count), cancellationToken);
+
+    public ValueTask<SealedPage> ExportAsync(int database, long cursor, CancellationToken cancellationToken) =>
+        RunAsync(() => Export(new KeyRange(database), cursor), cancellationToken);
 
     private ValueTask<T> RunAsync<T>(Func<T> walk, CancellationToken cancellationToken) =>
         new(Task.Factory.StartNew(walk, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _oneAtATime));
@@ -74,6 +78,16 @@ internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals,
             return true;
         });
         return new KeyPage(result, keys, next, unlisted);
+    }
+
+    private SealedPage Export(KeyRange range, long cursor)
+    {
+        SealedPageBuilder page = new();
+        return page.ToPage(
+            Walk(range, cursor, (storedKey, entry, state) =>
+                page.TryAdd(range.PositionOf(storedKey), storedKey[range.PrefixBytes..], state.EndsAtMs, entry)
+            )
+        );
     }
 
     /// <summary>Visits the live entries from a position on, until the visitor returns false.</summary>

@@ -9,10 +9,12 @@ using static Holdfast.Postgres.Connecting.Commands;
 
 namespace Holdfast.Postgres;
 
-/// <summary>Counts and lists by walking the primary key, in which the entries of a database lie together.</summary>
+/// <summary>Counts, lists and exports by walking the primary key, in which the entries of a database lie together.</summary>
 /// <param name="ids">Null if no ids are stored.</param>
 /// <param name="nowMs">The time by which entries end.</param>
-internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs) : IKeyListing
+internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs)
+    : IKeyListing,
+        ISealedExport
 {
     /// <summary>So many rows are read beyond a page, to find where its last position ends.</summary>
     private const int SpareRows = 8;
@@ -33,6 +35,8 @@ internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores
           ELSE get_byte(substring(entry FOR 12), 10) + 256 * get_byte(substring(entry FOR 12), 11) END)
         {LiveRows}
         """;
+
+    private const string ExportSql = $"SELECT key, ends_at_ms, entry {LiveRows}";
 
     public bool CanList => ids is not null;
 
@@ -93,6 +97,26 @@ internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores
             }
 
             page = new KeyPage(WriteResult.Ok, keys, next, unlisted);
+        }
+    }
+
+    public async ValueTask<SealedPage> ExportAsync(int database, long cursor, CancellationToken cancellationToken)
+    {
+        const int Rows = SealedPageBuilder.MostEntries + SpareRows;
+        SealedPageBuilder page = new();
+        WriteResult result = await QueryAsync(ExportSql, database, cursor, Rows, ReadAsync, cancellationToken)
+            .ConfigureAwait(false);
+        return page.ToPage(result);
+
+        async Task ReadAsync(NpgsqlDataReader rows)
+        {
+            page = new(); // the statement may be repeated
+            bool hasRoom = true;
+            while (hasRoom && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                byte[] key = rows.GetFieldValue<byte[]>(0);
+                hasRoom = page.TryAdd(RowKeys.PositionOf(key), key.AsSpan(1), rows.GetInt64(1), rows.GetFieldValue<byte[]>(2));
+            }
         }
     }
 

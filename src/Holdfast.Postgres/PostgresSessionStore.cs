@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Postgres;
 
 /// <summary>Stores sessions on the primary of a PostgreSQL, which any number of instances can share. It caches nothing.</summary>
-public sealed class PostgresSessionStore : ISessionStore, IEntryStore
+public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedImport
 {
     /// <summary>A flush deletes row by row.</summary>
     private static readonly TimeSpan s_flushPatience = TimeSpan.FromMinutes(10);
@@ -101,8 +101,29 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore
     }
 
     /// <inheritdoc/>
+    public ValueTask<WriteResult> ImportAsync(
+        int database,
+        IReadOnlyList<SealedEntry> entries,
+        IReadOnlyList<Change> changes,
+        CancellationToken cancellationToken
+    )
+    {
+        if (entries.Any(entry => entry.Name.Length != EntrySeal.NameBytes || EntrySeal.ValueLength(entry.Bytes) < 0))
+        {
+            return new(WriteResult.Unavailable("a sealed entry is damaged, or has the format of a later version"));
+        }
+
+        RowChange[] rows =
+        [
+            .. changes.Select(change => RowChange.Of(change, _ids)),
+            .. entries.Select(entry => RowChange.Of(database, entry)),
+        ];
+        return CommitAsync(rows, cancellationToken);
+    }
+
+    /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()
-        where TFeature : class => _listing as TFeature;
+        where TFeature : class => _listing as TFeature ?? this as TFeature;
 
     /// <inheritdoc/>
     public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) =>

@@ -29,8 +29,11 @@ public readonly record struct KeyCount(WriteResult Result, long Keys = 0, long E
     /// <summary>The size of the live entries as they are stored, with their keys. Indexes and free room of the storage are left out.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Whether the figures may be extrapolated from a part of the database.</summary>
-    public bool IsEstimate => Keys > ExactUpTo;
+    /// <summary>True during a move. The count may then be that of the old store, and <see cref="Bytes"/> 0.</summary>
+    public bool IsMoving { get; init; }
+
+    /// <summary>Whether the figures may be inexact, as a rule because they are extrapolated from a part of the database.</summary>
+    public bool IsEstimate => IsMoving || Keys > ExactUpTo;
 }
 
 /// <summary>Some keys of a database.</summary>

@@ -21,6 +21,14 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
     /// <summary>The start of the nonce, which is new for each put.</summary>
     public long Version => Entry.Length == 0 ? 0 : EntrySeal.WriteIdOf(Entry);
 
+    /// <summary>The put of an entry from another store. An end in its header stays there unused, because the tag covers it.</summary>
+    public static RowChange Of(int database, SealedEntry entry) =>
+        new(ChangeKind.Put, RowKeys.Of(database, entry.Name), Condition.Absent)
+        {
+            EndsAtMs = entry.EndsAtMs,
+            Entry = entry.Bytes,
+        };
+
     /// <param name="ids">Null to store no ids.</param>
     public static RowChange Of(in Change change, IdSeal? ids)
     {

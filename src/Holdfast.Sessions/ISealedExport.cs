@@ -1,0 +1,11 @@
+namespace Holdfast.Sessions;
+
+/// <summary>A feature of an <see cref="IEntryStore"/>: hands out its live entries as they are stored.</summary>
+public interface ISealedExport
+{
+    /// <summary>Returns the next entries. An entry that lives from the first page to the last is on exactly one of them.</summary>
+    /// <param name="database">The database.</param>
+    /// <param name="cursor">0 for the first page.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    ValueTask<SealedPage> ExportAsync(int database, long cursor, CancellationToken cancellationToken);
+}
