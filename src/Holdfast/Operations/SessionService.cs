@@ -22,6 +22,8 @@ internal sealed class SessionService(
     ILogger logger
 )
 {
+    private long _commits;
+
     public IEntryStore Store => store;
 
     public TimeProvider Time => time;
@@ -47,6 +49,9 @@ internal sealed class SessionService(
     public KeyTurns Turns { get; } = new();
 
     public Watches Watches { get; } = new();
+
+    /// <summary>The successful commits of both doors since the start.</summary>
+    public long Commits => Interlocked.Read(ref _commits);
 
     public static Rights RightsFor(Operation operation) =>
         ((operation & Operation.Read) != 0 ? Rights.Read : Rights.None)
@@ -138,6 +143,7 @@ internal sealed class SessionService(
             if (committed.Status == StoreStatus.Ok)
             {
                 Watches.NoteWritten(changes);
+                Interlocked.Increment(ref _commits);
             }
 
             return Failures.Judge(operation, committed.Status, committed.Reason, changes[0].Key);

@@ -22,6 +22,7 @@ internal static class CommandTable
         ("scripts", ScriptCommands.Rows),
         ("connection", ConnectionCommands.Rows),
         ("server", ServerCommands.Rows),
+        ("moves", ExportCommands.Rows),
     ];
 
     public static IReadOnlyList<Command> All { get; } =

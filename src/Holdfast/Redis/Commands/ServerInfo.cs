@@ -18,7 +18,7 @@ internal static class ServerInfo
         new("Server", Server),
         new("Clients", Clients),
         new("Memory", Memory),
-        new("Persistence", _ => ["loading:0", "rdb_bgsave_in_progress:0", "aof_rewrite_in_progress:0"]),
+        new("Persistence", Persistence),
         new("Stats", Stats),
         new("Replication", _ => ["role:master", "connected_slaves:0"]),
         new("CPU", Processor),
@@ -55,6 +55,7 @@ internal static class ServerInfo
         [
             $"redis_version:{RedisVersion}",
             $"holdfast_version:{BuildInfo.Version.Split('+')[0]}",
+            $"holdfast_plain_store:{(server.Sessions.Store.IsPlain ? 1 : 0)}",
             "redis_mode:standalone",
             Invariant($"arch_bits:{nint.Size * 8}"),
             Invariant($"process_id:{Environment.ProcessId}"),
@@ -83,6 +84,15 @@ internal static class ServerInfo
             "maxmemory_policy:noeviction",
         ];
     }
+
+    /// <summary>Holdfast takes no snapshots, so it counts the changes since the start. A move watches this number.</summary>
+    private static string[] Persistence(RedisServer server) =>
+        [
+            "loading:0",
+            Invariant($"rdb_changes_since_last_save:{server.Sessions.Commits}"),
+            "rdb_bgsave_in_progress:0",
+            "aof_rewrite_in_progress:0",
+        ];
 
     private static string[] Stats(RedisServer server) =>
         [

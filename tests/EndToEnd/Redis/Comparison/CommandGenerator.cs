@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
-using Holdfast.Redis.Commands;
 
 namespace Holdfast.Acceptance.Redis.Comparison;
 
@@ -93,7 +92,7 @@ internal sealed class CommandGenerator(Random random)
     /// <summary>One command, with those that its shape adds.</summary>
     public List<string[]> Next()
     {
-        var name = random.Next(4) == 0 ? Pick(s_frequent) : Pick(CommandTable.All).Name;
+        var name = random.Next(4) == 0 ? Pick(s_frequent) : Pick(CommandShapes.Compared);
         var commands = $"{name} {CommandShapes.ByName[name]}".Split("; ").Select(Expand).ToList();
         if (random.Next(8) == 0 && name != "CLUSTER") // Holdfast has one error for all its subcommands, also for wrong ones
         {

@@ -1,3 +1,5 @@
+using Holdfast.Redis.Commands;
+
 namespace Holdfast.Acceptance.Redis.Comparison;
 
 /// <summary>The arguments that each command is sent with.</summary>
@@ -12,6 +14,10 @@ internal static class CommandShapes
 
     /// <summary>Redis goes on counting a key whose end is in the past, until a command asks for it.</summary>
     private const string Sweep = "; EXISTS same";
+
+    /// <summary>All commands but the two for moves, which Redis lacks.</summary>
+    public static IReadOnlyList<string> Compared { get; } =
+    [.. CommandTable.All.Select(command => command.Name).Except(["EXPORTKEYS", "EXPORTSEALED"])];
 
     public static IReadOnlyDictionary<string, string> ByName { get; } =
         new (string Names, string Shape)[]

@@ -1,5 +1,4 @@
 using Holdfast.Acceptance.Postgres;
-using Holdfast.Redis.Commands;
 using Xunit;
 
 namespace Holdfast.Acceptance.Redis.Comparison;
@@ -8,8 +7,7 @@ namespace Holdfast.Acceptance.Redis.Comparison;
 public sealed class RedisComparisonTests
 {
     [Fact]
-    public void Every_command_has_a_shape() =>
-        Assert.Equal(CommandTable.All.Select(command => command.Name).Order(), CommandShapes.ByName.Keys.Order());
+    public void Every_command_has_a_shape() => Assert.Equal(CommandShapes.Compared.Order(), CommandShapes.ByName.Keys.Order());
 
     [Fact]
     public async Task The_embedded_store_answers_random_commands_as_Redis_does()
