@@ -5,8 +5,9 @@ using Holdfast.Embedded.Files;
 const string ExitCodes = """
     Exit codes:
       0   done; for serve: stopped in good order
-      1   the storage could not be opened, an address could not be bound, a backup, restore or question to the running server failed
-      75  not now, ask again later (ok-to-stop, status --wait)
+      1   the storage could not be opened, an address could not be bound, a backup, restore or question to the running server failed,
+          or move check found what would not work
+      75  not now, ask again later (ok-to-stop, status --wait, move finish)
       78  the configuration is wrong: every mistake is on standard error as FILE:LINE: key: message
     """;
 
@@ -21,6 +22,7 @@ RootCommand root = new($"Holdfast is a server that keeps web sessions.{Environme
     SchemaCommand.Create(terminal),
     StatusCommand.Create(terminal),
     SessionsCommand.Create(terminal),
+    MoveCommand.Create(terminal),
     OkToStopCommand.Create(terminal),
     PoolCommands.Depool(terminal),
     PoolCommands.Pool(terminal),

@@ -21,10 +21,10 @@ internal static class TestCertificate
     }
 
     /// <summary>Writes a new certificate, signed by its own key, and the key; returns its thumbprint.</summary>
-    public static string Write(string certificatePath, string keyPath)
+    public static string Write(string certificatePath, string keyPath, string name = "holdfast.test")
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=holdfast.test", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         var now = TimeProvider.System.GetUtcNow();
         using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
         File.WriteAllText(certificatePath, certificate.ExportCertificatePem());

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Holdfast.Engines.Features;
 using Holdfast.Health;
 using Holdfast.Http;
+using Holdfast.Move;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;
@@ -66,6 +67,7 @@ internal static class AdminHttp
 [JsonSerializable(typeof(HealthModeRequest))]
 [JsonSerializable(typeof(IReadOnlyList<HistoryStep>))]
 [JsonSerializable(typeof(IReadOnlyList<RecentEvent>))]
+[JsonSerializable(typeof(MoveView))]
 [JsonSerializable(typeof(PoolAnswer))]
 [JsonSerializable(typeof(PoolRequest))]
 [JsonSerializable(typeof(RequestReport))]

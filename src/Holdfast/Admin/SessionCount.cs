@@ -37,7 +37,8 @@ internal sealed record SessionCount(string Summary)
 
     public static string Describe(long count, long bytes, bool isEstimate)
     {
-        var figures = count == 1 ? $"1 session in {Size(bytes)}" : Invariant($"{count:N0} sessions in {Size(bytes)}");
+        var sessions = count == 1 ? "1 session" : Invariant($"{count:N0} sessions");
+        var figures = count > 0 && bytes == 0 ? $"{sessions} in the old store" : $"{sessions} in {Size(bytes)}";
         return isEstimate ? $"about {figures} (an estimate)" : figures;
     }
 

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Http;
+using Holdfast.Move;
 using Holdfast.Operations;
 using Holdfast.Telemetry;
 
@@ -19,14 +20,14 @@ internal static class StatusEndpoints
 
     public static IEnumerable<AdminEndpoint> Create(
         IEngine engine, Func<InstanceView> instance, StatusHistory history, RecentEvents events, Func<RequestReport> requests,
-        Depooling depooling, Func<CanaryReport> canaries, Refusals refusals, SessionCounter sessions, TimeProvider time,
-        ILogger logger) =>
+        Depooling depooling, Func<CanaryReport> canaries, Refusals refusals, SessionCounter sessions, Mover mover,
+        TimeProvider time, ILogger logger) =>
     [
         new("GET", StatusPath, async context =>
         {
             var count = await sessions.ReadSoonAsync();
             var status = await ReadAsync(instance(), engine, canaries(), RefusalView.ReadRecent(refusals, time), context.RequestAborted);
-            await AdminHttp.AnswerAsync(context, status with { Sessions = count }, AdminJson.Default.StatusView);
+            await AdminHttp.AnswerAsync(context, MoveFindings.AddTo(status with { Sessions = count }, mover.Describe(), mover.Health), AdminJson.Default.StatusView);
         }),
         new("GET", "/", async context =>
         {
@@ -91,6 +92,9 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 
     /// <summary>A server of an older version sends none.</summary>
     public SessionCount? Sessions { get; init; }
+
+    /// <summary>Null without a move.</summary>
+    public MoveView? Move { get; init; }
 
     /// <summary>What can lose sessions or undo logouts, checks that could not run, and failing canaries.</summary>
     /// <remarks>A server of an older version sends none.</remarks>

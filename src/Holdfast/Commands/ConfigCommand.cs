@@ -51,9 +51,11 @@ internal static class ConfigCommand
     /// </summary>
     /// <param name="needsSecrets">False for a command that also works outside the systemd unit, where its credentials are
     /// missing.</param>
-    public static LoadedConfiguration? Load(Terminal terminal, ParseResult parsed, bool needsSecrets = true)
+    /// <param name="arguments">Settings that the command takes as arguments.</param>
+    public static LoadedConfiguration? Load(
+        Terminal terminal, ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null)
     {
-        var configuration = ConfigurationLoader.Load(FileOf(parsed), SettingOption.Read(parsed), needsSecrets);
+        var configuration = ConfigurationLoader.Load(FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? []], needsSecrets);
         var isValid = configuration.Errors.Count == 0;
         Print(terminal, isValid ? FindWarnings(configuration).Select(warning => $"warning: {warning}") : configuration.Errors);
         return isValid ? configuration : null;

@@ -93,6 +93,11 @@ internal static class ServeCommand
             console.MarkupLineInterpolated($"  Redis clients  {Trimmed(redis)}");
         }
 
+        if (server.MoveSummary is { } move)
+        {
+            console.MarkupLineInterpolated($"  move           {move}");
+        }
+
         console.WriteLine();
         console.WriteLine("Try it from another terminal:");
         console.MarkupLineInterpolated($"  [blue]curl {flags}-i -X POST --data-binary 'hello' {example}[/]");

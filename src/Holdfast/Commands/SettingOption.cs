@@ -41,8 +41,18 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
             new("--redis", "-r") { Description = "Serves Redis clients on this port, too.", HelpName = "[ADDRESS:]PORT" }
         );
 
+    public static SettingOption From { get; } =
+        new(
+            "move.from",
+            new("--from")
+            {
+                Description = "Moves the sessions in from this Redis, Valkey or Holdfast, such as redis://old:6379.",
+                HelpName = "URL",
+            }
+        );
+
     /// <summary>The options of <c>serve</c>, <c>config check</c> and <c>config show</c>.</summary>
-    public static IReadOnlyList<SettingOption> All { get; } = [Port, Listen, Data, Postgres, Redis];
+    public static IReadOnlyList<SettingOption> All { get; } = [Port, Listen, Data, Postgres, Redis, From];
 
     /// <summary>The settings that a command line gives, as the loader of the configuration takes them.</summary>
     public static IReadOnlyList<(string Option, string Path, string Text)> Read(ParseResult parsed) =>

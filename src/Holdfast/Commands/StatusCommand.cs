@@ -118,6 +118,12 @@ internal static class StatusCommand
             );
         }
 
+        if (status.Move is { } move)
+        {
+            console.WriteLine();
+            console.WriteLine($"move: {move.Summary}");
+        }
+
         foreach (var warning in status.Warnings)
         {
             console.WriteLine();

@@ -27,19 +27,22 @@ internal static class WaitOption
     /// <summary>Returns the first good answer, or the last one. While there is time, a server that may be restarting is asked again.</summary>
     /// <param name="findObstacle">Why the answer is not good yet; null if it is good.</param>
     /// <param name="report">Gets each new reason to wait.</param>
+    /// <param name="interval">Between two questions; two seconds by default.</param>
     public static async Task<T> AskAsync<T>(
         TimeSpan wait,
         Func<Task<T>> ask,
         Func<T, string?> findObstacle,
         Action<string> report,
-        CancellationToken cancellation
+        CancellationToken cancellation,
+        TimeSpan? interval = null
     )
     {
         var began = TimeProvider.System.GetTimestamp();
+        var pause = interval ?? s_interval;
         string? reported = null;
         while (true)
         {
-            var isLast = TimeProvider.System.GetElapsedTime(began) + s_interval > wait;
+            var isLast = TimeProvider.System.GetElapsedTime(began) + pause > wait;
             string? obstacle;
             try
             {
@@ -61,7 +64,7 @@ internal static class WaitOption
                 reported = obstacle;
             }
 
-            await Task.Delay(s_interval, TimeProvider.System, cancellation);
+            await Task.Delay(pause, TimeProvider.System, cancellation);
         }
     }
 }

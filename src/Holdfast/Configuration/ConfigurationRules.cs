@@ -67,6 +67,7 @@ internal static class ConfigurationRules
             ("cassandra.authentication.username", "cassandra.authentication.password"),
             ("cassandra.authentication.password", "cassandra.authentication.username"),
             ("cassandra.tls.cert", "cassandra.tls.key"), ("cassandra.tls.key", "cassandra.tls.cert"), ("cassandra.tls.cert", "cassandra.tls.ca"),
+            ("move.tls.cert", "move.tls.key"), ("move.tls.key", "move.tls.cert"),
         ];
         foreach (var (one, needed) in needs.Where(pair => IsSet(pair.One) && !IsSet(pair.Needed)))
         {
@@ -76,6 +77,11 @@ internal static class ConfigurationRules
         if (FindUrlProblem(options.Storage, IsSet("postgres.url")) is { } problem)
         {
             yield return (["postgres.url", "postgres.url_file", "storage.engine"], problem);
+        }
+
+        if (FindMoveProblem(options.Move, options.Redis) is { } mistake)
+        {
+            yield return (["move.from", "move.from_file"], mistake);
         }
 
         var (service, limits, admin, redis) = (options.Service, options.Limits, options.Admin, options.Redis);
@@ -137,6 +143,23 @@ internal static class ConfigurationRules
         {
             return mistake.Message;
         }
+    }
+
+    private static string? FindMoveProblem(MoveOptions move, RedisOptions redis)
+    {
+        if (RedisUrl.TryParse(move.From, out var mistake) is not { } url)
+        {
+            return mistake;
+        }
+
+        if (!url.UsesTls && (move.TlsCaPath ?? move.TlsCertificatePath) is not null)
+        {
+            return "move.tls is set, but redis:// does not use TLS: write rediss://";
+        }
+
+        var isOwn = url.Port == redis.ListenPort
+            && (url.Host == redis.ListenAddress || (url.Host is "localhost" or "127.0.0.1" && Overlap(url.Host, redis.ListenAddress)));
+        return isOwn ? $"{url} is this server's own Redis listener: while both run, give Holdfast another port" : null;
     }
 
     private static bool IsLonger(SessionTtl one, SessionTtl other) => !other.IsNever && (one.IsNever || one.Seconds > other.Seconds);

@@ -50,6 +50,11 @@ internal static class ConfigurationWarnings
             unused.Add(("redis", "redis.listen_port is not set: set it to serve Redis clients"));
         }
 
+        if (options.Move.From is null && !written.Any(one => one.IsWithin("move.from_file")))
+        {
+            unused.Add(("move", "move.from is not set: set it to move sessions in, or remove the section"));
+        }
+
         if (options.Telemetry.OtlpEndpoint is null)
         {
             unused.Add(("telemetry", "telemetry.otlp_endpoint is not set: set it to send metrics and traces"));
@@ -97,8 +102,14 @@ internal static class ConfigurationWarnings
     /// <summary>Every user of a machine can read the arguments of its processes.</summary>
     private static IEnumerable<string> FindExposed(IReadOnlyList<WrittenSetting> written) =>
         from one in written
-        where one.Source.Place == "--postgres" && Destination.HasPassword(one.Entry.Text)
-        select "--postgres: other users of this machine can see the password: move it to postgres.password_file";
+        let file = one.Source.Place switch
+        {
+            "--postgres" when Destination.HasPassword(one.Entry.Text) => "postgres.password_file",
+            "--from" when RedisUrl.TryParse(one.Entry.Text, out _)?.Password is not null => "move.password_file",
+            _ => null,
+        }
+        where file is not null
+        select $"{one.Source.Place}: other users of this machine can see the password: move it to {file}";
 
     /// <summary>
     /// YAML sees two different keys in <c>a.b</c> and in <c>b</c> below <c>a</c>. A secret and its file are one setting too.

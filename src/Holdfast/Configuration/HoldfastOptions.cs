@@ -24,6 +24,7 @@ internal sealed class HoldfastOptions
     public AdminOptions Admin { get; } = new();
     public RedisOptions Redis { get; } = new();
     public FinalLogoutOptions FinalLogout { get; } = new();
+    public MoveOptions Move { get; } = new();
 
     /// <summary>Null to let everybody use the sessions.</summary>
     public string? AccessFile;

@@ -51,7 +51,7 @@ internal static class Settings
     public static IReadOnlyList<Setting> All { get; } =
     [
         .. KaskKeys().Select(setting => setting with { IsKaskKey = true }), .. Access(), .. Storage(), .. Limits(), .. Running().SelectMany(WithFile),
-        .. Postgres().SelectMany(WithFile),
+        .. Move().SelectMany(WithFile), .. Postgres().SelectMany(WithFile),
         .. KaskCassandraKeys().Select(setting => setting with { IsKaskKey = true }).SelectMany(WithFile), .. Cassandra(),
     ];
 
@@ -190,6 +190,22 @@ internal static class Settings
             "Headers of every request to the collector, such as credentials.") with { IsSecret = true },
         Create("telemetry.trace_sample_ratio", Ratio(), o => ref o.Telemetry.TraceSampleRatio,
             "The share of requests that are traced. If a request has a `traceparent`, its sampled flag decides."),
+    ];
+
+    private static IEnumerable<Setting> Move() =>
+    [
+        Create("move.from", NonEmptyText($"a URL such as {RedisUrl.Example}"), o => ref o.Move.From,
+            "The Redis, Valkey or other Holdfast whose sessions [move in](move.md). `rediss://` uses TLS.") with { IsSecret = true },
+        Create("move.password", OptionalText("a password"), o => ref o.Move.Password,
+            "The password of the old store, or the token of another Holdfast.") with { IsSecret = true },
+        Create("move.timeout", Duration(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(5)), o => ref o.Move.Timeout,
+            "How long a command waits for the old store."),
+        Create("move.tls.ca", OptionalText("a PEM file's path").AsPath(), o => ref o.Move.TlsCaPath,
+            "The authority that signed the old store's certificate. Without it, those of the system are trusted."),
+        Create("move.tls.cert", OptionalText("a PEM file's path").AsPath(), o => ref o.Move.TlsCertificatePath,
+            "The client's certificate, if the old store asks for one; together with its key."),
+        Create("move.tls.key", OptionalText("a PEM file's path").AsPath(), o => ref o.Move.TlsKeyPath,
+            "The client's private key."),
     ];
 
     private static IEnumerable<Setting> Postgres() =>

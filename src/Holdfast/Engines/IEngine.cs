@@ -16,6 +16,9 @@ internal interface IEngine
     /// <summary>True if no call of the store blocks its thread. Requests then run on the threads that read the sockets.</summary>
     bool NeverBlocks { get; }
 
+    /// <summary>What <see cref="IEntryStore.IsPlain"/> will be, for a command that opens no store.</summary>
+    bool IsPlain => false;
+
     /// <summary>What to use instead of <c>holdfast backup</c> and <c>restore</c>, if the engine lacks them.</summary>
     string BackupAdvice => $"{Name}'s own tools back up and restore a cluster.";
 

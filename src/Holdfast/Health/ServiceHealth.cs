@@ -28,6 +28,9 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     /// <summary>Why the last check failed; null when it succeeded. For operators only: it names hosts.</summary>
     public string? StorageProblem => _isStorageReady ? null : _problem;
 
+    /// <summary>What a move demands beside the store's own health. The worse of both counts.</summary>
+    public Func<StoreHealth> ReadMove { get; set; } = () => StoreHealth.Healthy;
+
     /// <summary>Whether the instance asks for requests.</summary>
     public bool IsInUse => _phase == ServicePhase.Ready && DepoolReason is null;
 
@@ -92,6 +95,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
         try
         {
             answer = await store.CheckHealthAsync(either.Token);
+            answer = answer.CanRead && ReadMove() is { IsHealthy: false } move ? move : answer;
         }
         catch (OperationCanceledException)
         {

@@ -20,7 +20,7 @@ internal sealed class Doors
     /// <param name="access">Null to let everybody do everything.</param>
     public Doors(
         HoldfastOptions options,
-        ISessionStore store,
+        IEntryStore store,
         AccessControl? access,
         ServiceHealth health,
         IMeterFactory meters,
@@ -29,7 +29,7 @@ internal sealed class Doors
     )
     {
         Metrics = new RequestMetrics(meters);
-        SessionService service = new(options, store as IEntryStore ?? new PlainEntryStore(store, time), meters, time, logger);
+        SessionService service = new(options, store, meters, time, logger);
         Sessions = service;
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
         RedisServer redis = new(service, new CommandMetrics(meters));

@@ -7,6 +7,7 @@ using Holdfast.Engines;
 using Holdfast.Engines.Features;
 using Holdfast.Health;
 using Holdfast.Http;
+using Holdfast.Move;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;
@@ -37,6 +38,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private readonly ServiceEndpoints _endpoints;
     private readonly RequestGate _gate;
     private ISessionStore? _store;
+    private Mover? _mover;
     private Canary? _canary;
     private Task _background = Task.CompletedTask;
 
@@ -78,6 +80,9 @@ internal sealed class HoldfastServer : IAsyncDisposable
     /// <summary>Where Redis clients are served; null if they are not. Known once started.</summary>
     public Uri? RedisAddress => _kestrel.RedisAddress;
 
+    /// <summary>The state of a move in sentences; null without one. Known once started.</summary>
+    public string? MoveSummary => _mover?.Describe() is { IsShown: true } move ? move.Summary : null;
+
     /// <summary>Binds the ports, opens the store, and serves.</summary>
     /// <remarks>
     /// The ports are bound first, because a start that fails on a used port must not leave a new data folder behind. Session requests wait
@@ -102,12 +107,14 @@ internal sealed class HoldfastServer : IAsyncDisposable
         ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.GetFeature<ICertificates>());
         BackgroundLoops loops = new(meters, _time, _logger);
 
-        Doors doors = new(_options, _store, _access, _health, meters, _time, _logger);
+        var mover = _mover = new Mover(_options, _store as IEntryStore ?? new PlainEntryStore(_store, _time), _time, _logger);
+        _health.ReadMove = () => mover.Health;
+        Doors doors = new(_options, mover.Store, _access, _health, meters, _time, _logger);
         var hosts = _engine.GetFeature<IHosts>();
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
         SessionCounter sessions = new(doors.Sessions);
         SessionMetrics.Register(meters, sessions);
-        HttpRouter router = new(_options, doors.Http, Operators(sessions), Actions(history, doors, sessions), _kestrel.IsAdmin, _logger);
+        HttpRouter router = new(_options, doors.Http, Operators(sessions), Actions(history, doors, sessions, mover), _kestrel.IsAdmin, _logger);
         _kestrel.Sessions = doors.Sessions;
         _kestrel.ServeRedis(doors.Redis);
         _gate.Open(router.HandleAsync);
@@ -115,6 +122,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         AccessControl.LogCallers(_access, _kestrel.SessionEndPoints, _logger);
         (string Name, Func<CancellationToken, Task> RunAsync)[] background =
         [
+            ("move", mover.WatchAsync),
+            ("copy", mover.CopyAsync),
             ("readiness", stopping => _health.WatchAsync(_store, stopping)),
             ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),
@@ -199,6 +208,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await _stopping.CancelAsync();
         await _background;
         await OtlpExport.ShutdownAsync(_app.Services); // the last export reads the store's metrics, so the store must still be open
+        await (_mover?.DisposeAsync() ?? default);
         if (_store is not null)
         {
             await _store.DisposeAsync();
@@ -233,7 +243,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     }
 
     /// <summary>The endpoints of the admin listener, each behind the guard.</summary>
-    private IEnumerable<AdminEndpoint> Actions(StatusHistory history, Doors doors, SessionCounter sessions)
+    private IEnumerable<AdminEndpoint> Actions(StatusHistory history, Doors doors, SessionCounter sessions, Mover mover)
     {
         var status = StatusEndpoints.Create(
             _engine,
@@ -248,11 +258,12 @@ internal sealed class HoldfastServer : IAsyncDisposable
             () => _canary?.Report() ?? CanaryReport.None,
             doors.Sessions.Refusals,
             sessions,
+            mover,
             _time,
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
         InstanceGuard instanceGuard = new(Address, _engine.GetFeature<IDataFolder>()?.Folder);
-        var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions));
+        var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions)).Concat(MoveEndpoints.Create(mover));
         return endpoints.Select(instanceGuard.Protect).Select(guard.Protect);
     }
 

@@ -1,6 +1,7 @@
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;
+using Holdfast.Move.Old;
 
 namespace Holdfast.Hosting;
 
@@ -25,6 +26,18 @@ internal static class StartFiles
             );
         }
 
+        var move = options.Move;
+        errors.AddRange(
+            FileGroup.Check(
+                configuration,
+                [
+                    new("move.tls.ca", move.TlsCaPath),
+                    new("move.tls.cert", move.TlsCertificatePath),
+                    new("move.tls.key", move.TlsKeyPath),
+                ],
+                () => OldTls.Read(host: "", move)
+            )
+        );
         errors.AddRange(engine.GetFeature<IFileCheck>()?.CheckFiles(configuration) ?? []);
         return errors;
     }

@@ -20,6 +20,23 @@ internal static class DistributedCacheText
         && Ascii.EqualsIgnoreCase(items[2].Span, "sldexp"u8)
         && Ascii.EqualsIgnoreCase(items[4].Span, "data"u8);
 
+    /// <summary>Puts the fields of such a hash in order, which Redis does not keep. Returns null for any other hash.</summary>
+    public static List<ReadOnlyMemory<byte>>? InOrder(IReadOnlyList<ReadOnlyMemory<byte>> items)
+    {
+        if (items.Count != Items)
+        {
+            return null;
+        }
+
+        // The names have 6, 6 and 4 letters.
+        var pairs = items
+            .Chunk(2)
+            .OrderByDescending(pair => pair[0].Length)
+            .ThenBy(pair => Encoding.Latin1.GetString(pair[0].Span), StringComparer.OrdinalIgnoreCase);
+        List<ReadOnlyMemory<byte>> ordered = [.. pairs.SelectMany(pair => pair)];
+        return Fits(ordered) ? ordered : null;
+    }
+
     /// <summary>The sliding expiration in whole seconds; 0 or less for none.</summary>
     public static long SlidingSeconds(IReadOnlyList<ReadOnlyMemory<byte>> items) =>
         (Integers.Parse(items[3].Span) ?? 0) / TimeSpan.TicksPerSecond;

@@ -94,6 +94,13 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>A client of the table, which goes past every instance.</summary>
+    public CassandraSessionStore OpenStore()
+    {
+        CqlClusterOptions client = new() { ContactPoints = Hosts, Port = Port, LocalDataCenter = "eqiad", Keyspace = "kask", Deadline = TimeSpan.FromSeconds(60) };
+        return new(new CassandraStoreOptions(), client, TimeProvider.System, NullLoggerFactory.Instance, null);
+    }
+
     /// <summary>Faults begin when the plan says, counted from now.</summary>
     public Task BeginAsync(FaultPlan plan) => _driver.InvokeAsync(() =>
     {

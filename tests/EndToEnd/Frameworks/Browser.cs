@@ -9,27 +9,33 @@ internal sealed partial class Browser : IDisposable
     private readonly CookieContainer _cookies = new();
     private readonly HttpClient _http;
 
-    public Browser(Uri application) =>
-        _http = new HttpClient(new HttpClientHandler { CookieContainer = _cookies }) { BaseAddress = application };
+    public Browser(Uri application)
+    {
+        Application = application;
+        _http = new HttpClient(new HttpClientHandler { CookieContainer = _cookies }) { Timeout = Eventually.Limit };
+    }
+
+    /// <summary>The server of the next page. Cookies go to every port.</summary>
+    public Uri Application { get; set; }
 
     /// <summary>Another browser with the cookies that this one has now.</summary>
     public Browser Copy()
     {
-        Browser copy = new(_http.BaseAddress!);
+        Browser copy = new(Application);
         copy._cookies.Add(_cookies.GetAllCookies());
         return copy;
     }
 
     /// <summary>Loads the page.</summary>
     /// <returns>The user and the number of items in the cart; <c>nobody</c>; or the status of an error.</returns>
-    public async Task<string> LoadAsync() => await ReadAsync(await _http.GetAsync("/"));
+    public async Task<string> LoadAsync() => await ReadAsync(await _http.GetAsync(Application));
 
     /// <summary>Presses a button of the page: login, add or logout.</summary>
     /// <returns>The page that follows, as <see cref="LoadAsync"/>.</returns>
     public async Task<string> PressAsync(string button)
     {
         using FormUrlEncodedContent form = new(button == "login" ? [new("user", "ada")] : Array.Empty<KeyValuePair<string, string>>());
-        return await ReadAsync(await _http.PostAsync(button, form));
+        return await ReadAsync(await _http.PostAsync(new Uri(Application, button), form));
     }
 
     public void Dispose() => _http.Dispose();

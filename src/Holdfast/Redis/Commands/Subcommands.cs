@@ -19,6 +19,9 @@ internal sealed class Subcommands(Subcommand[] offered, string notOffered, strin
 {
     public ValueTask<Reply> RunAsync(Call call) => Find(call).RunAsync(call);
 
+    /// <summary>Whether Redis 7.0 has this subcommand, and Holdfast does not.</summary>
+    public bool Refuses(string name) => notOffered.Split(' ', StringSplitOptions.RemoveEmptyEntries).Contains(name);
+
     /// <exception cref="CommandException">There is no such subcommand, or it takes another number of arguments.</exception>
     public Subcommand Find(Call call)
     {
@@ -37,7 +40,7 @@ internal sealed class Subcommands(Subcommand[] offered, string notOffered, strin
         }
 
         var start = $"ERR unknown subcommand '{UnknownCommands.Printable(call.Arguments[1].Span)}'";
-        if (notOffered.Split(' ', StringSplitOptions.RemoveEmptyEntries).Contains(name))
+        if (Refuses(name))
         {
             Refusal refusal = new(RefusalKind.UnknownCommand, $"Holdfast has no {command.Name} {name}", remedy);
             throw new CommandException($"{start}: {refusal.Cause}", refusal: refusal);

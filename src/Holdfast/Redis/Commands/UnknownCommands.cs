@@ -10,6 +10,9 @@ internal static class UnknownCommands
     public const string Elsewhere =
         "Holdfast keeps sessions. Give the part of the application that needs this a Redis of its own.";
 
+    public const string Replication = "replication";
+    public const string Management = "commands to manage a Redis server";
+
     public static IReadOnlyList<(string Family, string Names)> NotOffered { get; } =
     [
         (
@@ -25,9 +28,9 @@ internal static class UnknownCommands
         ("streams", "XACK XADD XAUTOCLAIM XCLAIM XDEL XGROUP XINFO XLEN XPENDING XRANGE XREAD XREADGROUP XREVRANGE XSETID XTRIM"),
         ("bitmaps", "BITCOUNT BITFIELD BITFIELD_RO BITOP BITPOS GETBIT SETBIT PFADD PFCOUNT PFMERGE"),
         ("blocking commands", "BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN"),
-        ("replication", "FAILOVER PSYNC REPLCONF REPLICAOF SLAVEOF SYNC WAIT"),
+        (Replication, "FAILOVER PSYNC REPLCONF REPLICAOF SLAVEOF SYNC WAIT"),
         ("functions", "FCALL FCALL_RO FUNCTION"),
-        ("commands to manage a Redis server", "ACL BGREWRITEAOF BGSAVE DEBUG LASTSAVE MEMORY MONITOR OBJECT SAVE SHUTDOWN"),
+        (Management, "ACL BGREWRITEAOF BGSAVE DEBUG LASTSAVE MEMORY MONITOR OBJECT SAVE SHUTDOWN"),
         ("commands that sessions do not need", "DUMP LCS LOLWUT MIGRATE MOVE RANDOMKEY RESTORE SORT SORT_RO SWAPDB"),
     ];
 
@@ -35,12 +38,15 @@ internal static class UnknownCommands
         .SelectMany(family => family.Names.Split(' ').Select(name => (name, family.Family)))
         .ToDictionary();
 
+    /// <summary>Returns null for a name, in capitals, that is offered or is no command of Redis 7.0.</summary>
+    public static string? FamilyOf(string name) => s_families.GetValueOrDefault(name);
+
     /// <summary>The error starts as that of Redis, because clients look for these words before they fall back.</summary>
     public static CommandException ErrorFor(Arguments arguments)
     {
         var name = arguments.WordAt(0);
         var start = $"ERR unknown command '{Printable(arguments[0].Span)}'";
-        if (!s_families.TryGetValue(name, out var family))
+        if (FamilyOf(name) is not { } family)
         {
             Refusal refusal = new(
                 RefusalKind.UnknownCommand,

@@ -17,11 +17,11 @@ public sealed class BackupProgressTests
     {
         using StringWriter output = new();
         var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No });
-        var report = ProgressDisplay.CreateLines(console, "backup");
+        var report = ProgressDisplay.CreateLines(console, "backup", ProgressDisplay.Size);
 
         foreach (var mebibytes in new long[] { 0, 1, 25, 29, 100, 100 })
         {
-            report(new(mebibytes << 20, 100 << 20));
+            report(mebibytes << 20, 100 << 20);
         }
 
         Assert.Equal("backup: 0 % of 100.0 MiB\nbackup: 20 % of 100.0 MiB\nbackup: 100 % of 100.0 MiB\n", output.ToString());

@@ -1,0 +1,92 @@
+using System.CommandLine;
+using Holdfast.Configuration;
+using Holdfast.Engines;
+using Holdfast.Move;
+using Holdfast.Move.Old;
+using Spectre.Console;
+using static System.FormattableString;
+
+namespace Holdfast.Commands;
+
+/// <summary><c>holdfast move check</c>: asks an old store what a site uses, and says what would not work. It needs no server.</summary>
+internal static class MoveCheckCommand
+{
+    public static Command Create(Terminal terminal)
+    {
+        Argument<string?> url = new("URL")
+        {
+            Description = $"The old store, such as {RedisUrl.Example}. Without it, move.from of the configuration.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        Command check = new("check", "Says what of an old store would not work with this configuration. Changes nothing.")
+        {
+            url,
+        };
+        check.SetAction(
+            async (parsed, _) =>
+            {
+                (string, string, string)[] given = parsed.GetValue(url) is { } text
+                    ? [(url.Name, SettingOption.From.Path, text)]
+                    : [];
+                return ConfigCommand.Load(terminal, parsed, arguments: given) is { Options: var options }
+                    ? await RunAsync(terminal, options)
+                    : ExitCode.BadConfiguration;
+            }
+        );
+        return ConfigCommand.AddOptions(check);
+    }
+
+    private static async Task<int> RunAsync(Terminal terminal, HoldfastOptions options)
+    {
+        if (options.Move.From is not { } url)
+        {
+            return terminal.Fail(
+                $"name the old store, as in 'holdfast move check {RedisUrl.Example}'.",
+                ExitCode.BadConfiguration
+            );
+        }
+
+        var time = TimeProvider.System;
+        var engine = EngineChoice.For(options, time);
+        var intake = Intake.Of(options, engine.IsPlain);
+        try
+        {
+            await using OldStore old = new(RedisUrl.Parse(url), options.Move, intake.MostValueBytes, () =>
+                time.GetUtcNow().ToUnixTimeMilliseconds()
+            );
+            var report = await new MoveCheck(old, intake, hasListing: options.ListingKeyFile is not null).RunAsync();
+            Write(terminal.Output, report, engine.Name);
+            return report.Problems.Count == 0 ? ExitCode.Success : ExitCode.Failure;
+        }
+        catch (Exception failure) when (failure is StoreFailedException or IOException)
+        {
+            return terminal.Fail($"{failure.Message.TrimEnd('.')}.", ExitCode.Failure);
+        }
+    }
+
+    private static void Write(IAnsiConsole console, CheckReport report, string engine)
+    {
+        console.WriteLine($"old store  {report.Store}");
+        if (report.Keys is { } keys)
+        {
+            var types = string.Join(", ", report.Types.Select(type => Invariant($"{type.Key} {type.Value:N0}")));
+            console.WriteLine(Invariant($"keys       {keys:N0}"));
+            console.WriteLine(
+                types.Length == 0
+                    ? "sampled    none"
+                    : Invariant($"sampled    {types}; the largest has {report.LargestBytes:N0} bytes")
+            );
+            console.WriteLine($"offered    {string.Join(", ", report.Offered)}");
+        }
+
+        console.WriteLine();
+        report.Notes.ForEach(note => console.WriteLine($"note: {note}"));
+        report.Problems.ForEach(problem => console.WriteLine($"would not work: {problem}", new Style(Color.Red)));
+        console.WriteLine();
+        console.WriteLine(
+            report.Problems.Count == 0
+                ? $"All that was checked works on {engine}. Next: 'holdfast serve --redis PORT --from URL'."
+                : $"Not all of it works on {engine}."
+        );
+    }
+}

@@ -1,0 +1,84 @@
+using System.Text;
+using Holdfast.Operations;
+using Holdfast.Redis.Commands;
+using static System.FormattableString;
+
+namespace Holdfast.Move;
+
+/// <summary>Holds the commands that an old store has run against Holdfast's table of commands.</summary>
+/// <param name="isPlain">Whether the new store has only the commands for plain sessions.</param>
+/// <param name="hasListing">Whether <c>listing.key_file</c> is set.</param>
+internal sealed class CommandCheck(bool isPlain, bool hasListing)
+{
+    /// <summary>Only a check or a move sends these.</summary>
+    private static readonly string[] s_own = ["RANDOMKEY", "EXPORTKEYS", "EXPORTSEALED"];
+
+    /// <summary>Replicas, monitoring and operators send these, and client libraries that work without them.</summary>
+    private static readonly string[] s_ofTools =
+    [
+        "CONFIG",
+        "CLIENT",
+        "CLUSTER",
+        "LATENCY",
+        "MODULE",
+        "SENTINEL",
+        "UNSUBSCRIBE",
+        "PUNSUBSCRIBE",
+    ];
+
+    public void AddTo(CheckReport report, IEnumerable<(string Name, long Calls)> commands)
+    {
+        var used = commands
+            .Where(command => !s_own.Contains(command.Name))
+            .OrderBy(command => command.Name, StringComparer.Ordinal)
+            .ToList();
+        foreach (var alike in used.GroupBy(command => FindObstacle(command.Name)))
+        {
+            if (alike.Key is not { } obstacle)
+            {
+                report.Offered.AddRange(alike.Select(command => command.Name));
+                continue;
+            }
+
+            var calls = alike.Select(command =>
+                Invariant($"{command.Name} ({command.Calls:N0} {(command.Calls == 1 ? "call" : "calls")})")
+            );
+            (obstacle.IsOfTools ? report.Notes : report.Problems).Add($"{string.Join(", ", calls)}: {obstacle.Text}");
+        }
+
+        if (report.Problems.Count > 0 && used.Exists(command => command.Name is "SUBSCRIBE" or "PUBLISH"))
+        {
+            report.Notes.Add(
+                "Sentinel and StackExchange.Redis send SUBSCRIBE and PUBLISH by themselves, and sessions work without that."
+            );
+        }
+    }
+
+    private Obstacle? FindObstacle(string name)
+    {
+        var words = name.Split(' ');
+        var row = CommandTable.Find(Encoding.ASCII.GetBytes(words[0]));
+        if (row is null || (words is [_, var subcommand] && row.Subcommands?.Refuses(subcommand) == true))
+        {
+            var family = UnknownCommands.FamilyOf(words[0]);
+            if (s_ofTools.Contains(words[0]) || family is UnknownCommands.Replication or UnknownCommands.Management)
+            {
+                return new("not offered. As a rule only replicas, tools and operators send this.", IsOfTools: true);
+            }
+
+            return new($"Holdfast has no {family ?? "such command"}. That part of the application needs a Redis of its own.");
+        }
+
+        if (isPlain && !row.Has(Traits.Plain))
+        {
+            return new(
+                "Kask's table on Cassandra cannot serve this. Use another engine, or turn that off in the application. "
+                    + "(An earlier check or move has itself sent scripts that read keys.)"
+            );
+        }
+
+        return row.Operation == Operation.List && !hasListing ? new("this needs the setting listing.key_file.") : null;
+    }
+
+    private sealed record Obstacle(string Text, bool IsOfTools = false);
+}

@@ -1,0 +1,148 @@
+using System.Security.Cryptography;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move;
+
+/// <summary>Walks through the old store and copies each page. Each failure is a <see cref="StoreFailedException"/>.</summary>
+/// <remarks>
+/// One process copies at a time, and another takes over when its progress is no longer saved. That only saves work: a page that is copied
+/// twice changes nothing.
+/// </remarks>
+internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store, Intake intake, TimeProvider time)
+{
+    private const long TakeOverMs = 5_000;
+
+    /// <summary>Even a short copy lasts so long, so that another writer to the old store is noticed.</summary>
+    private const long ShortestCopyMs = 3_000;
+
+    /// <summary>Counting what is left walks through the old store, and may take only this share of the time.</summary>
+    private const int RestFactor = 20;
+
+    private static readonly TimeSpan s_saveInterval = TimeSpan.FromSeconds(1);
+
+    private readonly string _process = RandomNumberGenerator.GetHexString(16);
+    private long _nextCountMs;
+
+    /// <summary>Goes on with the copy, unless another process does. Returns true when the old store has nothing more to give.</summary>
+    public async Task<bool> RunAsync(MoveState move, CancellationToken stopping)
+    {
+        if (!MayCopy(move))
+        {
+            return false;
+        }
+
+        Arrivals arrivals = new(move, old, store, intake);
+        var progress = move.Progress ?? await BeginAsync();
+        if (progress is { Databases: [], Unlisted: > 0 } && store.NowMs >= _nextCountMs)
+        {
+            progress = progress with { Unlisted = await CountUnlistedAsync(arrivals, stopping) };
+        }
+
+        while (!ReferenceEquals(progress, move.Progress) || progress.Databases.Count > 0)
+        {
+            var saving = progress;
+            move = (await record.UpdateAsync(state => Saved(state, saving), stopping))!;
+            if (move is not { Phase: MovePhase.Copying } || move.Copier != _process)
+            {
+                return false;
+            }
+
+            if (progress.Databases.Count > 0)
+            {
+                progress = await CopySomeAsync(arrivals, progress, stopping);
+            }
+        }
+
+        return progress.Unlisted == 0 && store.NowMs >= move.ChangedOverMs + ShortestCopyMs;
+    }
+
+    /// <summary>Asks for a first page, so that a missing right shows while the servers can still go back.</summary>
+    public async Task RehearseAsync()
+    {
+        await BeginAsync();
+        await (await FindImportAsync() is null ? (Task)old.ListAsync(0, 0) : old.ExportAsync(0, 0));
+    }
+
+    /// <summary>Returns null unless the old store hands out sealed entries, and the new one takes them.</summary>
+    private async Task<ISealedImport?> FindImportAsync() =>
+        await old.DescribeAsync() is { IsHoldfast: true, IsPlain: false } ? store.GetFeature<ISealedImport>() : null;
+
+    private bool MayCopy(MoveState move) =>
+        move.Phase == MovePhase.Copying && (move.Copier == _process || Math.Abs(store.NowMs - move.SavedAtMs) > TakeOverMs);
+
+    private MoveState? Saved(MoveState? move, WalkProgress progress) =>
+        move is not null && MayCopy(move) ? move with { Copier = _process, SavedAtMs = store.NowMs, Progress = progress } : move;
+
+    private async Task<WalkProgress> BeginAsync()
+    {
+        var server = await old.ReadInfoAsync("server");
+        var counts = await old.CountAsync();
+        var refused = counts
+            .Where(count => intake.FindObstacle(count.Database) is not null)
+            .Select(count => new NotTaken(count.Database, intake.FindObstacle(count.Database)!, count.Keys));
+
+        // A Holdfast may answer with counts that are a minute old.
+        var databases = server is { IsHoldfast: true, IsPlain: false }
+            ? Enumerable.Range(0, Databases.Count)
+            : counts.Select(count => count.Database).Prepend(0).Distinct();
+        var total = counts.Where(count => intake.FindObstacle(count.Database) is null).Sum(count => count.Keys);
+        return new(server.Run, [.. databases.Where(database => intake.FindObstacle(database) is null)], total, [.. refused])
+        {
+            Unlisted = 0,
+        };
+    }
+
+    private async Task<WalkProgress> CopySomeAsync(Arrivals arrivals, WalkProgress progress, CancellationToken stopping)
+    {
+        var began = time.GetTimestamp();
+        var import = await FindImportAsync();
+        do
+        {
+            stopping.ThrowIfCancellationRequested();
+            progress = await CopyPageAsync(arrivals, progress, import);
+        } while (progress.Databases.Count > 0 && time.GetElapsedTime(began) < s_saveInterval);
+
+        var run = (await old.ReadInfoAsync("server")).Run;
+        return run == progress.OldRun ? progress : await BeginAsync() with { HasRestarted = true };
+    }
+
+    private async Task<WalkProgress> CopyPageAsync(Arrivals arrivals, WalkProgress progress, ISealedImport? import)
+    {
+        var database = progress.Databases[0];
+        if (await arrivals.IsClosedAsync(database))
+        {
+            return progress.After(cursor: 0, seen: 0, unlisted: 0, []);
+        }
+
+        if (import is not null)
+        {
+            var (_, entries, cursor) = await old.ExportAsync(database, progress.Cursor);
+            await arrivals.CopyAsync(database, entries, import);
+            return progress.After(cursor, entries.Count, unlisted: 0, []);
+        }
+
+        var page = await old.ListAsync(database, progress.Cursor);
+        return progress.After(page.Cursor, page.Names.Count, page.Unlisted, await arrivals.CopyAsync(database, page.Names));
+    }
+
+    /// <summary>Nothing renews the entries of the old store any more, so this number falls as they expire.</summary>
+    private async Task<long?> CountUnlistedAsync(Arrivals arrivals, CancellationToken stopping)
+    {
+        var beganMs = store.NowMs;
+        long? unlisted = 0;
+        foreach (var database in Enumerable.Range(0, Databases.Count).Where(database => intake.FindObstacle(database) is null))
+        {
+            for (long? cursor = await arrivals.IsClosedAsync(database) ? null : 0; cursor is not null; )
+            {
+                stopping.ThrowIfCancellationRequested();
+                var page = await old.ListAsync(database, cursor.Value);
+                unlisted += page.Unlisted;
+                cursor = page.Cursor == 0 ? null : page.Cursor;
+            }
+        }
+
+        _nextCountMs = store.NowMs + Math.Max(TakeOverMs, RestFactor * (store.NowMs - beganMs));
+        return unlisted;
+    }
+}

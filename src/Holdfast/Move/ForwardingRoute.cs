@@ -1,0 +1,106 @@
+using System.Buffers;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move;
+
+/// <summary>Sends everything to the old store. So servers that still use it see the same sessions, and the others can go back to it.</summary>
+/// <param name="store">The new store. It keeps only the service's own entries so far.</param>
+/// <param name="changeOver">Called when the fence is there. Returns the route that the request takes instead.</param>
+internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake intake, Func<Task<IRoute>> changeOver) : IRoute
+{
+    public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        var name = Databases.NameOf(key).ToArray();
+        var read = await old.ReadAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value, [name], needsVersions: true);
+        if (read.IsFenced)
+        {
+            return await (await changeOver()).ReadAsync(key, cancellationToken);
+        }
+
+        return read.Entries[0] switch
+        {
+            null => new(StoreStatus.NotFound),
+            { Content: { } content, EndsAtMs: var endsAtMs } => new(
+                StoreStatus.Ok,
+                new Entry(
+                    content.Kind,
+                    new Fetched(content.Bytes, SessionTtl.Until(endsAtMs, store.NowMs).Seconds),
+                    endsAtMs,
+                    content.Version
+                )
+            ),
+            var entry => new(
+                StoreStatus.Unavailable,
+                Reason: $"the old store has the key, but {intake.FindObstacle(name, entry)}"
+            ),
+        };
+    }
+
+    /// <summary>
+    /// Changes of the service's own entries cannot be part of a commit in the old store. Their conditions are checked before it, and they are
+    /// applied after it.
+    /// </summary>
+    public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
+    {
+        var byOwner = changes.ToLookup(MovingStore.IsOwn);
+        foreach (var change in byOwner[true].Where(change => change.Condition != Condition.Always))
+        {
+            var (status, entry, reason) = await store.ReadAsync(change.Key, cancellationToken);
+            entry?.Value.Dispose();
+            var isPresent = StoreFailedException.IsOk(status, reason);
+            if (isPresent ? !change.Accepts(entry!.Value.Version, entry.Value.EndsAtMs) : !change.AcceptsAbsence)
+            {
+                return isPresent ? WriteResult.Exists : WriteResult.NotFound;
+            }
+        }
+
+        if (await old.CommitAsync([.. byOwner[false]]) is not { } result)
+        {
+            return await (await changeOver()).CommitAsync(changes, cancellationToken);
+        }
+
+        Change[] own =
+        [
+            .. byOwner[true]
+                .Where(change => change.Kind != ChangeKind.Check)
+                .Select(change => change with { Condition = Condition.Always }),
+        ];
+        return result.Status == StoreStatus.Ok && own.Length > 0 ? await store.CommitAsync(own, cancellationToken) : result;
+    }
+
+    public async ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken)
+    {
+        if ((await old.DescribeAsync()).IsPlain)
+        {
+            return new(WriteResult.Unavailable($"the old store {old.Url} cannot count its sessions"));
+        }
+
+        var (_, keys, expiring) = (await old.CountAsync()).Find(count => count.Database == database);
+        return new(WriteResult.Ok, keys, expiring) { IsMoving = true };
+    }
+
+    public async ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken)
+    {
+        var page = await old.ListAsync(database, cursor & ~IRoute.OldCursor);
+        var types = await Task.WhenAll(page.Names.Select(name => old.TypeOfAsync(database, name)));
+        var keys =
+            from listed in page.Names.Zip(types, (name, type) => (Name: name, Kind: OldContent.KindOf(type)))
+            where listed.Kind is not null
+            select (Databases.KeyOf(database, listed.Name), listed.Kind!.Value);
+        return new(WriteResult.Ok, [.. keys], page.Cursor == 0 ? 0 : page.Cursor | IRoute.OldCursor, page.IsComplete ? 0 : 1);
+    }
+
+    private sealed class Fetched(ReadOnlyMemory<byte> bytes, int secondsLeft) : SessionValue
+    {
+        public override int Length => bytes.Length;
+
+        public override int TtlSecondsLeft => secondsLeft;
+
+        public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(bytes.Span);
+
+        public override ReadOnlyMemory<byte> ToMemory() => bytes;
+
+        protected override void Dispose(bool disposing) { }
+    }
+}

@@ -1,0 +1,23 @@
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move;
+
+/// <summary>Where the entries of users are in one phase of a move. Each failure is a result or a <see cref="StoreFailedException"/>.</summary>
+internal interface IRoute
+{
+    /// <summary>A cursor with this bit belongs to the old store. Cursors of both stores stay below it.</summary>
+    const long OldCursor = 1L << 52;
+
+    /// <inheritdoc cref="IEntryStore.ReadAsync"/>
+    ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);
+
+    /// <summary>As <see cref="IEntryStore.CommitAsync"/>, but no basis has a value.</summary>
+    ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="IKeyListing.CountAsync"/>
+    ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken);
+
+    /// <summary>As <see cref="IKeyListing.ListAsync"/>, but a key can come twice.</summary>
+    ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken);
+}

@@ -1,0 +1,127 @@
+using Holdfast.Move.Old;
+using Holdfast.Values;
+using static System.FormattableString;
+
+namespace Holdfast.Move;
+
+/// <summary>Finds out what would not work after a move. It changes nothing. Each failure is a <see cref="StoreFailedException"/>.</summary>
+/// <param name="hasListing">Whether <c>listing.key_file</c> is set.</param>
+internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
+{
+    /// <summary>Keys drawn from each database.</summary>
+    private const int MostDraws = 10_000;
+
+    /// <summary>With so many draws for each key, a small database is seen whole.</summary>
+    private const int DrawsPerKey = 20;
+
+    public async Task<CheckReport> RunAsync()
+    {
+        // First of all, so that the script with which Holdfast introduces itself is not among them.
+        var commands = (await old.ReadInfoAsync("commandstats")).Commands;
+        var server = await old.DescribeAsync();
+        CheckReport report = new($"{server.Product} at {old.Url}");
+        if (server.IsPlain)
+        {
+            report.Notes.Add(
+                "This Holdfast has only plain sessions, which every engine takes. It cannot list them, so each comes over when it is used."
+            );
+            return report;
+        }
+
+        new CommandCheck(intake.IsPlain, hasListing).AddTo(report, commands);
+        report.Notes.Add(
+            $"The commands are those since its start, {server["uptime_in_days"]} days ago, or since CONFIG RESETSTAT."
+        );
+        if ((await old.ReadInfoAsync("replication"))["role"] != "master")
+        {
+            report.Problems.Add("This is a replica. Name its primary.");
+        }
+
+        if (await old.ReadInfoAsync("stats") is var stats && stats["evicted_keys"] is not (null or "0"))
+        {
+            report.Notes.Add("The old store evicts keys when its memory is full. Holdfast never does, so give each key a life.");
+        }
+
+        var counts = await old.CountAsync();
+        report.Keys = counts.Sum(count => count.Keys);
+        foreach (var (database, keys, _) in counts)
+        {
+            if (intake.FindObstacle(database) is { } obstacle)
+            {
+                report.Problems.Add($"{new NotTaken(database, obstacle, keys)}.");
+            }
+            else
+            {
+                await SampleAsync(
+                    report,
+                    database,
+                    server.IsHoldfast ? await ListSomeAsync(report, database) : await DrawAsync(database, keys)
+                );
+            }
+        }
+
+        return report;
+    }
+
+    /// <summary>SCAN would show in the statistics, and a second check would take it for the site's.</summary>
+    private async Task<List<byte[]>> DrawAsync(int database, long keys)
+    {
+        List<byte[]?> drawn = [];
+        foreach (var draws in Enumerable.Range(0, (int)Math.Min(MostDraws, keys * DrawsPerKey)).Chunk(250))
+        {
+            drawn.AddRange(await Task.WhenAll(draws.Select(_ => old.DrawKeyAsync(database))));
+        }
+
+        return [.. drawn.OfType<byte[]>().DistinctBy(name => new ReadOnlyMemory<byte>(name), BytesComparer.Instance)];
+    }
+
+    /// <summary>A Holdfast lists in the order of hashes, so its first keys are a random sample.</summary>
+    private async Task<List<byte[]>> ListSomeAsync(CheckReport report, int database)
+    {
+        List<byte[]> names = [];
+        long unlisted = 0;
+        OldPage? page = null;
+        while (page is not { Cursor: 0 } && names.Count + unlisted < MostDraws)
+        {
+            page = await old.ListAsync(database, page?.Cursor ?? 0);
+            names.AddRange(page.Names);
+            unlisted += page.Unlisted ?? 0;
+        }
+
+        if (unlisted > 0)
+        {
+            report.Notes.Add(
+                $"Database {database} has sessions whose keys are not stored, so they were not checked. PostgreSQL takes them as they are. "
+                    + "Into another engine, each comes over when it is used."
+            );
+        }
+
+        return names;
+    }
+
+    private async Task SampleAsync(CheckReport report, int database, List<byte[]> names)
+    {
+        List<NotTaken> notTaken = [];
+        await foreach (var entries in old.ReadAllAsync(database, names))
+        {
+            foreach (var (name, entry) in entries)
+            {
+                report.Types[entry.Type] = report.Types.GetValueOrDefault(entry.Type) + 1;
+                report.LargestBytes = Math.Max(report.LargestBytes, entry.Bytes);
+                if (intake.FindObstacle(name, entry) is { } obstacle)
+                {
+                    notTaken.Add(new(database, obstacle));
+                }
+            }
+        }
+
+        if (names.Count > MostDraws / DrawsPerKey)
+        {
+            report.Notes.Add(
+                $"Database {database} was only sampled, so a rare type or size may be missed. 'move finish' lists all that it cannot take."
+            );
+        }
+
+        report.Problems.AddRange(NotTaken.Sum(notTaken).Select(keys => Invariant($"In a sample of {names.Count:N0}, {keys}.")));
+    }
+}

@@ -1,0 +1,111 @@
+using Holdfast.Configuration;
+using Holdfast.Health;
+using static System.FormattableString;
+
+namespace Holdfast.Move;
+
+/// <summary>Puts the state of a move into sentences for an operator.</summary>
+internal static class MoveReport
+{
+    public const string NoMove = "no move has begun: 'holdfast serve --from URL' begins one";
+
+    /// <param name="from">This instance's <c>move.from</c>.</param>
+    /// <param name="foreign">Null until the old store has been watched.</param>
+    public static MoveView Describe(MoveState? move, RedisUrl? from, string? problem, ForeignWrites? foreign, DateTimeOffset now)
+    {
+        if (move is null)
+        {
+            var summary = from is null
+                ? "No move has begun. 'holdfast serve --from URL' begins one."
+                : $"The move from {from} has not begun.";
+            return new(null, summary)
+            {
+                Source = from?.ToString(),
+                Problem = problem,
+                IsShown = from is not null,
+            };
+        }
+
+        var progress = move.Progress;
+        var walk = move.Phase == MovePhase.Copying && progress is not { Databases: [], Unlisted: not 0 } ? progress : null;
+        List<string> warnings = [.. FindWarnings(move, from, foreign, now)];
+        var isClean = progress is { NotTaken: [] } && warnings.Count == 0;
+        return new(
+            move.Phase,
+            move.Phase == MovePhase.Done ? DescribeEnd(move, isClean, from is not null) : DescribeOpen(move, now)
+        )
+        {
+            Source = move.Source,
+            Done = walk?.Seen,
+            Total = walk is null ? null : Math.Max(walk.Databases is [] ? 0 : walk.Total, walk.Seen),
+            WaitsForUse = move.Phase == MovePhase.Copying && progress is { Databases: [], Unlisted: not 0 },
+            IsWrittenByOthers = foreign is { Writes: > 0 },
+            Problem = problem,
+            NotTaken = progress?.NotTaken ?? [],
+            Warnings = warnings,
+            IsShown = from is not null || move.Phase != MovePhase.Done,
+        };
+    }
+
+    private static string DescribeOpen(MoveState move, DateTimeOffset now)
+    {
+        if (move.Phase == MovePhase.Forwarding)
+        {
+            return $"The sessions are still in {move.Source}, and Holdfast sends all requests there. "
+                + "When all servers use Holdfast, run 'holdfast move finish'. Until then they can go back.";
+        }
+
+        var start =
+            $"Holdfast keeps the sessions since {ShortTime.Format(DateTimeOffset.FromUnixTimeMilliseconds(move.ChangedOverMs), now)}";
+        return move.Progress switch
+        {
+            { Databases: [], Unlisted: null } =>
+                $"{start}. {move.Source} can neither list nor count its sessions, so each comes over when it "
+                    + "is used. All that were not used since then can still be left. When they have expired, run 'holdfast move abandon'.",
+            { Databases: [], Unlisted: > 0 and var left } => Invariant(
+                $"{start}. {move.Source} has {left:N0} sessions that it cannot list. "
+            )
+                + "Each comes over when it is used, so at most these are left. The move ends when they have expired there. "
+                + "'holdfast move abandon' ends it sooner, without them.",
+            _ => $"{start}, and copies the rest from {move.Source}. Keep it running.",
+        };
+    }
+
+    private static string DescribeEnd(MoveState move, bool isClean, bool isConfigured)
+    {
+        var end = (move.IsAbandoned, isClean) switch
+        {
+            (true, _) =>
+                $"The move from {move.Source} was ended early. Sessions that had not come over are gone. The old store can go.",
+            (_, true) => Invariant($"The move is done, with {move.Progress!.Seen:N0} keys. The old store {move.Source} can go."),
+            _ => $"The move is done. Read its warnings before the old store {move.Source} goes.",
+        };
+        return isConfigured ? $"{end} Remove --from or move.from at the next restart." : end;
+    }
+
+    private static IEnumerable<string> FindWarnings(MoveState move, RedisUrl? from, ForeignWrites? foreign, DateTimeOffset now)
+    {
+        if (foreign is { Last: { } last })
+        {
+            yield return Invariant(
+                $"Something else still writes to the old store: {foreign.Writes:N0} {(foreign.Writes == 1 ? "change" : "changes")}, the last at {ShortTime.Format(last, now)}. "
+            ) + "They may be lost. Point that program at Holdfast; CLIENT LIST on a Redis shows its address.";
+        }
+
+        if (move.Phase != MovePhase.Forwarding && move.OldChanges is null)
+        {
+            yield return "The old store does not count its changes, so Holdfast cannot tell whether something else still writes to it. "
+                + "Look at its own metrics.";
+        }
+
+        if (move.Progress is { HasRestarted: true })
+        {
+            yield return "The old store has restarted, so the copy began again. Sessions that it lost in the restart are not copied.";
+        }
+
+        if (move.Phase == MovePhase.Done && from is not null && from.ToString() != move.Source)
+        {
+            yield return $"Nothing is taken from {from}: a store has only one move. Use a new store for another one.";
+        }
+    }
+}

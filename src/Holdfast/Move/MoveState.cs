@@ -1,0 +1,50 @@
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Move;
+
+/// <summary>A move as the new store keeps it, for all its instances. It is stored as JSON.</summary>
+/// <param name="Id">Keeps the fence and the marks apart from those of another move, such as a rehearsal.</param>
+/// <param name="Source">The URL of the old store, without a password.</param>
+internal sealed record MoveState(string Id, string Source, MovePhase Phase, long BeganMs)
+{
+    /// <summary>When the new store became the truth.</summary>
+    public long ChangedOverMs { get; init; }
+
+    /// <summary>The old store's count of changes at that time; null if it has none.</summary>
+    public long? OldChanges { get; init; }
+
+    /// <summary>The process that copies.</summary>
+    public string? Copier { get; init; }
+
+    /// <summary>When that process last saved its progress.</summary>
+    public long SavedAtMs { get; init; }
+
+    public WalkProgress? Progress { get; init; }
+
+    /// <summary>True if an operator has ended the move before the copy did.</summary>
+    public bool IsAbandoned { get; init; }
+
+    /// <summary>The key in the old store that stops all instances from using it as the truth.</summary>
+    [JsonIgnore]
+    public string Fence => $"holdfast:moved:{Id}";
+}
+
+/// <summary>A move only goes forward.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<MovePhase>))]
+internal enum MovePhase
+{
+    /// <summary>The old store is the truth, and gets all requests.</summary>
+    [JsonStringEnumMemberName("forwarding")]
+    Forwarding,
+
+    /// <summary>The new store is the truth. What it lacks comes from the old store, which no longer changes.</summary>
+    [JsonStringEnumMemberName("copying")]
+    Copying,
+
+    /// <summary>The old store is not asked any more.</summary>
+    [JsonStringEnumMemberName("done")]
+    Done,
+}
+
+[JsonSerializable(typeof(MoveState))]
+internal sealed partial class MoveStateJson : JsonSerializerContext;

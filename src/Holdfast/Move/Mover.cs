@@ -1,0 +1,317 @@
+using System.Security.Cryptography;
+using Holdfast.Configuration;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move;
+
+/// <summary>
+/// Leads one instance through a move: it follows the state that all instances share, and chooses the route of its requests. An instance
+/// without <c>move.from</c> has one too, so that it never serves half of the sessions.
+/// </summary>
+/// <remarks>docs/internals/decisions/moves.md has the reasons.</remarks>
+internal sealed class Mover : IAsyncDisposable
+{
+    private static readonly TimeSpan s_shortInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_idleInterval = TimeSpan.FromSeconds(5);
+
+    private readonly IEntryStore _store;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Intake _intake;
+    private readonly OldStore? _old;
+    private readonly MovingStore _moving;
+    private readonly MoveRecord _record;
+    private readonly Copier? _copier;
+    private readonly TimeSpan _firstPatience;
+    private readonly Lock _lock = new();
+    private (string? Id, MovePhase? Phase)? _routed;
+    private volatile ForeignWrites? _foreign;
+    private volatile string? _oldProblem;
+    private volatile CopyProblem? _copyProblem;
+
+    /// <exception cref="IOException">A file of <c>move.tls</c> cannot be used.</exception>
+    public Mover(HoldfastOptions options, IEntryStore store, TimeProvider time, ILogger logger)
+    {
+        (_store, _time, _logger) = (store, time, logger);
+        _intake = Intake.Of(options, store.IsPlain);
+        _old = options.Move.From is { } url
+            ? new(RedisUrl.Parse(url), options.Move, _intake.MostValueBytes, () => store.NowMs)
+            : null;
+        _moving = new(store, _old);
+        _record = new(store, Follow);
+        _copier = _old is null ? null : new(_record, _old, store, _intake, time);
+        _firstPatience = TestDeadline.Value ?? (_old is null ? s_interval : options.Move.Timeout);
+    }
+
+    /// <summary>The store for both doors. Its calls wait until <see cref="WatchAsync"/> has had its first look.</summary>
+    public IEntryStore Store => _moving;
+
+    /// <summary>Whether the move lets this instance serve.</summary>
+    public StoreHealth Health =>
+        (_moving.Route, _oldProblem) switch
+        {
+            (null, _) when _old is not null => StoreHealth.Unhealthy("the state of the move is being read"),
+            (RefusingRoute refusing, _) => StoreHealth.Unhealthy(refusing.Reason),
+            (ForwardingRoute, { } problem) => StoreHealth.Unhealthy(problem),
+            (CopyingRoute, { } problem) => StoreHealth.Degraded(problem),
+            _ => StoreHealth.Healthy,
+        };
+
+    public MoveView Describe()
+    {
+        var move = _record.Current;
+        var copyProblem = _copyProblem is { } problem && problem.Seen == move?.Progress?.Seen ? problem.Reason : null;
+        return MoveReport.Describe(move, _old?.Url, Health.Reason ?? copyProblem, _foreign, _time.GetUtcNow());
+    }
+
+    /// <summary>Follows the state, and watches the old store, until the service stops.</summary>
+    public async Task WatchAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            var look = LookAsync(stopping);
+            if (_moving.Route is null)
+            {
+                await look.WaitAsync(_firstPatience, _time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                ServeWithoutState(_moving.Route is RefusingRoute refusing ? refusing.Reason : "the stores have not answered yet");
+            }
+
+            await look;
+            await Task.Delay(_routed is null || _old is not null ? s_interval : s_idleInterval, _time, stopping);
+        }
+    }
+
+    /// <summary>Copies whenever the state asks for it, until the service stops.</summary>
+    public async Task CopyAsync(CancellationToken stopping)
+    {
+        while (_copier is not null)
+        {
+            try
+            {
+                if (_record.Current is { } move && await _copier.RunAsync(move, stopping))
+                {
+                    await EndAsync(move, isAbandoned: false, stopping);
+                }
+
+                _copyProblem = null;
+            }
+            catch (StoreFailedException failure)
+            {
+                CopyProblem problem = new(failure.Message, _record.Current?.Progress?.Seen);
+                if (Interlocked.Exchange(ref _copyProblem, problem) != problem)
+                {
+                    _logger.CopyWaits(failure.Message);
+                }
+            }
+
+            await Task.Delay(s_shortInterval, _time, stopping);
+        }
+
+        await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping);
+    }
+
+    /// <summary>Makes the new store the truth for all instances, if it is not yet. The copy follows by itself.</summary>
+    /// <exception cref="StoreFailedException">It cannot be done now.</exception>
+    public async Task FinishAsync(CancellationToken cancellationToken)
+    {
+        var move = await _record.ReadAsync(cancellationToken);
+        if (move is not { Phase: MovePhase.Done } && _moving.Route is not (ForwardingRoute or CopyingRoute))
+        {
+            throw new StoreFailedException(Health.Reason ?? MoveReport.NoMove);
+        }
+
+        if (move is { Phase: MovePhase.Forwarding })
+        {
+            await _copier!.RehearseAsync();
+            await _old!.FenceAsync();
+            await ChangeOverAsync();
+        }
+    }
+
+    /// <summary>Ends the move without what is left in the old store. Before the change-over, it is forgotten as if it had never begun.</summary>
+    /// <exception cref="StoreFailedException">It cannot be done now.</exception>
+    public async Task AbandonAsync(CancellationToken cancellationToken)
+    {
+        switch (await _record.ReadAsync(cancellationToken))
+        {
+            case null:
+                throw new StoreFailedException(MoveReport.NoMove);
+            case { Phase: MovePhase.Forwarding } when _old is not null:
+                throw new StoreFailedException(
+                    "all sessions are still in the old store: point the servers back to it, restart Holdfast without --from, and run this again"
+                );
+            case { Phase: MovePhase.Forwarding }:
+                await _record.UpdateAsync(state => state is { Phase: MovePhase.Forwarding } ? null : state, cancellationToken);
+                break;
+            case { Phase: MovePhase.Copying } move:
+                await EndAsync(move, isAbandoned: true, cancellationToken);
+                break;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_old?.DisposeAsync() ?? default);
+        _record.Dispose();
+    }
+
+    private async Task LookAsync(CancellationToken stopping)
+    {
+        try
+        {
+            var move = await _record.ReadAsync(stopping);
+            if (_old is not null)
+            {
+                await WatchOldStoreAsync(_old, move ?? await BeginAsync(_old, stopping));
+            }
+        }
+        catch (StoreFailedException failure)
+        {
+            ServeWithoutState(failure.Message);
+        }
+    }
+
+    private async Task<MoveState> BeginAsync(OldStore old, CancellationToken stopping)
+    {
+        await old.DescribeAsync();
+        for (var database = 0; database < Databases.Count && _store.GetFeature<IKeyListing>() is { } listing; database++)
+        {
+            var (result, keys, _) = await listing.CountAsync(database, stopping);
+            if (StoreFailedException.IsOk(result) && keys > 0)
+            {
+                throw new StoreFailedException(
+                    "a move needs an empty store, and this one has sessions: name another one, or start without --from and run "
+                        + "'holdfast sessions end-all'"
+                );
+            }
+        }
+
+        MoveState first = new(
+            RandomNumberGenerator.GetHexString(16, lowercase: true),
+            old.Url.ToString(),
+            MovePhase.Forwarding,
+            _store.NowMs
+        );
+        return (await _record.UpdateAsync(state => state ?? first, stopping))!;
+    }
+
+    private async Task WatchOldStoreAsync(OldStore old, MoveState move)
+    {
+        try
+        {
+            if (move.Phase != MovePhase.Forwarding)
+            {
+                var before = _foreign ?? new(move.OldChanges);
+                _foreign = before.Observe((await old.ReadInfoAsync("persistence")).Changes, _time.GetUtcNow());
+                if (before.Writes == 0 && _foreign.Writes > 0)
+                {
+                    _logger.OldStoreIsWritten(move.Source);
+                }
+            }
+            else if (await old.IsFencedAsync())
+            {
+                await ChangeOverAsync(); // the instance that set the fence may have been killed
+            }
+
+            _oldProblem = null;
+        }
+        catch (StoreFailedException failure)
+        {
+            _oldProblem = failure.Message;
+        }
+    }
+
+    /// <summary>Records that the fence is there, and returns the route from now on.</summary>
+    private async Task<IRoute> ChangeOverAsync()
+    {
+        if (_moving.Route is ForwardingRoute)
+        {
+            var changes = (await _old!.ReadInfoAsync("persistence")).Changes;
+            await _record.UpdateAsync(
+                state =>
+                    state is { Phase: MovePhase.Forwarding }
+                        ? state with
+                        {
+                            Phase = MovePhase.Copying,
+                            ChangedOverMs = _store.NowMs,
+                            OldChanges = changes,
+                        }
+                        : state,
+                CancellationToken.None
+            );
+        }
+
+        return _moving.Route is { } route and not ForwardingRoute
+            ? route
+            : throw new StoreFailedException("the state of the move is missing");
+    }
+
+    /// <summary>The marks come first. After the end, deletes leave no mark, and an instance that has stood still may hold an old entry.</summary>
+    private async Task EndAsync(MoveState move, bool isAbandoned, CancellationToken cancellationToken)
+    {
+        var closes = Enumerable.Range(0, Databases.Count).Select(new Marks(move.Id).Close);
+        StoreFailedException.IsOk(await _store.CommitAsync(closes.ToArray(), cancellationToken));
+        await _record.UpdateAsync(
+            state =>
+                state is { Phase: MovePhase.Copying } ? state with { Phase = MovePhase.Done, IsAbandoned = isAbandoned } : state,
+            cancellationToken
+        );
+    }
+
+    /// <summary>An instance that is not asked to move serves as always. One entry that cannot be read must not stop all sessions.</summary>
+    private void ServeWithoutState(string reason)
+    {
+        lock (_lock)
+        {
+            if (_routed is null)
+            {
+                _moving.Route = _old is null ? new DirectRoute(_store) : new RefusingRoute(reason);
+            }
+        }
+    }
+
+    /// <summary>Chooses the route for a state that has just been read.</summary>
+    private void Follow(MoveState? move)
+    {
+        lock (_lock)
+        {
+            if ((move is null && _old is not null) || _routed == (move?.Id, move?.Phase))
+            {
+                return;
+            }
+
+            _routed = (move?.Id, move?.Phase);
+            _moving.Route = RouteFor(move);
+        }
+
+        if (Describe() is { IsShown: true } view)
+        {
+            _logger.MoveChanged(view.Summary);
+        }
+    }
+
+    private IRoute RouteFor(MoveState? move)
+    {
+        if (move is null or { Phase: MovePhase.Done })
+        {
+            return new DirectRoute(_store);
+        }
+
+        if (_old is null)
+        {
+            return new RefusingRoute(
+                $"the move from {move.Source} is not finished: start with --from again, or give it up with 'holdfast move abandon'"
+            );
+        }
+
+        _old.Fence = move.Fence;
+        return move.Phase == MovePhase.Forwarding
+            ? new ForwardingRoute(_old, _store, _intake, ChangeOverAsync)
+            : new CopyingRoute(new Arrivals(move, _old, _store, _intake), _old, _store);
+    }
+
+    /// <param name="Seen">The progress at that time. Once it has grown, the problem is over.</param>
+    private sealed record CopyProblem(string Reason, long? Seen);
+}

@@ -1,0 +1,104 @@
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move;
+
+/// <summary>The store as both doors see it. It hands each call to the route of the present phase.</summary>
+/// <param name="store">The new store. The service's own entries are always there.</param>
+/// <param name="old">Null without <c>move.from</c>.</param>
+internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStore, IKeyListing
+{
+    private readonly TaskCompletionSource _hasRoute = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile IRoute? _route;
+
+    /// <summary>Calls wait until it is first set.</summary>
+    public IRoute? Route
+    {
+        get => _route;
+        set
+        {
+            _route = value;
+            _hasRoute.TrySetResult();
+        }
+    }
+
+    public long NowMs => store.NowMs;
+
+    /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
+    public bool IsPlain => store.IsPlain || (_route is ForwardingRoute && old!.IsPlain);
+
+    public bool KeepsDefaultLife => store.KeepsDefaultLife;
+
+    public bool MayReadUnconfirmed => store.MayReadUnconfirmed;
+
+    public bool CanList => store.GetFeature<IKeyListing>() is { CanList: true };
+
+    public static bool IsOwn(Change change) => Databases.DatabaseOf(change.Key.Utf8.Span) is null;
+
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+        _route is DirectRoute || Databases.DatabaseOf(key.Utf8.Span) is null
+            ? store.ReadAsync(key, cancellationToken)
+            : ReadOnRouteAsync(key, cancellationToken);
+
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
+        _route is DirectRoute && old is null
+            ? store.CommitAsync(changes, cancellationToken)
+            : CommitOnRouteAsync(changes, cancellationToken);
+
+    public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) =>
+        RunAsync(route => route.CountAsync(database, cancellationToken), failure => new KeyCount(failure));
+
+    public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
+        RunAsync(route => route.ListAsync(database, cursor, count, cancellationToken), failure => new KeyPage(failure, []));
+
+    /// <summary>The other features of the new store know nothing of the old one, so they are missing while a move lasts.</summary>
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class
+    {
+        var feature = store.GetFeature<TFeature>();
+        if (typeof(TFeature) == typeof(IKeyListing))
+        {
+            return feature is null ? null : this as TFeature;
+        }
+
+        return _route is DirectRoute ? feature : null;
+    }
+
+    private ValueTask<EntryResult> ReadOnRouteAsync(SessionKey key, CancellationToken cancellationToken) =>
+        RunAsync(
+            route => route.ReadAsync(key, cancellationToken),
+            failure => new EntryResult(failure.Status, Reason: failure.Reason)
+        );
+
+    private ValueTask<WriteResult> CommitOnRouteAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
+    {
+        var detached = Array.ConvertAll(changes.ToArray(), Detach);
+        return Array.TrueForAll(detached, IsOwn)
+            ? store.CommitAsync(detached, cancellationToken)
+            : RunAsync(route => route.CommitAsync(detached, cancellationToken), failure => failure);
+    }
+
+    /// <summary>
+    /// Drops the value of the basis. It may be from the other store, and its owner may dispose of it before a route is done. A plain store
+    /// renews by that value, so it has to read it again.
+    /// </summary>
+    private Change Detach(Change change) =>
+        change with
+        {
+            Basis = change.Basis with { Value = null! },
+            Condition = change.Kind == ChangeKind.Renew && store.IsPlain ? Condition.Present : change.Condition,
+        };
+
+    private async ValueTask<TResult> RunAsync<TResult>(Func<IRoute, ValueTask<TResult>> call, Func<WriteResult, TResult> failed)
+    {
+        try
+        {
+            await _hasRoute.Task;
+            return await call(_route!);
+        }
+        catch (StoreFailedException failure)
+        {
+            return failed(failure.Result);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using System.Globalization;
+
+namespace Holdfast.Move.Old;
+
+/// <summary>The answer of an old store to <c>INFO</c>.</summary>
+internal sealed class OldInfo(string text)
+{
+    private readonly Dictionary<string, string> _fields = text.Split('\n', StringSplitOptions.TrimEntries)
+        .Select(line => line.Split(':', 2))
+        .Where(parts => parts.Length == 2)
+        .DistinctBy(parts => parts[0])
+        .ToDictionary(parts => parts[0], parts => parts[1]);
+
+    public bool IsHoldfast => _fields.ContainsKey("holdfast_version");
+
+    /// <summary>True for a Holdfast on Kask's table, and for version 0.2, which lacks the field. They have no scripts.</summary>
+    public bool IsPlain => IsHoldfast && this["holdfast_plain_store"] != "0";
+
+    /// <summary>Such as "Redis 7.0.15".</summary>
+    public string Product
+    {
+        get
+        {
+            var name = Array.Find(["Holdfast", "Valkey"], product => this[$"{product.ToLowerInvariant()}_version"] is not null)
+                ?? "Redis";
+            return $"{name} {this[$"{name.ToLowerInvariant()}_version"]}";
+        }
+    }
+
+    /// <summary>The first number of the version of Redis whose commands it has; 0 if it does not say.</summary>
+    public long RedisMajor => NumberIn(this["redis_version"]?.Split('.')[0]) ?? 0;
+
+    /// <summary>"standalone", "cluster" or "sentinel".</summary>
+    public string Mode => this["redis_mode"] ?? this["server_mode"] ?? "standalone";
+
+    /// <summary>Changes when a Redis restarts, which makes its cursors worthless. Those of a Holdfast stay valid, and it has none.</summary>
+    public string Run => this["run_id"] ?? "";
+
+    /// <summary>Grows with each write, and falls with a snapshot or a restart; null if the store does not say.</summary>
+    public long? Changes => NumberIn(this["rdb_changes_since_last_save"]);
+
+    /// <summary>The databases that have keys, in the order of their numbers.</summary>
+    public IEnumerable<(int Database, long Keys, long Expiring)> Keyspace =>
+        from entry in _fields
+        where entry.Key.StartsWith("db", StringComparison.Ordinal) && NumberIn(entry.Key[2..]) is not null
+        let database = (int)NumberIn(entry.Key[2..])!.Value
+        orderby database
+        select (database, PartOf(entry.Value, "keys"), PartOf(entry.Value, "expires"));
+
+    /// <summary>The commands that have run, in capitals. From Redis 7 on, a subcommand follows after a space.</summary>
+    public IEnumerable<(string Name, long Calls)> Commands =>
+        from entry in _fields
+        where entry.Key.StartsWith("cmdstat_", StringComparison.Ordinal) && PartOf(entry.Value, "calls") > 0
+        select (entry.Key["cmdstat_".Length..].Replace('|', ' ').ToUpperInvariant(), PartOf(entry.Value, "calls"));
+
+    public string? this[string name] => _fields.GetValueOrDefault(name);
+
+    private static long? NumberIn(string? text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    /// <summary>Reads a number of a value such as <c>keys=5,expires=2</c>.</summary>
+    private static long PartOf(string value, string name) =>
+        value.Split(',').Select(part => part.Split('=')).Where(part => part[0] == name).Sum(part => NumberIn(part[^1]) ?? 0);
+}

@@ -1,0 +1,76 @@
+using System.Buffers;
+using System.Globalization;
+using Holdfast.Sessions;
+using StackExchange.Redis;
+
+namespace Holdfast.Move.Old;
+
+/// <summary>The entries of an old store that runs Lua. A script looks at the fence and does its work in one step.</summary>
+/// <param name="mostBytes">Larger values are not fetched.</param>
+/// <param name="nowMs">The clock of the new store.</param>
+internal sealed class ScriptedEntries(OldConnection connection, OldInfo server, OldClock clock, int mostBytes, Func<long> nowMs)
+    : IOldEntries
+{
+    private static readonly string s_read = Load("entries") + Load("read");
+    private static readonly string s_commit = Load("entries") + Load("commit");
+
+    private readonly RedisValue[] _settings = [server.RedisMajor >= 7 ? 1 : 0, mostBytes];
+
+    public async Task<OldRead> ReadAsync(string fence, int database, IReadOnlyList<byte[]> names, bool needsVersions)
+    {
+        RedisKey[] keys = [fence, .. names.Select(name => (RedisKey)name)];
+        var askedAtMs = nowMs();
+        var reply = await connection.EvaluateAsync(s_read, keys, [.. _settings, database, needsVersions ? 1 : 0]);
+        clock.Observe((long)reply[1], askedAtMs, nowMs());
+        return new((long)reply[0] == 1, [.. ((RedisResult[])reply[2]!).Select(ToEntry)]);
+    }
+
+    public async Task<WriteResult?> CommitAsync(string fence, IReadOnlyList<Change> changes)
+    {
+        List<RedisKey> keys = [fence];
+        List<RedisValue> arguments = [.. _settings];
+        foreach (var change in changes)
+        {
+            // The library may still hold a command after its timeout, so it gets copies of the borrowed bytes.
+            keys.Add(change.Kind == ChangeKind.Flush ? fence : Databases.NameOf(change.Key).ToArray());
+            var (command, items) =
+                change.Kind == ChangeKind.Put ? new OldContent(change.EntryKind, change.Value.ToArray()).ToCommand() : ("", []);
+            arguments.AddRange(
+                Databases.DatabaseOf(change.Key.Utf8.Span)!.Value,
+                change.Kind.ToString(),
+                change.Condition.ToString(),
+                change.Basis.Version.ToString("x15", CultureInfo.InvariantCulture),
+                clock.ToOld(change.Basis.EndsAtMs),
+                clock.ToOld(change.EndsAtMs),
+                command,
+                items.Count
+            );
+            arguments.AddRange(items.Select(item => (RedisValue)item));
+        }
+
+        var outcome = (string)(await connection.EvaluateAsync(s_commit, [.. keys], [.. arguments]))!;
+        return outcome == "Fenced" ? null : new WriteResult(Enum.Parse<StoreStatus>(outcome));
+    }
+
+    private static string Load(string name)
+    {
+        using StreamReader script = new(
+            typeof(ScriptedEntries).Assembly.GetManifestResourceStream($"Holdfast.Move.Old.{name}.lua")!
+        );
+        return script.ReadToEnd();
+    }
+
+    private OldEntry? ToEntry(RedisResult entry)
+    {
+        var type = (string)entry[0]!;
+        if (type == "none")
+        {
+            return null;
+        }
+
+        var version = long.Parse((string)entry[3]!, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        List<ReadOnlyMemory<byte>> items = [.. ((byte[][])entry[4]!).Select(item => new ReadOnlyMemory<byte>(item))];
+        var content = items.Count == 0 ? null : OldContent.Of(type, items, version);
+        return new(type, (long)entry[1], clock.ToNew((long)entry[2]), content);
+    }
+}

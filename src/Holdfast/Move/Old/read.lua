@@ -1,0 +1,13 @@
+-- Reads KEYS[2] and the following, until the reply has 4 MiB. ARGV[3] is their database, and ARGV[4] is 1 to get versions.
+local entries, reply_bytes = {}, 0
+use(ARGV[3])
+for index = 2, #KEYS do
+  local kind, bytes, items = read(KEYS[index])
+  local version = items and ARGV[4] == '1' and version_of(kind, items) or '0'
+  entries[index - 1] = { kind, bytes, end_of(KEYS[index]), version, items or {} }
+  reply_bytes = reply_bytes + (items and bytes or 0)
+  if reply_bytes > 4 * 1024 * 1024 then
+    break
+  end
+end
+return { is_fenced and 1 or 0, now_ms(), entries }

@@ -1,0 +1,73 @@
+using Holdfast.Acceptance.Redis.Comparison;
+using Xunit;
+
+namespace Holdfast.Acceptance.Move;
+
+/// <summary><c>holdfast move check</c> on a real Redis.</summary>
+public sealed class CheckTests
+{
+    [Fact]
+    public async Task A_site_with_sessions_passes_twice_and_nothing_is_changed()
+    {
+        using var redis = await RealRedis.StartAsync();
+        await redis.Address.AskAsync("SET s in EX 5000", "GET s", "HSET h a 1", "CONFIG SET maxmemory 0");
+
+        for (var round = 0; round < 2; round++)
+        {
+            var (exitCode, output) = await CheckAsync(redis);
+            Assert.True(exitCode == 0, output);
+            Assert.Contains("hash 1, string 1", output);
+            Assert.Contains("note: CONFIG SET (1 call): not offered", output);
+        }
+
+        Assert.Contains("rdb_changes_since_last_save:2\r\n", await redis.Address.AskAsync("INFO persistence"));
+    }
+
+    [Fact]
+    public async Task Commands_types_sizes_and_a_needed_setting_are_named_and_no_key()
+    {
+        using var redis = await RealRedis.StartAsync();
+        await redis.Address.AskAsync(
+            "ZADD secret-queue 1 a",
+            "PUBLISH secret-news x",
+            "KEYS *",
+            $"SET secret-large {new string('x', 2000)}"
+        );
+
+        var (exitCode, output) = await CheckAsync(redis, ("HOLDFAST__LIMITS__MAX_VALUE_BYTES", "1000"));
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains("would not work: ZADD (1 call): Holdfast has no sorted sets", output);
+        Assert.Contains("would not work: PUBLISH (1 call): Holdfast has no publish and subscribe", output);
+        Assert.Contains("would not work: KEYS (1 call): this needs the setting listing.key_file", output);
+        Assert.Contains("1 key of database 0: Holdfast lacks the type zset", output);
+        Assert.Contains("1 key of database 0: the value is larger than limits.max_value_bytes (1000)", output);
+        Assert.DoesNotContain("secret", output);
+    }
+
+    [Fact]
+    public async Task The_engine_of_the_configuration_decides()
+    {
+        using var redis = await RealRedis.StartAsync();
+        await redis.Address.AskAsync("SELECT 1", "INCR counter");
+
+        var (exitCode, output) = await CheckAsync(redis, ("HOLDFAST__STORAGE__ENGINE", "cassandra"));
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains("would not work: INCR (1 call): Kask's table on Cassandra cannot serve this", output);
+        Assert.Contains("would not work: 1 key of database 1: Kask's table has only database 0", output);
+    }
+
+    private static async Task<(int ExitCode, string Output)> CheckAsync(RealRedis redis, params (string, string)[] settings)
+    {
+        using TemporaryFolder folder = new();
+        string[] arguments = ["move", "check", $"redis://{redis.Address.Authority}"];
+        var (exitCode, output, error) = await Testing.HoldfastProcess.RunAsync(
+            folder.Path,
+            arguments,
+            [.. settings, HoldfastProcess.LongDeadline]
+        );
+        Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
+        return (exitCode, output + error);
+    }
+}

@@ -1,0 +1,68 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using Xunit;
+
+namespace Holdfast.Acceptance.Move;
+
+/// <summary>What the tests of moves do with a running Holdfast.</summary>
+internal static class Moves
+{
+    public const string Ok = "+OK\r\n";
+    public const string Null = "$-1\r\n";
+
+    public static string Bulk(string text) => $"${text.Length}\r\n{text}\r\n";
+
+    /// <summary>The variables of a Holdfast that serves Redis clients.</summary>
+    /// <param name="from">Null for one that does not move.</param>
+    public static (string, string)[] Settings(Uri? from, int redisPort = 0) =>
+        [
+            ("HOLDFAST__REDIS__LISTEN_PORT", $"{redisPort}"),
+            HoldfastProcess.LongDeadline,
+            .. from is null ? Array.Empty<(string, string)>() : [("HOLDFAST__MOVE__FROM", $"redis://{from.Authority}")],
+        ];
+
+    public static Task<HoldfastProcess> StartEmbeddedAsync(TemporaryFolder folder, Uri? from, params (string, string)[] more) =>
+        HoldfastProcess.StartAsync(folder.Combine("data"), environment: [.. Settings(from), .. more]);
+
+    /// <summary>Runs a command of <c>holdfast</c> against it. The output has both streams.</summary>
+    public static async Task<(int ExitCode, string Output)> RunAsync(this HoldfastProcess holdfast, params string[] arguments)
+    {
+        var folder = Path.GetDirectoryName(holdfast.Configuration)!;
+        var (exitCode, output, error) = await Testing.HoldfastProcess.RunAsync(
+            folder,
+            [.. arguments, "--config", holdfast.Configuration]
+        );
+        return (exitCode, output + error);
+    }
+
+    /// <summary>Finishes the move, and returns what the command has printed.</summary>
+    public static async Task<string> FinishAsync(this HoldfastProcess holdfast)
+    {
+        var (exitCode, output) = await holdfast.RunAsync("move", "finish", "--wait", "1h");
+        Assert.True(exitCode == 0, output);
+        return output;
+    }
+
+    public static async Task<JsonElement> ReadMoveAsync(this HoldfastProcess holdfast)
+    {
+        using HttpClient http = new();
+        return await http.GetFromJsonAsync<JsonElement>(new Uri(holdfast.Admin, "admin/move"));
+    }
+
+    /// <summary>Sends commands, whose words have spaces between them, on one connection. Returns the last reply.</summary>
+    public static async Task<string> AskAsync(this Uri store, params string[] commands)
+    {
+        await using var client = await RedisSocket.ConnectAsync(store);
+        var reply = "";
+        foreach (var command in commands)
+        {
+            Assert.False(reply.StartsWith('-'), reply);
+            reply = await client.AskAsync(command.Split(' '));
+        }
+
+        return reply;
+    }
+
+    public static async Task<long> AskNumberAsync(this Uri store, params string[] commands) =>
+        long.Parse((await store.AskAsync(commands))[1..^2], System.Globalization.CultureInfo.InvariantCulture);
+}
