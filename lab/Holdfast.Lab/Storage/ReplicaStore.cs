@@ -68,11 +68,14 @@ internal sealed class ReplicaStore(CommitLogSync sync)
         return WriteOutcome.Applied;
     }
 
-    /// <summary>Forgets a table that the schema no longer has.</summary>
+    /// <summary>Forgets a table that the schema no longer has, and the transactions on it.</summary>
     public void Drop(Guid table)
     {
-        tables.Remove(table);
-        unsynced.Forget(table);
+        foreach (var id in new[] { table, PaxosLog.TableOf(table) })
+        {
+            tables.Remove(id);
+            unsynced.Forget(id);
+        }
     }
 
     /// <summary>Forgets tombstones whose grace is over: what a flush and a compaction of everything do. The result is on disk.</summary>

@@ -173,6 +173,12 @@ internal sealed class ClientSession(ClientServer server)
             return;
         }
 
+        if (plan is ConditionalPlan conditional)
+        {
+            server.Executor.WriteIf(conditional, parameters.Consistency, parameters.SerialConsistency, answer);
+            return;
+        }
+
         var presentation = new RowPresentation(statement, parameters, knownMetadata);
         server.Executor.Execute(plan, parameters.Consistency, context.NowSeconds, presentation, answer);
     }

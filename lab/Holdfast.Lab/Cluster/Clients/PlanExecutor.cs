@@ -43,6 +43,23 @@ internal sealed class PlanExecutor(NodeProcess process)
         }
     }
 
+    /// <summary>The result always names its columns, whatever the client asked: they depend on the outcome.</summary>
+    public void WriteIf(ConditionalPlan plan, ConsistencyLevel level, ConsistencyLevel? serial, Action<Response, RequestError?> answer)
+    {
+        if (serial != ConsistencyLevel.LocalSerial)
+        {
+            throw CqlException.Invalid("Lightweight transactions of the lab need the serial consistency LOCAL_SERIAL");
+        }
+
+        if (level.IsSerial())
+        {
+            throw CqlException.Invalid($"{level.CqlName()} is not supported as conditional update commit consistency");
+        }
+
+        process.Coordinator.WriteIf(plan, ReplicationOf(plan.Table.Keyspace), level, (result, error) =>
+            answer(result is null ? ResponseTo(error) : new RowsResponse(result.Columns, result.Rows, false, null, null), error));
+    }
+
     public Replication ReplicationOf(string keyspace)
     {
         var parameters = process.Schema.Current.FindKeyspace(keyspace)?.Replication

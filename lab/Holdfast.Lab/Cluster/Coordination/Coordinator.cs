@@ -1,5 +1,6 @@
 using Holdfast.Lab.Storage;
 using Holdfast.Lab.Cluster.Topology;
+using Holdfast.Lab.Cql.Planning;
 using Holdfast.Lab.Simulation;
 
 namespace Holdfast.Lab.Cluster.Coordination;
@@ -36,7 +37,9 @@ internal sealed class Coordinator : ReadOperation.IAsker
 
     public OperationTraces Traces { get; }
 
-    public void Write(Mutation mutation, Replication replication, ConsistencyLevel level, Action<RequestError?> answer)
+    /// <summary>With a ballot it is the commit of a transaction, which goes straight to each replica.</summary>
+    public void Write(
+        Mutation mutation, Replication replication, ConsistencyLevel level, Action<RequestError?> answer, long? ballot = null)
     {
         var plan = process.Ring.Rings.PlanWrite(mutation.Token, replication);
         var alive = plan.All.Where(process.Gossiper.IsAlive).ToList();
@@ -53,7 +56,15 @@ internal sealed class Coordinator : ReadOperation.IAsker
         var operation = new WriteOperation(++lastId, level, mutation, acks, alive, answer);
         Begin(operation);
         writes.Add(operation);
-        SendEach(new MutationRequest(operation.Id, life.Now + timeouts.Write, mutation), alive);
+        if (ballot is { } chosen)
+        {
+            alive.ForEach(node => Send(node, new CommitRequest(operation.Id, life.Now + timeouts.Write, chosen, mutation)));
+        }
+        else
+        {
+            SendEach(new MutationRequest(operation.Id, life.Now + timeouts.Write, mutation), alive);
+        }
+
         foreach (var node in plan.All)
         {
             if (!alive.Contains(node) && process.Hints.Keep(node, mutation) && level == ConsistencyLevel.Any)
@@ -163,6 +174,29 @@ internal sealed class Coordinator : ReadOperation.IAsker
 
         var operation = new ScanOperation(++lastId, level, ranges, answer);
         AskAll(operation, operation.Expire, asked, timeouts.Range, expires => new RangeReadRequest(operation.Id, expires, table));
+    }
+
+    public void WriteIf(ConditionalPlan plan, Replication replication, ConsistencyLevel level, Action<RowSet?, RequestError?> answer) =>
+        new PaxosOperation(process, plan, replication, level, timeouts, randomness, answer).Prepare();
+
+    /// <summary>Asks for votes. After a pause the deadline may be over: the replicas are asked all the same, and nobody waits.</summary>
+    public void Poll(Func<long, PaxosRound> create, List<int> voters, TimeSpan deadline, Func<long, TimeSpan, PaxosRequest> request)
+    {
+        var round = create(++lastId);
+        Begin(round);
+        life.After(deadline > life.Now ? deadline - life.Now : TimeSpan.Zero, () =>
+        {
+            End(round.Id);
+            round.Expire();
+        });
+        voters.ForEach(node => Send(node, request(round.Id, life.Now + timeouts.Write)));
+    }
+
+    /// <summary>Sends a commit to replicas that missed it. Nobody waits for their answers.</summary>
+    public void Remind(List<int> replicas, long ballot, Mutation update)
+    {
+        var request = new CommitRequest(++lastId, life.Now + timeouts.Write, ballot, update);
+        replicas.ForEach(node => Send(node, request));
     }
 
     /// <summary>Needs every node of the ring.</summary>

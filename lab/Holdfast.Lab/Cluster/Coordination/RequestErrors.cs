@@ -21,6 +21,19 @@ internal sealed record WriteTimedOut(ConsistencyLevel Level, int Received, int B
     public override string Message => $"Operation timed out - received only {Received} responses.";
 }
 
+/// <summary>A lightweight transaction may take effect or not. The write type is SIMPLE for its own commit, and CAS before.</summary>
+internal sealed record TransactionTimedOut(ConsistencyLevel Level, int Received, int BlockFor, string WriteType, int Contentions)
+    : RequestError(Level)
+{
+    public override string Message => $"CAS operation timed out - encountered contentions: {Contentions}";
+}
+
+/// <summary>Some replicas accepted the proposal and the others had promised a higher ballot, whose owner may finish it.</summary>
+internal sealed record TransactionUnknown(ConsistencyLevel Level, int Received, int BlockFor) : RequestError(Level)
+{
+    public override string Message => $"CAS operation result is unknown - proposal accepted by {Received} but not a quorum.";
+}
+
 internal sealed record ReadTimedOut(ConsistencyLevel Level, int Received, int BlockFor, bool DataPresent) : RequestError(Level)
 {
     public override string Message => $"Operation timed out - received only {Received} responses.";

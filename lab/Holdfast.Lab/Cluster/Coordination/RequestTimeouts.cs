@@ -10,6 +10,9 @@ internal sealed record RequestTimeouts
 
     public TimeSpan Write { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>A lightweight transaction begins no further round after this time.</summary>
+    public TimeSpan Contention { get; init; } = TimeSpan.FromSeconds(1);
+
     public TimeSpan Range { get; init; } = TimeSpan.FromSeconds(10);
 
     public TimeSpan Truncate { get; init; } = TimeSpan.FromSeconds(60);

@@ -30,4 +30,8 @@ internal enum Verb
     RangeRead,
     RangeReadResponse,
     RequestFailure,
+    PaxosPrepare,
+    PaxosPropose,
+    PaxosCommit,
+    PaxosResponse,
 }

@@ -35,6 +35,7 @@ internal sealed class ReplicaService(NodeProcess process)
         MutationRequest mutation => Apply(mutation.Id, mutation.Mutation, new MutationResponse(mutation.Id)),
         ReadRepairRequest repair => Apply(repair.Id, repair.Mutation, new ReadRepairResponse(repair.Id)),
         HintRequest hint => Apply(hint.Id, hint.Mutation, new HintResponse(hint.Id)),
+        PaxosRequest paxos => Acceptor.Answer(paxos, process.Node.Disk.Store, process.Life.Now),
         ReadRequest read => Read(read),
         RangeReadRequest scan => new RangeReadResponse(scan.Id, [.. process.Node.Disk.Store.Scan(scan.Table)]),
         TruncateRequest truncate => process.Node.Disk.Store.Truncate(truncate.Table) == WriteOutcome.Applied

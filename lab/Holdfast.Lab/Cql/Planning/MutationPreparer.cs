@@ -21,26 +21,17 @@ internal static class MutationPreparer
             throw CqlException.Unauthorized($"{table.Keyspace} keyspace is not user-modifiable.");
         }
 
-        RefuseConditions(statement);
         VariableCollector variables = new(markers, table);
+        var condition = PreparedConditional.ConditionOf(statement, table, variables);
         var write = statement switch
         {
             InsertStatement insert => Insert(table, insert, variables),
             UpdateStatement update => Update(table, update, variables),
             _ => Delete(table, (DeleteStatement)statement, variables),
         };
-        return new PreparedMutation(query, used, variables.ToVariables(), table, write);
-    }
-
-    private static void RefuseConditions(Statement statement)
-    {
-        bool isConditional = statement is InsertStatement { IfNotExists: true }
-            or UpdateStatement { Condition: not null }
-            or DeleteStatement { Condition: not null };
-        if (isConditional)
-        {
-            throw CqlException.Invalid("Lightweight transactions are not part of the lab");
-        }
+        return condition is null
+            ? new PreparedMutation(query, used, variables.ToVariables(), table, write)
+            : new PreparedConditional(query, used, variables.ToVariables(), table, write, condition);
     }
 
     private static RowWrite Insert(TableMetadata table, InsertStatement insert, VariableCollector variables)

@@ -14,8 +14,15 @@ internal sealed record UnavailableError(string Message, ConsistencyLevel Level, 
 /// <param name="BlockFor">Replicas that had to.</param>
 /// <param name="WriteType">SIMPLE, BATCH, UNLOGGED_BATCH, COUNTER, BATCH_LOG, CAS, VIEW or CDC.</param>
 /// <param name="Contentions">For CAS in v5: how often the write met another.</param>
+/// <param name="OfTransaction">Whatever the write type, Cassandra 4.0 then says CAS in v4, and adds the contentions in v5.</param>
 internal sealed record WriteTimeoutError(
-    string Message, ConsistencyLevel Level, int Received, int BlockFor, string WriteType = "SIMPLE", int Contentions = 0)
+    string Message,
+    ConsistencyLevel Level,
+    int Received,
+    int BlockFor,
+    string WriteType = "SIMPLE",
+    int Contentions = 0,
+    bool OfTransaction = false)
     : ErrorResponse(ErrorCode.WriteTimeout, Message);
 
 /// <summary>v4 does not know it, and is told of a timeout of a CAS write in its place.</summary>

@@ -21,8 +21,8 @@ internal static class ErrorWriter
                 break;
             case WriteTimeoutError timeout:
                 Counts(writer, timeout.Level, timeout.Received, timeout.BlockFor);
-                writer.String(timeout.WriteType);
-                if (version >= 5 && timeout.WriteType == Cas)
+                writer.String(version < 5 && timeout.OfTransaction ? Cas : timeout.WriteType);
+                if (version >= 5 && (timeout.WriteType == Cas || timeout.OfTransaction))
                 {
                     writer.Short(timeout.Contentions);
                 }
