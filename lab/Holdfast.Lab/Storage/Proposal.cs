@@ -2,7 +2,9 @@ namespace Holdfast.Lab.Storage;
 
 /// <summary>What a coordinator proposes under a ballot.</summary>
 /// <param name="Ballot">Microseconds. A quorum promises each ballot once only, so it needs no further part to be unique.</param>
-/// <param name="Update">Cells of the partition's one row; null changes nothing, and is proposed when a condition did not hold.</param>
+/// <param name="Update">
+/// Cells of the partition's one row; null changes nothing, and is proposed when a condition did not hold.
+/// </param>
 internal sealed record Proposal(long Ballot, Mutation? Update)
 {
     public static readonly Proposal None = new(long.MinValue, null);

@@ -19,7 +19,8 @@ internal static class ErrorTranslation
             Unavailable e => new UnavailableError(e.Message, e.Level, e.Required, e.Alive),
             WriteTimedOut e => new WriteTimeoutError(e.Message, e.Level, e.Received, e.BlockFor),
             TransactionTimedOut e =>
-                new WriteTimeoutError(e.Message, e.Level, e.Received, e.BlockFor, e.WriteType, e.Contentions, OfTransaction: true),
+                new WriteTimeoutError(
+                    e.Message, e.Level, e.Received, e.BlockFor, e.WriteType, e.Contentions, OfTransaction: true),
             TransactionUnknown e => new CasWriteUnknownError(e.Message, e.Level, e.Received, e.BlockFor),
             ReadTimedOut e => new ReadTimeoutError(e.Message, e.Level, e.Received, e.BlockFor, e.DataPresent),
             WriteFailed e => new WriteFailureError(Named(e.Message, e.Failures), e.Level, e.Received, e.BlockFor, Replicas(e.Failures)),

@@ -44,7 +44,8 @@ internal sealed class PlanExecutor(NodeProcess process)
     }
 
     /// <summary>The result always names its columns, whatever the client asked: they depend on the outcome.</summary>
-    public void WriteIf(ConditionalPlan plan, ConsistencyLevel level, ConsistencyLevel? serial, Action<Response, RequestError?> answer)
+    public void WriteIf(
+        ConditionalPlan plan, ConsistencyLevel level, ConsistencyLevel? serial, Action<Response, RequestError?> answer)
     {
         if (serial != ConsistencyLevel.LocalSerial)
         {

@@ -176,11 +176,15 @@ internal sealed class Coordinator : ReadOperation.IAsker
         AskAll(operation, operation.Expire, asked, timeouts.Range, expires => new RangeReadRequest(operation.Id, expires, table));
     }
 
-    public void WriteIf(ConditionalPlan plan, Replication replication, ConsistencyLevel level, Action<RowSet?, RequestError?> answer) =>
+    public void WriteIf(
+        ConditionalPlan plan, Replication replication, ConsistencyLevel level, Action<RowSet?, RequestError?> answer) =>
         new PaxosOperation(process, plan, replication, level, timeouts, randomness, answer).Prepare();
 
-    /// <summary>Asks for votes. After a pause the deadline may be over: the replicas are asked all the same, and nobody waits.</summary>
-    public void Poll(Func<long, PaxosRound> create, List<int> voters, TimeSpan deadline, Func<long, TimeSpan, PaxosRequest> request)
+    /// <summary>
+    /// Asks for votes. After a pause the deadline may be over: the replicas are asked all the same, and nobody waits.
+    /// </summary>
+    public void Poll(
+        Func<long, PaxosRound> create, List<int> voters, TimeSpan deadline, Func<long, TimeSpan, PaxosRequest> request)
     {
         var round = create(++lastId);
         Begin(round);

@@ -6,8 +6,9 @@ using Holdfast.Lab.Storage;
 namespace Holdfast.Lab.Cluster.Coordination;
 
 /// <summary>
-/// One conditional update at its coordinator, at LOCAL_SERIAL, by the Paxos of Cassandra 4.0: get promises, finish what an earlier
-/// coordinator left, read, propose, commit. The replicas of this data centre vote; the commit goes to all, at the request's level.
+/// One conditional update at its coordinator, at LOCAL_SERIAL, by the Paxos of Cassandra 4.0: get promises, finish what an
+/// earlier coordinator left, read, propose, commit. The replicas of this data centre vote; the commit goes to all, at the
+/// request's level.
 /// </summary>
 internal sealed class PaxosOperation(
     NodeProcess process,
@@ -97,7 +98,9 @@ internal sealed class PaxosOperation(
             refused: _ => BackOff()
         );
 
-    /// <summary>A condition that does not hold is proposed too, without a change: no older proposal can be finished after it.</summary>
+    /// <summary>
+    /// A condition that does not hold is proposed too, without a change: no older proposal can be finished after it.
+    /// </summary>
     private void Compare(PartitionData? current, RequestError? error)
     {
         if (error is not null)

@@ -21,7 +21,9 @@ internal sealed record WriteTimedOut(ConsistencyLevel Level, int Received, int B
     public override string Message => $"Operation timed out - received only {Received} responses.";
 }
 
-/// <summary>A lightweight transaction may take effect or not. The write type is SIMPLE for its own commit, and CAS before.</summary>
+/// <summary>
+/// A lightweight transaction may take effect or not. The write type is SIMPLE for its own commit, and CAS before.
+/// </summary>
 internal sealed record TransactionTimedOut(ConsistencyLevel Level, int Received, int BlockFor, string WriteType, int Contentions)
     : RequestError(Level)
 {

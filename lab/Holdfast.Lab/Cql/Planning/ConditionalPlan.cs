@@ -18,7 +18,9 @@ internal sealed record ConditionalPlan(
     long NowSeconds
 ) : Plan
 {
-    /// <summary>Whether the condition holds, and the client's result. That has the column only if a row refuted the condition.</summary>
+    /// <summary>
+    /// Whether the condition holds, and the client's result. That has the column only if a row refuted the condition.
+    /// </summary>
     public (bool Applies, RowSet Result) Judge(PartitionData current)
     {
         var row = current.Rows is [var only] && only.IsLive(NowSeconds) ? only : null;

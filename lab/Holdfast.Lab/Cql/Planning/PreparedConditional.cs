@@ -3,7 +3,9 @@ using Holdfast.Lab.Cql.Syntax;
 
 namespace Holdfast.Lab.Cql.Planning;
 
-/// <summary>The lab's one lightweight transaction: <c>UPDATE … IF column = value</c>, on a table without clustering columns.</summary>
+/// <summary>
+/// The lab's one lightweight transaction: <c>UPDATE … IF column = value</c>, on a table without clustering columns.
+/// </summary>
 internal sealed class PreparedConditional(
     string query,
     string? usedKeyspace,
@@ -15,7 +17,9 @@ internal sealed class PreparedConditional(
 {
     private readonly TableMetadata table = table;
 
-    /// <summary>The column of the statement's condition and its expected value; null without a condition. Refuses other forms.</summary>
+    /// <summary>
+    /// The column of the statement's condition and its expected value; null without a condition. Refuses other forms.
+    /// </summary>
     public static ColumnWrite? ConditionOf(Statement statement, TableMetadata table, VariableCollector variables)
     {
         if (

@@ -14,7 +14,9 @@ internal sealed record UnavailableError(string Message, ConsistencyLevel Level, 
 /// <param name="BlockFor">Replicas that had to.</param>
 /// <param name="WriteType">SIMPLE, BATCH, UNLOGGED_BATCH, COUNTER, BATCH_LOG, CAS, VIEW or CDC.</param>
 /// <param name="Contentions">For CAS in v5: how often the write met another.</param>
-/// <param name="OfTransaction">Whatever the write type, Cassandra 4.0 then says CAS in v4, and adds the contentions in v5.</param>
+/// <param name="OfTransaction">
+/// Whatever the write type, Cassandra 4.0 then says CAS in v4, and adds the contentions in v5.
+/// </param>
 internal sealed record WriteTimeoutError(
     string Message,
     ConsistencyLevel Level,

@@ -4,7 +4,9 @@ using Holdfast.Lab.Cql.Types;
 
 namespace Holdfast.Lab.Tests.Cluster;
 
-/// <summary>Two data centres, nodes 0 to 2 and 3 to 5, with a table of versioned entries and the prepared statement that writes it.</summary>
+/// <summary>
+/// Two data centres, nodes 0 to 2 and 3 to 5, with a table of versioned entries and the prepared statement that writes it.
+/// </summary>
 internal sealed class TransactionLab
 {
     public const ushort LocalQuorum = 6;
@@ -42,7 +44,9 @@ internal sealed class TransactionLab
         return Send(client, id, expected, next, level, ttl);
     }
 
-    /// <summary>Connects to all nodes first, so that the requests leave at the same moment. Node n writes version n + 1.</summary>
+    /// <summary>
+    /// Connects to all nodes first, so that the requests leave at the same moment. Node n writes version n + 1.
+    /// </summary>
     public List<Func<WireClient.Frame?>> Race(params int[] nodes)
     {
         var clients = Array.ConvertAll(nodes, n => Connect(n, 5));
