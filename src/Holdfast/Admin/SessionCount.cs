@@ -1,3 +1,4 @@
+using Holdfast.Health;
 using static System.FormattableString;
 
 namespace Holdfast.Admin;
@@ -38,16 +39,7 @@ internal sealed record SessionCount(string Summary)
     public static string Describe(long count, long bytes, bool isEstimate)
     {
         var sessions = count == 1 ? "1 session" : Invariant($"{count:N0} sessions");
-        var figures = count > 0 && bytes == 0 ? $"{sessions} in the old store" : $"{sessions} in {Size(bytes)}";
+        var figures = count > 0 && bytes == 0 ? $"{sessions} in the old store" : $"{sessions} in {ShortSize.Format(bytes)}";
         return isEstimate ? $"about {figures} (an estimate)" : figures;
     }
-
-    private static string Size(long bytes) =>
-        bytes switch
-        {
-            < 1L << 10 => Invariant($"{bytes} bytes"),
-            < 1L << 20 => Invariant($"{bytes / (double)(1L << 10):0.0} KiB"),
-            < 1L << 30 => Invariant($"{bytes / (double)(1L << 20):0.0} MiB"),
-            _ => Invariant($"{bytes / (double)(1L << 30):0.0} GiB"),
-        };
 }

@@ -1,4 +1,5 @@
 using Holdfast.Http;
+using Holdfast.Move;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 
@@ -10,12 +11,12 @@ internal static partial class SessionsEndpoints
     public const string CountPath = "/admin/sessions";
     public const string EndAllPath = "/admin/sessions/end-all";
 
-    public static IEnumerable<AdminEndpoint> Create(SessionService service, SessionCounter counter) =>
+    public static IEnumerable<AdminEndpoint> Create(SessionService service, SessionCounter counter, Mover mover) =>
         [
             new("GET", CountPath, async context =>
                 await AdminHttp.AnswerAsync(context, await counter.CountAsync(), AdminJson.Default.SessionCount)
             ),
-            new("POST", EndAllPath, context => HandleEndAllAsync(context, service)),
+            new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe())),
         ];
 
     /// <summary>Returns null after a success. A client that disconnects does not cancel it.</summary>
@@ -40,8 +41,17 @@ internal static partial class SessionsEndpoints
         return failure;
     }
 
-    private static async Task HandleEndAllAsync(HttpContext context, SessionService service)
+    private static async Task HandleEndAllAsync(HttpContext context, SessionService service, MoveView move)
     {
+        if (move.Phase == MovePhase.Forwarding)
+        {
+            var detail =
+                $"No session was ended. They are still in {move.Source}, which may have data of other programs too. "
+                + "Send FLUSHDB there for the databases of the sessions.";
+            await AdminHttp.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, detail));
+            return;
+        }
+
         var type = AdminJson.Default.EndAllRequest;
         if (await AdminHttp.ReadAsync(context, type, """{"database": 1}, or {"database": null} for all""") is not { } request)
         {

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;
+using Holdfast.Move;
 using Spectre.Console;
 
 namespace Holdfast.Commands;
@@ -23,6 +24,7 @@ internal static class BackupCommands
             var directory = Path.GetFullPath(parsed.GetRequiredValue(folder));
             try
             {
+                await WarnOfMoveAsync(terminal, listener, cancellation);
                 await ProgressDisplay.ShowAsync(terminal, "backup", report => RequestAsync(listener, directory, report, cancellation));
                 terminal.Output.MarkupLineInterpolated($"[green]backed up[/] to {directory}");
                 return ExitCode.Success;
@@ -85,6 +87,15 @@ internal static class BackupCommands
         }
 
         throw new AdminRequestException("the server's answer ended before the backup was complete. See the server's log.");
+    }
+
+    private static async Task WarnOfMoveAsync(Terminal terminal, AdminListener listener, CancellationToken cancellation)
+    {
+        var status = await AdminClient.AskAsync(listener, HttpMethod.Get, StatusEndpoints.StatusPath, null, AdminJson.Default.StatusView, cancellation);
+        if (status.Move is { Phase: not MovePhase.Done } move)
+        {
+            terminal.Error.WriteLine($"warning: this backup lacks the sessions that are still in {move.Source}. Make another one after the move.");
+        }
     }
 
     private static async Task<int> RestoreAsync(Terminal terminal, string directory, ParseResult parsed, CancellationToken cancellation)

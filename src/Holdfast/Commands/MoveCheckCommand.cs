@@ -25,6 +25,11 @@ internal static class MoveCheckCommand
         check.SetAction(
             async (parsed, _) =>
             {
+                if (RedisUrl.TryParse(parsed.GetValue(url), out var mistake) is null && mistake is not null)
+                {
+                    return terminal.Fail($"{mistake}.", ExitCode.BadConfiguration);
+                }
+
                 (string, string, string)[] given = parsed.GetValue(url) is { } text
                     ? [(url.Name, SettingOption.From.Path, text)]
                     : [];
@@ -85,7 +90,7 @@ internal static class MoveCheckCommand
         console.WriteLine();
         console.WriteLine(
             report.Problems.Count == 0
-                ? $"All that was checked works on {engine}. Next: 'holdfast serve --redis PORT --from URL'."
+                ? $"Nothing was found that would not work on {engine}. Read the notes. Next: 'holdfast serve --redis PORT --from URL'."
                 : $"Not all of it works on {engine}."
         );
     }

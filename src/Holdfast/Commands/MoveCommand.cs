@@ -156,10 +156,14 @@ internal static class MoveCommand
             const string Cost = "Users whose sessions are only in the old store will not be logged in on Holdfast.";
             if (!parsed.GetValue(yes) && !(terminal.CanAsk && await terminal.ConfirmAsync(Cost, cancellation)))
             {
-                return terminal.Fail($"the move goes on. {Cost} To end it all the same, add --yes.", ExitCode.Failure);
+                return terminal.Fail($"nothing was changed. {Cost} To accept that, add --yes.", ExitCode.Failure);
             }
 
-            Write(terminal.Output, await AskAsync(listener, HttpMethod.Post, MoveEndpoints.AbandonPath, cancellation));
+            var move = await AskAsync(listener, HttpMethod.Post, MoveEndpoints.AbandonPath, cancellation);
+            Write(
+                terminal.Output,
+                move.Phase is null ? move with { Summary = "The move is given up. Holdfast serves its own store." } : move
+            );
             return ExitCode.Success;
         });
     }

@@ -1,6 +1,6 @@
 using Holdfast.Engines.Features;
+using Holdfast.Health;
 using Spectre.Console;
-using static System.FormattableString;
 
 namespace Holdfast.Commands;
 
@@ -9,7 +9,7 @@ internal static class ProgressDisplay
 {
     /// <summary>For a copy of bytes.</summary>
     public static Task ShowAsync(Terminal terminal, string what, Func<Action<CopyProgress>, Task> copy) =>
-        ShowAsync(terminal, what, Size, report => copy(progress => report(progress.BytesDone, progress.BytesTotal)));
+        ShowAsync(terminal, what, ShortSize.Format, report => copy(progress => report(progress.BytesDone, progress.BytesTotal)));
 
     /// <param name="amount">Puts the total into words.</param>
     /// <param name="copy">Reports what is done, and the total.</param>
@@ -59,6 +59,4 @@ internal static class ProgressDisplay
                     }
                 );
             });
-
-    internal static string Size(long bytes) => Invariant($"{bytes / (1024.0 * 1024.0):0.0} MiB");
 }

@@ -263,7 +263,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
         InstanceGuard instanceGuard = new(Address, _engine.GetFeature<IDataFolder>()?.Folder);
-        var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions)).Concat(MoveEndpoints.Create(mover));
+        var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions, mover)).Concat(MoveEndpoints.Create(mover));
         return endpoints.Select(instanceGuard.Protect).Select(guard.Protect);
     }
 

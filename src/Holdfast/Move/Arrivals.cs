@@ -25,7 +25,7 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
     public async Task<List<NotTaken>> CopyAsync(int database, IReadOnlyList<byte[]> names)
     {
         List<NotTaken> notTaken = [];
-        await foreach (var entries in old.ReadAllAsync(database, names))
+        await foreach (var entries in old.ReadAllAsync(database, names, needsFence: true))
         {
             Dictionary<SessionKey, Change> puts = [];
             foreach (var (name, entry) in entries)
@@ -86,7 +86,7 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
         }
 
         var name = Databases.NameOf(key).ToArray();
-        if ((await old.ReadAsync(database, [name])).Entries[0] is not { } entry)
+        if (await old.ReadAllAsync(database, [name], needsFence: true).SingleAsync() is not [var (_, entry)])
         {
             return;
         }

@@ -103,8 +103,8 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
             progress = await CopyPageAsync(arrivals, progress, import);
         } while (progress.Databases.Count > 0 && time.GetElapsedTime(began) < s_saveInterval);
 
-        var run = (await old.ReadInfoAsync("server")).Run;
-        return run == progress.OldRun ? progress : await BeginAsync() with { HasRestarted = true };
+        await old.DemandFenceAsync();
+        return (await old.ReadInfoAsync("server")).Run == progress.OldRun ? progress : await BeginAsync();
     }
 
     private async Task<WalkProgress> CopyPageAsync(Arrivals arrivals, WalkProgress progress, ISealedImport? import)
@@ -142,6 +142,7 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
             }
         }
 
+        await old.DemandFenceAsync();
         _nextCountMs = store.NowMs + Math.Max(TakeOverMs, RestFactor * (store.NowMs - beganMs));
         return unlisted;
     }

@@ -102,7 +102,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
     private async Task SampleAsync(CheckReport report, int database, List<byte[]> names)
     {
         List<NotTaken> notTaken = [];
-        await foreach (var entries in old.ReadAllAsync(database, names))
+        await foreach (var entries in old.ReadAllAsync(database, names, needsFence: false))
         {
             foreach (var (name, entry) in entries)
             {

@@ -10,8 +10,7 @@ internal static class MoveReport
     public const string NoMove = "no move has begun: 'holdfast serve --from URL' begins one";
 
     /// <param name="from">This instance's <c>move.from</c>.</param>
-    /// <param name="foreign">Null until the old store has been watched.</param>
-    public static MoveView Describe(MoveState? move, RedisUrl? from, string? problem, ForeignWrites? foreign, DateTimeOffset now)
+    public static MoveView Describe(MoveState? move, RedisUrl? from, string? problem, DateTimeOffset now)
     {
         if (move is null)
         {
@@ -28,7 +27,7 @@ internal static class MoveReport
 
         var progress = move.Progress;
         var walk = move.Phase == MovePhase.Copying && progress is not { Databases: [], Unlisted: not 0 } ? progress : null;
-        List<string> warnings = [.. FindWarnings(move, from, foreign, now)];
+        List<string> warnings = [.. FindWarnings(move, from, now)];
         var isClean = progress is { NotTaken: [] } && warnings.Count == 0;
         return new(
             move.Phase,
@@ -39,7 +38,7 @@ internal static class MoveReport
             Done = walk?.Seen,
             Total = walk is null ? null : Math.Max(walk.Databases is [] ? 0 : walk.Total, walk.Seen),
             WaitsForUse = move.Phase == MovePhase.Copying && progress is { Databases: [], Unlisted: not 0 },
-            IsWrittenByOthers = foreign is { Writes: > 0 },
+            IsWrittenByOthers = move.ForeignWrites is { Writes: > 0 },
             Problem = problem,
             NotTaken = progress?.NotTaken ?? [],
             Warnings = warnings,
@@ -51,8 +50,7 @@ internal static class MoveReport
     {
         if (move.Phase == MovePhase.Forwarding)
         {
-            return $"The sessions are still in {move.Source}, and Holdfast sends all requests there. "
-                + "When all servers use Holdfast, run 'holdfast move finish'. Until then they can go back.";
+            return $"The sessions are still in {move.Source}. When all servers use Holdfast, run 'holdfast move finish'. Until then they can go back.";
         }
 
         var start =
@@ -65,7 +63,7 @@ internal static class MoveReport
             { Databases: [], Unlisted: > 0 and var left } => Invariant(
                 $"{start}. {move.Source} has {left:N0} sessions that it cannot list. "
             )
-                + "Each comes over when it is used, so at most these are left. The move ends when they have expired there. "
+                + "Each comes over when it is used, so at most these are left. The move ends when all have expired there, which those without an end never do. "
                 + "'holdfast move abandon' ends it sooner, without them.",
             _ => $"{start}, and copies the rest from {move.Source}. Keep it running.",
         };
@@ -80,27 +78,24 @@ internal static class MoveReport
             (_, true) => Invariant($"The move is done, with {move.Progress!.Seen:N0} keys. The old store {move.Source} can go."),
             _ => $"The move is done. Read its warnings before the old store {move.Source} goes.",
         };
-        return isConfigured ? $"{end} Remove --from or move.from at the next restart." : end;
+        return isConfigured
+            ? $"{end} Remove --from or move.from at the next restart. Backups from before now lack sessions."
+            : end;
     }
 
-    private static IEnumerable<string> FindWarnings(MoveState move, RedisUrl? from, ForeignWrites? foreign, DateTimeOffset now)
+    private static IEnumerable<string> FindWarnings(MoveState move, RedisUrl? from, DateTimeOffset now)
     {
-        if (foreign is { Last: { } last })
+        if (move.ForeignWrites is { Last: { } last } foreign)
         {
             yield return Invariant(
                 $"Something else still writes to the old store: {foreign.Writes:N0} {(foreign.Writes == 1 ? "change" : "changes")}, the last at {ShortTime.Format(last, now)}. "
             ) + "They may be lost. Point that program at Holdfast; CLIENT LIST on a Redis shows its address.";
         }
 
-        if (move.Phase != MovePhase.Forwarding && move.OldChanges is null)
+        if (move.ForeignWrites is { LastCount: null })
         {
             yield return "The old store does not count its changes, so Holdfast cannot tell whether something else still writes to it. "
                 + "Look at its own metrics.";
-        }
-
-        if (move.Progress is { HasRestarted: true })
-        {
-            yield return "The old store has restarted, so the copy began again. Sessions that it lost in the restart are not copied.";
         }
 
         if (move.Phase == MovePhase.Done && from is not null && from.ToString() != move.Source)

@@ -10,8 +10,8 @@ internal sealed record MoveState(string Id, string Source, MovePhase Phase, long
     /// <summary>When the new store became the truth.</summary>
     public long ChangedOverMs { get; init; }
 
-    /// <summary>The old store's count of changes at that time; null if it has none.</summary>
-    public long? OldChanges { get; init; }
+    /// <summary>Null before the change-over.</summary>
+    public ForeignWrites? ForeignWrites { get; init; }
 
     /// <summary>The process that copies.</summary>
     public string? Copier { get; init; }

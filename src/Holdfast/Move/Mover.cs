@@ -27,7 +27,6 @@ internal sealed class Mover : IAsyncDisposable
     private readonly TimeSpan _firstPatience;
     private readonly Lock _lock = new();
     private (string? Id, MovePhase? Phase)? _routed;
-    private volatile ForeignWrites? _foreign;
     private volatile string? _oldProblem;
     private volatile CopyProblem? _copyProblem;
 
@@ -63,7 +62,7 @@ internal sealed class Mover : IAsyncDisposable
     {
         var move = _record.Current;
         var copyProblem = _copyProblem is { } problem && problem.Seen == move?.Progress?.Seen ? problem.Reason : null;
-        return MoveReport.Describe(move, _old?.Url, Health.Reason ?? copyProblem, _foreign, _time.GetUtcNow());
+        return MoveReport.Describe(move, _old?.Url, Health.Reason ?? copyProblem, _time.GetUtcNow());
     }
 
     /// <summary>Follows the state, and watches the old store, until the service stops.</summary>
@@ -164,7 +163,7 @@ internal sealed class Mover : IAsyncDisposable
             var move = await _record.ReadAsync(stopping);
             if (_old is not null)
             {
-                await WatchOldStoreAsync(_old, move ?? await BeginAsync(_old, stopping));
+                await WatchOldStoreAsync(_old, move ?? await BeginAsync(_old, stopping), stopping);
             }
         }
         catch (StoreFailedException failure)
@@ -197,22 +196,22 @@ internal sealed class Mover : IAsyncDisposable
         return (await _record.UpdateAsync(state => state ?? first, stopping))!;
     }
 
-    private async Task WatchOldStoreAsync(OldStore old, MoveState move)
+    private async Task WatchOldStoreAsync(OldStore old, MoveState move, CancellationToken stopping)
     {
         try
         {
-            if (move.Phase != MovePhase.Forwarding)
+            switch (_moving.Route)
             {
-                var before = _foreign ?? new(move.OldChanges);
-                _foreign = before.Observe((await old.ReadInfoAsync("persistence")).Changes, _time.GetUtcNow());
-                if (before.Writes == 0 && _foreign.Writes > 0)
-                {
-                    _logger.OldStoreIsWritten(move.Source);
-                }
-            }
-            else if (await old.IsFencedAsync())
-            {
-                await ChangeOverAsync(); // the instance that set the fence may have been killed
+                case ForwardingRoute when await old.IsFencedAsync():
+                    await ChangeOverAsync(); // the instance that set the fence may have been killed
+                    break;
+                case CopyingRoute:
+                    await old.DemandFenceAsync();
+                    await CountForeignWritesAsync(old, move, stopping);
+                    break;
+                case DirectRoute when old.Url.ToString() == move.Source:
+                    await CountForeignWritesAsync(old, move, stopping);
+                    break;
             }
 
             _oldProblem = null;
@@ -220,6 +219,26 @@ internal sealed class Mover : IAsyncDisposable
         catch (StoreFailedException failure)
         {
             _oldProblem = failure.Message;
+        }
+    }
+
+    private async Task CountForeignWritesAsync(OldStore old, MoveState move, CancellationToken stopping)
+    {
+        var before = move.ForeignWrites;
+        var after = before?.Observe((await old.ReadInfoAsync("persistence")).Changes, _time.GetUtcNow());
+        if (after == before)
+        {
+            return;
+        }
+
+        // If another instance has saved a count meanwhile, that may be the later one.
+        await _record.UpdateAsync(
+            state => state?.ForeignWrites == before ? state! with { ForeignWrites = after } : state,
+            stopping
+        );
+        if (before!.Writes == 0 && after!.Writes > 0)
+        {
+            _logger.OldStoreIsWritten(move.Source);
         }
     }
 
@@ -236,7 +255,7 @@ internal sealed class Mover : IAsyncDisposable
                         {
                             Phase = MovePhase.Copying,
                             ChangedOverMs = _store.NowMs,
-                            OldChanges = changes,
+                            ForeignWrites = new(changes),
                         }
                         : state,
                 CancellationToken.None
@@ -248,7 +267,10 @@ internal sealed class Mover : IAsyncDisposable
             : throw new StoreFailedException("the state of the move is missing");
     }
 
-    /// <summary>The marks come first. After the end, deletes leave no mark, and an instance that has stood still may hold an old entry.</summary>
+    /// <summary>
+    /// Closes all databases before it records the end. From the end on, a delete leaves no mark of its own. An instance that has stood still
+    /// with an old entry in hand would otherwise store it after its user's logout.
+    /// </summary>
     private async Task EndAsync(MoveState move, bool isAbandoned, CancellationToken cancellationToken)
     {
         var closes = Enumerable.Range(0, Databases.Count).Select(new Marks(move.Id).Close);
@@ -303,6 +325,15 @@ internal sealed class Mover : IAsyncDisposable
         {
             return new RefusingRoute(
                 $"the move from {move.Source} is not finished: start with --from again, or give it up with 'holdfast move abandon'"
+            );
+        }
+
+        // After the change-over, the fence tells the right store under any address.
+        if (move.Phase == MovePhase.Forwarding && _old.Url.ToString() != move.Source)
+        {
+            return new RefusingRoute(
+                $"the move has begun from {move.Source}, but this instance names {_old.Url}: correct --from. "
+                    + "For another old store, first start without --from and run 'holdfast move abandon'"
             );
         }
 

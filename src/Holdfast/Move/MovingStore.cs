@@ -80,7 +80,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
 
     /// <summary>
     /// Drops the value of the basis. It may be from the other store, and its owner may dispose of it before a route is done. A plain store
-    /// renews by that value, so it has to read it again.
+    /// needs a value to renew. With the condition <see cref="Condition.Present"/> it reads that itself.
     /// </summary>
     private Change Detach(Change change) =>
         change with

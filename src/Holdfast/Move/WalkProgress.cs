@@ -15,9 +15,6 @@ internal sealed record WalkProgress(string OldRun, IReadOnlyList<int> Databases,
     /// <summary>Entries whose keys the old store does not have. They come over when they are used. Null if their number is unknown.</summary>
     public long? Unlisted { get; init; }
 
-    /// <summary>True if the old store has restarted since the change-over.</summary>
-    public bool HasRestarted { get; init; }
-
     /// <summary>The progress after a page of the first database.</summary>
     /// <param name="cursor">0 after its last page.</param>
     public WalkProgress After(long cursor, int seen, long? unlisted, IEnumerable<NotTaken> notTaken) =>

@@ -39,6 +39,11 @@ public sealed class ForwardingTests
             holdfast.Redis!.AskAsync([.. Enumerable.Repeat("HINCRBY cart items 1", 200)]),
             redis.Address.AskAsync([.. Enumerable.Repeat("HINCRBY cart items 1", 200)])
         );
+        Assert.Equal(1, (await holdfast.RunAsync("sessions", "end-all", "--yes")).ExitCode);
+        Assert.Contains(
+            "warning: this backup lacks the sessions",
+            (await holdfast.RunAsync("backup", folder.Combine("backup"))).Output
+        );
         Assert.Equal(Bulk("400"), await redis.Address.AskAsync("HGET cart items"));
     }
 

@@ -46,8 +46,8 @@ public sealed class MoveUnderLoadTests
     {
         IdleSessions idle = new(Keys);
         await idle.FillAsync(old);
-        await using SwitchingSite express = new(ExampleApplication.StartExpressAsync);
-        await using SwitchingSite django = new(ExampleApplication.StartDjangoAsync);
+        using SwitchingSite express = new(ExampleApplication.StartExpressAsync);
+        using SwitchingSite django = new(ExampleApplication.StartDjangoAsync);
         SwitchingSite[] sites = [express, django];
         await Task.WhenAll(sites.Select(site => site.StartAsync(old)));
 
@@ -86,6 +86,7 @@ public sealed class MoveUnderLoadTests
 
         await old.AskAsync("FLUSHALL");
         await Task.WhenAll(sites.Select(site => site.LetUsersVisitAsync()));
+        await Task.WhenAll(sites.Select(site => site.StopAsync()));
         await idle.CheckAsync(holdfast.Redis!);
         TestContext.Current.TestOutputHelper!.WriteLine(
             $"{express.Pages} pages of Express, {django.Pages} of Django; killed after {copied} keys"

@@ -4,7 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Move;
 
 /// <summary>Two servers of one example, and users whose pages go to either of them. Each page is checked.</summary>
-internal sealed class SwitchingSite(Func<Uri, Task<ExampleApplication>> start) : IAsyncDisposable
+internal sealed class SwitchingSite(Func<Uri, Task<ExampleApplication>> start) : IDisposable
 {
     private const int Users = 4;
 
@@ -50,18 +50,14 @@ internal sealed class SwitchingSite(Func<Uri, Task<ExampleApplication>> start) :
         await Task.WhenAll(_users.Where(user => user.IsCompleted));
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Lets the users log out, and fails if one of them has seen a wrong page.</summary>
+    public Task StopAsync()
     {
         _isStopping = true;
-        try
-        {
-            await Task.WhenAll(_users).WithinLimitAsync();
-        }
-        finally
-        {
-            _started.ForEach(application => application.Dispose());
-        }
+        return Task.WhenAll(_users).WithinLimitAsync();
     }
+
+    public void Dispose() => _started.ForEach(application => application.Dispose());
 
     private async Task VisitAsync(int user)
     {

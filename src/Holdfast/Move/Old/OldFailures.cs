@@ -6,7 +6,8 @@ namespace Holdfast.Move.Old;
 /// <summary>Puts the failures of an old store into words. Its own texts are not passed on, because they can quote keys.</summary>
 internal static class OldFailures
 {
-    private const string Password = "refuses the login: check the user in the URL, and move.password";
+    private const string Password =
+        "refuses the login: check the user in the URL, and the password in move.password_file or the URL";
 
     /// <summary>Returns the rest of a sentence that begins with the store.</summary>
     public static string Explain(Exception failure, string command) =>
@@ -17,7 +18,7 @@ internal static class OldFailures
                 $"fails the TLS handshake ({tls.Message.TrimEnd('.')}): check move.tls",
             RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } => Password,
             RedisConnectionException =>
-                "cannot be reached: check that it runs, its address, and whether it needs TLS (rediss://)",
+                "cannot be reached: check that it runs, that this port speaks the Redis protocol, and whether it needs TLS (rediss://)",
             RedisCommandException => $"does not take {command}: name the primary, and not a replica or a sentinel",
             _ => "does not answer within move.timeout",
         };

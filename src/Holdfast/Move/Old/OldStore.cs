@@ -13,8 +13,8 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
 {
     private const int KeysPerPage = 250;
 
-    /// <summary>Long enough for an instance that was cut off from the new store, and still sends its requests to the old one.</summary>
-    private static readonly TimeSpan s_fenceLife = TimeSpan.FromDays(30);
+    /// <summary>The longest life of a cookie. Sessions that come over on use can need so long.</summary>
+    private static readonly TimeSpan s_fenceLife = TimeSpan.FromDays(400);
 
     private readonly OldConnection _connection = new(url, options);
     private readonly OldClock _clock = new();
@@ -57,13 +57,18 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
         await (await IntroduceAsync()).Entries.ReadAsync(Fence, database, names, needsVersions);
 
     /// <summary>Reads all keys, in as many steps as their size needs. Missing ones are left out.</summary>
-    public async IAsyncEnumerable<List<(byte[] Name, OldEntry Entry)>> ReadAllAsync(int database, IReadOnlyList<byte[]> names)
+    /// <param name="needsFence">True after the change-over. See <see cref="DemandFenceAsync"/>.</param>
+    public async IAsyncEnumerable<List<(byte[] Name, OldEntry Entry)>> ReadAllAsync(
+        int database,
+        IReadOnlyList<byte[]> names,
+        bool needsFence
+    )
     {
         for (var done = 0; done < names.Count; )
         {
             List<byte[]> asked = [.. names.Skip(done).Take(KeysPerPage)];
             var read = await ReadAsync(database, asked);
-            done += read.Entries.Count;
+            done += read.IsFenced || !needsFence ? read.Entries.Count : throw FenceLost();
             yield return
             [
                 .. asked.Zip(read.Entries).Where(pair => pair.Second is not null).Select(pair => (pair.First, pair.Second!)),
@@ -79,6 +84,15 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     {
         await IntroduceAsync();
         return await _connection.ExistsAsync(Fence);
+    }
+
+    /// <summary>Without its fence, the store is not in the state of the change-over: it may lack sessions, or have deleted ones again.</summary>
+    public async Task DemandFenceAsync()
+    {
+        if (!await IsFencedAsync())
+        {
+            throw FenceLost();
+        }
     }
 
     public Task FenceAsync() =>
@@ -137,6 +151,12 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
 
     private static long CursorOf(RedisResult page) => long.Parse((string)page[0]!, CultureInfo.InvariantCulture);
+
+    private StoreFailedException FenceLost() =>
+        new(
+            $"the old store {url} lacks the key {Fence}, so it has lost data or is the wrong store: "
+                + "bring back the one that has it, or do without the rest by 'holdfast move abandon'"
+        );
 
     private async Task<int> CountFencesAsync(int database) => database == 0 && await _connection.ExistsAsync(Fence) ? 1 : 0;
 

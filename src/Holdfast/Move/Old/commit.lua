@@ -1,5 +1,6 @@
 -- Applies all changes if there is no fence and all their conditions hold. KEYS[2] and the following have a key for each change.
--- From ARGV[3] on, each change has eight arguments and then its items. Kinds and conditions are named as in Change.cs.
+-- From ARGV[3] on, each change has: its database, kind and condition, the version and the end of its basis, its own end,
+-- the command that writes it, the number of its items, and those. Kinds and conditions are named as in Change.cs.
 if is_fenced then
   return 'Fenced'
 end

@@ -17,7 +17,7 @@ public sealed class BackupProgressTests
     {
         using StringWriter output = new();
         var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No });
-        var report = ProgressDisplay.CreateLines(console, "backup", ProgressDisplay.Size);
+        var report = ProgressDisplay.CreateLines(console, "backup", Holdfast.Health.ShortSize.Format);
 
         foreach (var mebibytes in new long[] { 0, 1, 25, 29, 100, 100 })
         {

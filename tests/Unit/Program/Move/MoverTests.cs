@@ -90,6 +90,7 @@ public sealed class MoverTests : IAsyncLifetime
             1000,
             () => _store.NowMs
         );
+        old.Fence = move.Fence;
         await new Arrivals(move, old, _store, new(false, 1000, 1000)).CopyAsync(0, ["deleted"u8.ToArray()]);
 
         Assert.Equal(Missing, await instance.ReadAsync("deleted"));
@@ -126,6 +127,50 @@ public sealed class MoverTests : IAsyncLifetime
         Assert.Contains("start with --from again", instance.Mover.Health.Reason);
         await instance.Mover.AbandonAsync(default);
         Assert.Equal(Missing, await instance.ReadAsync("untouched"));
+    }
+
+    [Fact]
+    public async Task Another_old_store_than_that_of_the_move_is_refused()
+    {
+        await (await StartAsync(_store, _old)).DisposeAsync();
+        await using var other = await EmbeddedServer.StartAsync();
+
+        await using var instance = await StartAsync(_store, other);
+
+        Assert.Equal(Error, await instance.ReadAsync("untouched"));
+        await Assert.ThrowsAsync<StoreFailedException>(() => instance.Mover.FinishAsync(default));
+    }
+
+    [Fact]
+    public async Task An_old_store_that_loses_its_data_after_the_change_over_gives_errors_and_ends_no_move()
+    {
+        await using var instance = await StartAsync(_store, _old);
+        await instance.Mover.FinishAsync(default);
+        await using var client = await _old.ConnectAsync();
+
+        await client.AskAsync("FLUSHALL");
+
+        Assert.Equal(Error, await instance.ReadAsync("untouched"));
+        await instance.CopyUntilAsync(move => move is { Done: not null, Problem: not null });
+        Assert.Equal(MovePhase.Copying, instance.Mover.Describe().Phase);
+        Assert.Contains("has lost data", instance.Mover.Describe().Problem);
+    }
+
+    [Fact]
+    public async Task The_warning_of_another_writer_outlasts_a_restart()
+    {
+        await using (var first = await StartAsync(_store, _old))
+        {
+            await first.Mover.FinishAsync(default);
+            await using var client = await _old.ConnectAsync();
+            await client.AskAsync("DEL", "deleted");
+            await first.CopyUntilAsync(move => move is { IsWrittenByOthers: true, Phase: MovePhase.Done });
+        }
+
+        await using var second = await StartAsync(_store, old: null);
+
+        await Eventually.TrueAsync(() => second.Mover.Describe().Phase == MovePhase.Done, "the state");
+        Assert.True(second.Mover.Describe().IsWrittenByOthers);
     }
 
     [Fact]
