@@ -27,6 +27,8 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(20_230_214_037)]
     [InlineData(20_280_134_027)] // a replaced host that no other host knows describes itself
     [InlineData(20_280_214_083)] // while requests hang, connections are opened again at once
+    [InlineData(20_641_975_458)] // a coordinator that is full of unanswered attempts still gets a few requests that hang
+    [InlineData(20_641_975_576)] // after a peak of latency, a request that hangs is sent again while newer ones are served
     [InlineData(20_649_884_308)] // a delete that is repeated in the local data centre goes to each coordinator in turn
     [InlineData(20_649_885_367)]
     [InlineData(20_940_134_014)]

@@ -18,6 +18,8 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
 
     private int _roundRobin;
     private TimeSpan _aboveLimitAt;
+    private int _stalledTurn;
+    private TimeSpan _stalledAt;
 
     /// <summary>The next coordinator; null when all have been asked.</summary>
     public Coordinator? Pick(Request request)
@@ -82,6 +84,32 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
         }
 
         return found;
+    }
+
+    /// <summary>
+    /// A coordinator in service that is full and serves nothing; null if there is none, or if one was chosen a moment ago.
+    /// Its attempts may all wait for a dead replica. Only a newer attempt can show that it serves again.
+    /// </summary>
+    public Coordinator? Stalled(Request request)
+    {
+        if (core.Now < _stalledAt)
+        {
+            return null;
+        }
+
+        Coordinator[] all = dataCenters.InUse.All;
+        for (int i = 0; i < all.Length; i++)
+        {
+            Coordinator candidate = all[(_stalledTurn++ & int.MaxValue) % all.Length];
+            if (candidate is { Weight: > 0, HasRoom: true, IsFull: true } && !request.WasTried(candidate)
+                && core.Now - candidate.LastResponse >= Attempt.UnansweredAfter)
+            {
+                _stalledAt = core.Now + s_aboveLimitEvery;
+                return candidate;
+            }
+        }
+
+        return null;
     }
 
     private Coordinator? Among(ReadOnlySpan<Coordinator> candidates, Request request, int start, bool promptOnly)

@@ -160,7 +160,8 @@ internal sealed class SpeculativeExecutionPolicy(
         bool isSilent = attempt.IsLate && now - attempt.Coordinator.LastResponse >= s_silentAfter;
 
         // Some requests end before they become outliers: the steps of a delete, and any request while an outage still raises the usual latency.
-        bool endsSoon = request.Plan.IsHalfOverAt(now) && (isSilent || HasShortDeadline(request));
+        bool isPassedOver = _recentLatency < Attempt.UnansweredAfter && IsOvertaken(attempt.Sent);
+        bool endsSoon = request.Plan.IsHalfOverAt(now) && (isSilent || isPassedOver || HasShortDeadline(request));
         bool hangs = IsOutlier(request, _usualLatency) || endsSoon || request.IsTrial || (attempt.IsLate && attempt.Coordinator.Weight == 0);
 
         if (dataCenters.InUse.IsSlow && !StandsOut(attempt, request) && executor.Waiting.OpenCircuitsAt(attempt.Level) == 0)
@@ -183,9 +184,9 @@ internal sealed class SpeculativeExecutionPolicy(
         bool earlierStepHung = HasShortDeadline(request) && !request.Statement.IsOptional; // such as a delete that falls back
         bool isVerySlow = TimeSpan.Min(_usualLatency, _recentLatency) >= Attempt.UnansweredAfter; // the percentile stays high long after a peak
         return !isVerySlow && (requestStandsOut || coordinatorStandsOut || earlierStepHung);
-
-        bool IsOvertaken(TimeSpan moment) => _newestServedSent - moment >= s_silentAfter;
     }
+
+    private bool IsOvertaken(TimeSpan moment) => _newestServedSent - moment >= s_silentAfter;
 
     private bool IsOutlier(Request request, TimeSpan latency) => core.Now - request.Out[0].Sent >= TimeSpan.Max(latency * 2, Attempt.UnansweredAfter);
 
@@ -222,8 +223,9 @@ internal sealed class SpeculativeExecutionPolicy(
         Coordinator? other = hangs && request.Plan.IsHalfOverAt(now) ? loadBalancing.Pick(request) : loadBalancing.Healthy(request, promptOnly: !hangs);
         if (other is null && attempt.IsLate && loadBalancing.Healthy(request) is null)
         {
-            // All coordinators in service have been asked. One of them is asked again, or one out of service.
-            other = loadBalancing.Again(request, promptOnly: !hangs);
+            // All coordinators in service have been asked or are full. One of them is asked even so, or one out of service.
+            other = delay == Delay.Hanging ? loadBalancing.Stalled(request) : null;
+            other ??= loadBalancing.Again(request, promptOnly: !hangs);
             int before = request.Out.Count;
             if (other is null)
             {
