@@ -9,6 +9,7 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
 {
     public const int SigKill = 9;
     public const int SigTerm = 15;
+    public const int SigCont = 18;
     public const int SigStop = 19;
 
     private readonly Testing.HoldfastProcess _process;
@@ -153,6 +154,26 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
         return await started.ReadyAsync();
     }
 
+    /// <summary>Starts the program with these settings of its store and a listener for Redis clients, and waits until it is ready.</summary>
+    public static async Task<HoldfastProcess> StartOnStoreAsync(string settings)
+    {
+        HoldfastProcess started = await StartWithAsync(
+            folder => $"""
+            base_uri: /sessions/v1/
+            listen_address: 127.0.0.1
+            listen_port: 0
+            redis.listen_port: 0
+            default_ttl: 3600
+            admin:
+              listen_port: 0
+              socket: {Path.Combine(folder.FullName, "admin.sock")}
+            {settings}
+
+            """,
+            []);
+        return await started.ReadyAsync();
+    }
+
     private static string Embedded(DirectoryInfo folder, string data, string durability, string drain, int port) => $"""
         base_uri: /sessions/v1/
         listen_address: 127.0.0.1
@@ -216,9 +237,11 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
         }
     }
 
-    public void Signal(int signal)
+    public void Signal(int signal) => Signal(_process.Id, signal);
+
+    public static void Signal(int process, int signal)
     {
-        if (Kill(_process.Id, signal) != 0)
+        if (Kill(process, signal) != 0)
         {
             throw new InvalidOperationException($"kill failed with errno {Marshal.GetLastPInvokeError()}.");
         }

@@ -11,17 +11,13 @@ namespace Holdfast.Cassandra.Tests;
 /// </summary>
 public sealed class RealCassandraContractTests : CassandraStoreContractTests
 {
-    private const string Variable = "HOLDFAST_TEST_CASSANDRA";
-
-    private static readonly string? s_hosts = Environment.GetEnvironmentVariable(Variable);
-
     private protected override CqlClusterOptions Client => Options;
 
-    private static CqlClusterOptions Options => new() { ContactPoints = s_hosts!.Split(',', StringSplitOptions.TrimEntries), Keyspace = "holdfast_test" };
+    private static CqlClusterOptions Options => RealCassandra.Client;
 
     protected override async ValueTask<ISessionStore> OpenAsync()
     {
-        Assert.SkipWhen(string.IsNullOrEmpty(s_hosts), $"no real Cassandra: {Variable}=host,host,host names one");
+        RealCassandra.SkipUnlessNamed();
         await MakeSchemaAsync();
         return await base.OpenAsync();
     }

@@ -23,14 +23,25 @@ internal sealed class GoPeer : IDisposable
     public static void SkipUnlessPossible() => ForeignProgram.Require(
         Directory.Exists("/usr/share/gocode/src/github.com/gocql/gocql") && File.Exists("/usr/bin/go"), "Go and gocql are not installed");
 
-    public static async Task<GoPeer> StartAsync(ClusterOnSockets cluster)
+    public static Task<GoPeer> StartAsync(ClusterOnSockets cluster) => StartAsync(string.Create(CultureInfo.InvariantCulture, $"""
+        cassandra:
+          hosts: [{string.Join(", ", cluster.Hosts)}]
+          port: {cluster.Port}
+          keyspace: kask
+          table: values
+          local_dc: eqiad
+        """));
+
+    /// <param name="cassandra">The section <c>cassandra</c> of its configuration.</param>
+    public static async Task<GoPeer> StartAsync(string cassandra)
     {
         string folder = Directory.CreateTempSubdirectory("holdfast-peer-").FullName;
         string program = Path.Combine(folder, "gocql-http");
+        string cache = Environment.GetEnvironmentVariable("GOCACHE") ?? Path.Combine(Path.GetTempPath(), "holdfast-go-cache");
         using CancellationTokenSource patience = Eventually.CancelAtLimit();
         var build = await ForeignProgram.RunAsync(
             RepositoryRoot.Combine("bench", "peers", "gocql-http"), "/usr/bin/go", ["build", "-o", program, "."], patience.Token,
-            ("GO111MODULE", "off"), ("GOPATH", "/usr/share/gocode"), ("GOFLAGS", ""), ("GOCACHE", Path.Combine(Path.GetTempPath(), "holdfast-go-cache")));
+            ("GO111MODULE", "off"), ("GOPATH", "/usr/share/gocode"), ("GOFLAGS", ""), ("GOCACHE", cache));
         Assert.True(build is { Succeeded: true }, build?.Printed);
         int port = Ports.Free();
         string config = Path.Combine(folder, "kask.yaml");
@@ -39,12 +50,7 @@ internal sealed class GoPeer : IDisposable
             listen_address: 127.0.0.1
             listen_port: {port}
             default_ttl: 3600
-            cassandra:
-              hosts: [{string.Join(", ", cluster.Hosts)}]
-              port: {cluster.Port}
-              keyspace: kask
-              table: values
-              local_dc: eqiad
+            {cassandra}
 
             """));
         GoPeer peer = new(ForeignProgram.Start(folder, program, ["-config", config]), folder, new Uri($"http://127.0.0.1:{port}/sessions/v1/"));

@@ -6,13 +6,13 @@ namespace Holdfast.Acceptance.Cluster;
 
 /// <summary>
 /// Users at a fixed rate, whatever the answers: each request goes to a random instance, and every answer is judged by the key's history
-/// and the lab's oracle.
+/// and an <see cref="IAnswerJudge"/>.
 /// </summary>
 internal sealed class Visitors : IDisposable
 {
     private static readonly TimeSpan s_beat = TimeSpan.FromMilliseconds(10);
 
-    private readonly ClusterOnSockets _cluster;
+    private readonly IAnswerJudge _judge;
     private readonly Random _random;
     private readonly HttpClient _http = new();
     private readonly KeyHistory[] _keys = [.. Enumerable.Range(0, 500).Select(_ => new KeyHistory())];
@@ -24,8 +24,13 @@ internal sealed class Visitors : IDisposable
     private int _explained;
 
     public Visitors(ClusterOnSockets cluster, IReadOnlyList<Uri> instances, double rate, int seed)
+        : this(new LabJudge(cluster), instances, rate, seed)
     {
-        _cluster = cluster;
+    }
+
+    public Visitors(IAnswerJudge judge, IReadOnlyList<Uri> instances, double rate, int seed)
+    {
+        _judge = judge;
         Instances = instances;
         Rate = rate;
         _random = new Random(seed);
@@ -33,6 +38,9 @@ internal sealed class Visitors : IDisposable
 
     /// <summary>Requests a second.</summary>
     public double Rate { get; }
+
+    /// <summary>Keeps its keys apart from those of other visitors of the cluster.</summary>
+    public string KeyPrefix { get; init; } = "";
 
     /// <summary>Requests that were sent.</summary>
     public int Requests => Volatile.Read(ref _requests);
@@ -61,12 +69,12 @@ internal sealed class Visitors : IDisposable
     public async Task ComeAsync(CancellationToken stop)
     {
         using PeriodicTimer timer = new(s_beat, TimeProvider.System);
-        TimeSpan last = _cluster.Now;
+        TimeSpan last = _judge.Now;
         double owed = 0;
         while (!stop.IsCancellationRequested)
         {
             await timer.WaitForNextTickAsync(CancellationToken.None);
-            TimeSpan now = _cluster.Now;
+            TimeSpan now = _judge.Now;
             owed = Math.Min(owed + ((now - last).TotalSeconds * Rate), Rate / 4);
             last = now;
             for (; owed >= 1; owed--)
@@ -99,12 +107,12 @@ internal sealed class Visitors : IDisposable
 
     private async Task One(int key, Uri instance, double draw)
     {
-        TimeSpan began = _cluster.Now;
+        TimeSpan began = _judge.Now;
         Interlocked.Increment(ref _requests);
         try
         {
             KeyHistory history = _keys[key];
-            Uri at = new(instance, SampleValues.Name(key));
+            Uri at = new(instance, KeyPrefix + SampleValues.Name(key));
             int version = -1;
             bool isDelete = draw > 0.95;
             if (draw > 0.7)
@@ -158,19 +166,9 @@ internal sealed class Visitors : IDisposable
             right = history.Judge(version, began, ended) is null;
         }
 
-        if (!right)
+        if (!right && await _judge.WrongReadAsync(history, key, version, began, ended) is { } violation)
         {
-            await _cluster.AskAsync(judge =>
-            {
-                lock (history)
-                {
-                    int before = judge.Violations.Count;
-                    judge.Read(history, key, version, began, ended);
-                    Report(judge, before);
-                }
-
-                return true;
-            });
+            Violations.Enqueue(violation);
         }
     }
 
@@ -208,27 +206,13 @@ internal sealed class Visitors : IDisposable
     private async Task NotServedAsync(string what, int key, bool isWrite, HttpStatusCode? status, byte[] body, TimeSpan began, TimeSpan ended)
     {
         string said = $"{(int?)status}: {System.Text.Encoding.UTF8.GetString(body)}";
-        await _cluster.AskAsync(judge =>
+        string? violation = await _judge.NotServedAsync(what, key, isWrite, said, began, ended);
+        Interlocked.Increment(ref _failed);
+        if (violation is null)
         {
-            int before = judge.Violations.Count;
-            judge.NotServed(what, key, isWrite, said, began, ended);
-            Interlocked.Increment(ref _failed);
-            if (judge.Violations.Count == before)
-            {
-                Interlocked.Increment(ref _explained);
-            }
-            else
-            {
-                Report(judge, before);
-            }
-
-            return true;
-        });
-    }
-
-    private void Report(SiteJudge judge, int before)
-    {
-        foreach (string violation in judge.Violations.Skip(before))
+            Interlocked.Increment(ref _explained);
+        }
+        else
         {
             Violations.Enqueue(violation);
         }
@@ -236,7 +220,7 @@ internal sealed class Visitors : IDisposable
 
     private TimeSpan Answered(TimeSpan began, HttpStatusCode? status)
     {
-        TimeSpan ended = _cluster.Now;
+        TimeSpan ended = _judge.Now;
         _answers.AddOrUpdate((int)(status ?? 0), 1, static (_, count) => count + 1);
         Answers?.Enqueue((began, (ended - began).TotalMilliseconds, status is { } code && (int)code < 500));
         return ended;

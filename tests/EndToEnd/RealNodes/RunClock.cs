@@ -1,0 +1,16 @@
+namespace Holdfast.Acceptance.RealNodes;
+
+/// <summary>The time since the start of the run.</summary>
+internal static class RunClock
+{
+    private static readonly long s_began = TimeProvider.System.GetTimestamp();
+
+    public static TimeSpan Now =>
+        TimeSpan.FromSeconds((TimeProvider.System.GetTimestamp() - s_began) / (double)TimeProvider.System.TimestampFrequency);
+
+    public static Task WaitAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System);
+
+    /// <summary>Shows progress at once. The output of a test appears only at its end.</summary>
+    public static void Say(string text) =>
+        Console.Error.WriteLine($"{TimeProvider.System.GetLocalNow():HH:mm:ss} {Now:m\\:ss} {text}");
+}
