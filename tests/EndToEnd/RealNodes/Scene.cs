@@ -28,7 +28,8 @@ internal sealed record Scene(string Name, string Title, FaultPlan Plan)
         new("killed", "killed node", One("kill", "eqiad-3", "for=5s")),
         new("paused", "paused node", OfTheLab("paused")),
         new("cut-off", "cut-off node", OfTheLab("cut off while it runs")),
-        new("blind", "blind node", One("rejoin-blind", "eqiad-2", "for=20s")),
+        // Long enough for gocql, which tries a lost node again once a minute.
+        new("blind", "blind node", One("rejoin-blind", "eqiad-2", "for=50s")),
         new("slow", "slow cluster", One("stutter", "eqiad codfw", "for=15s")) { AtomicMayFail = true },
         new(
             "reboot",
