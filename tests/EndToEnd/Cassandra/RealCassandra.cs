@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Cql;
 using Holdfast.Cql.Transport;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Holdfast.Cassandra.Tests;
@@ -21,8 +22,21 @@ internal static class RealCassandra
             Tls = Read("_CA") is { } authority ? new CqlTlsOptions { CertificateAuthorityPath = authority } : null,
         };
 
-    public static void SkipUnlessNamed() =>
-        Assert.SkipWhen(Read("") is null, $"no real Cassandra: {Variable}=host,host,host names one");
+    public static bool IsNamed => Read("") is not null;
+
+    public static void SkipUnlessNamed() => Assert.SkipUnless(IsNamed, $"no real Cassandra: {Variable}=host,host,host names one");
+
+    /// <summary>Creates the keyspace, and these tables in it.</summary>
+    public static async Task MakeSchemaAsync(IEnumerable<string> tables)
+    {
+        await using CqlCluster cluster = new(Client, [], TimeProvider.System, NullLoggerFactory.Instance, null);
+        cluster.Start();
+        using CancellationTokenSource patience = Eventually.CancelAtLimit();
+        await SchemaInstaller.ReachAsync(cluster, TimeProvider.System, patience.Token);
+        int replicas = Math.Min(3, Client.ContactPoints.Count);
+        string keyspace = SchemaText.Keyspace(Client.Keyspace, [new(cluster.LocalDataCenter!, replicas)]);
+        Assert.Null(await SchemaInstaller.ApplyAsync(cluster, [keyspace, .. tables], TimeProvider.System, patience.Token));
+    }
 
     /// <summary>The variables that name a cluster to another run of the tests.</summary>
     public static (string Name, string Value)[] Variables(CqlClusterOptions client) =>
