@@ -6,6 +6,8 @@ namespace Holdfast.Acceptance.RealNodes;
 /// <summary>A client of each instance increments one counter. Each acknowledged increment counts once, and a failed one at most once.</summary>
 internal sealed class CounterLoad(IReadOnlyList<Uri> instances) : ILoad
 {
+    private int _runs;
+
     public string Name => "Holdfast, counter";
 
     public bool IsAtomic => true;
@@ -13,7 +15,7 @@ internal sealed class CounterLoad(IReadOnlyList<Uri> instances) : ILoad
     public async Task<Tally> RunAsync(CancellationToken stop)
     {
         Tally tally = new();
-        string key = $"{RealSite.AtomicPrefix}counter-{Guid.NewGuid():N}";
+        string key = $"{RealSite.AtomicPrefix}counter-{++_runs}";
         ConcurrentQueue<long> given = new();
         await Task.WhenAll(instances.Select(instance => IncrementAsync(instance, key, given, tally, stop)));
         foreach (IGrouping<long, long> number in given.GroupBy(number => number).Where(number => number.Count() > 1))
@@ -50,6 +52,7 @@ internal sealed class CounterLoad(IReadOnlyList<Uri> instances) : ILoad
     )
     {
         await using CountedRedis redis = await CountedRedis.ConnectAsync(instance, tally);
+        Random random = new(TestRun.Seed + instance.Port);
         while (!stop.IsCancellationRequested)
         {
             if (await redis.AskAsync("INCR", key) is { } reply)
@@ -57,7 +60,7 @@ internal sealed class CounterLoad(IReadOnlyList<Uri> instances) : ILoad
                 given.Enqueue(Number(reply));
             }
 
-            await RunClock.WaitAsync(Random.Shared.NextDouble() * 0.6);
+            await RunClock.WaitAsync(random.NextDouble() * 0.6);
         }
     }
 }

@@ -10,6 +10,8 @@ internal sealed class LockLoad(IReadOnlyList<Uri> instances) : ILoad
     private readonly Lock _gate = new();
     private TimeSpan _ownedUntil;
     private int _taken;
+    private int _runs;
+    private int _tokens;
 
     public string Name => "Holdfast, lock";
 
@@ -18,7 +20,7 @@ internal sealed class LockLoad(IReadOnlyList<Uri> instances) : ILoad
     public async Task<Tally> RunAsync(CancellationToken stop)
     {
         Tally tally = new();
-        string key = $"{RealSite.AtomicPrefix}lock-{Guid.NewGuid():N}";
+        string key = $"{RealSite.AtomicPrefix}lock-{++_runs}";
         _taken = 0;
         await Task.WhenAll(instances.Select(instance => CompeteAsync(instance, key, tally, stop)));
         if (_taken == 0)
@@ -32,9 +34,10 @@ internal sealed class LockLoad(IReadOnlyList<Uri> instances) : ILoad
     private async Task CompeteAsync(Uri instance, string key, Tally tally, CancellationToken stop)
     {
         await using CountedRedis redis = await CountedRedis.ConnectAsync(instance, tally);
+        Random random = new(TestRun.Seed + instance.Port);
         while (!stop.IsCancellationRequested)
         {
-            string token = Guid.NewGuid().ToString("N");
+            string token = $"{Interlocked.Increment(ref _tokens)}";
             TimeSpan leaseEnd = RunClock.Now + TimeSpan.FromMilliseconds(LeaseMilliseconds);
             string? taken = await redis.AskAsync("SET", key, token, "NX", "PX", $"{LeaseMilliseconds}");
             if (taken == "+OK")
@@ -53,7 +56,7 @@ internal sealed class LockLoad(IReadOnlyList<Uri> instances) : ILoad
                 tally.Stale.Enqueue($"{RunClock.Now}: SET NX was refused, but took the lock");
             }
 
-            await RunClock.WaitAsync(Random.Shared.NextDouble() * 0.6);
+            await RunClock.WaitAsync(random.NextDouble() * 0.6);
         }
     }
 

@@ -154,16 +154,22 @@ internal sealed class RealCluster : IDisposable
         using CancellationTokenSource patience = Eventually.CancelAtLimit();
         await SchemaInstaller.ReachAsync(admin, TimeProvider.System, patience.Token);
         string replicas = string.Join(", ", DataCenters.Select(name => $"'{name}': 3"));
+
+        // In this order: at first a role has one replica, maybe in the other data centre, and CREATE ROLE needs a local one.
         string[] statements =
         [
-            $"CREATE ROLE IF NOT EXISTS {Client.Username} WITH PASSWORD = '{Client.Password}' AND LOGIN = true",
             $"ALTER KEYSPACE system_auth WITH replication = {{'class': 'NetworkTopologyStrategy', {replicas}}}",
+            $"CREATE ROLE IF NOT EXISTS {Client.Username} WITH PASSWORD = '{Client.Password}' AND LOGIN = true",
         ];
-        Assert.Null(await SchemaInstaller.ApplyAsync(admin, statements, TimeProvider.System, patience.Token));
+        foreach (string statement in statements)
+        {
+            string? problem = await SchemaInstaller.ApplyAsync(admin, [statement], TimeProvider.System, patience.Token);
+            Assert.True(problem is null, problem);
 
-        // A read from all replicas repairs them, so that each new one has the roles.
-        CqlResult roles = await admin.QueryAsync("SELECT * FROM system_auth.roles", ConsistencyLevel.All, patience.Token);
-        roles.Rows?.Dispose();
-        Assert.Equal((CqlOutcome.Success, null), (roles.Outcome, roles.Reason));
+            // A read from all replicas repairs them, so that each has the roles.
+            CqlResult roles = await admin.QueryAsync("SELECT * FROM system_auth.roles", ConsistencyLevel.All, patience.Token);
+            roles.Rows?.Dispose();
+            Assert.True(roles.Outcome == CqlOutcome.Success, roles.Reason);
+        }
     }
 }

@@ -11,6 +11,8 @@ internal static class RunClock
     public static Task WaitAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System);
 
     /// <summary>Shows progress at once. The output of a test appears only at its end.</summary>
+#pragma warning disable RS0030 // this test is the command line of tests/real-cassandra
     public static void Say(string text) =>
         Console.Error.WriteLine($"{TimeProvider.System.GetLocalNow():HH:mm:ss} {Now:m\\:ss} {text}");
+#pragma warning restore RS0030
 }
