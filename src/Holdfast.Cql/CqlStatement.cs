@@ -31,6 +31,12 @@ public sealed class CqlStatement(string name, string cql, ConsistencyLevel consi
     /// </summary>
     public bool IsOptional { get; init; }
 
+    /// <summary>For a conditional statement: which replicas agree on its order. Null for all others.</summary>
+    public ConsistencyLevel? SerialConsistency { get; init; }
+
+    /// <summary>True prepares it at its first use on a coordinator. Its table may then be missing without harm to other statements.</summary>
+    public bool IsPreparedOnDemand { get; init; }
+
     /// <summary>The attributes for OpenTelemetry.</summary>
     internal Telemetry.StatementAttributes Attributes { get; } = new(cql, consistency);
 }

@@ -173,6 +173,11 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
 
     private void PrepareNext()
     {
+        while (_statement < options.Statements.Count && options.Statements[_statement].IsPreparedOnDemand)
+        {
+            connection.Prepared[_statement++] = PreparedStatement.Unknown;
+        }
+
         if (_statement == options.Statements.Count)
         {
             Finish();

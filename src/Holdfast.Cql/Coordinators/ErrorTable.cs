@@ -21,7 +21,7 @@ internal static class ErrorTable
         ErrorCode.Overloaded => AttemptOutcome.Overloaded,
         ErrorCode.ServerError or ErrorCode.ProtocolError or ErrorCode.Unprepared => AttemptOutcome.ServerError,
         ErrorCode.ReadTimeout => AttemptOutcome.ReadTimeout,
-        ErrorCode.WriteTimeout => AttemptOutcome.WriteTimeout,
+        ErrorCode.WriteTimeout or ErrorCode.CasWriteUnknown => AttemptOutcome.WriteTimeout,
         ErrorCode.ReadFailure => AttemptOutcome.ReadFailure,
         ErrorCode.WriteFailure when error.Message.Contains(ScyllaDiskFull, StringComparison.OrdinalIgnoreCase) =>
             AttemptOutcome.OutOfSpace,
@@ -29,7 +29,7 @@ internal static class ErrorTable
         ErrorCode.Unauthorized => AttemptOutcome.Unauthorized,
         ErrorCode.Invalid when error.Message.Contains(DiskFull, StringComparison.OrdinalIgnoreCase) => AttemptOutcome.OutOfSpace,
 
-        // Holdfast sends no TRUNCATE and no CAS. Syntax and schema are the same on all coordinators.
+        // Syntax and schema are the same on all coordinators.
         _ => AttemptOutcome.Refused,
     };
 }

@@ -102,7 +102,8 @@ internal sealed class Attempt(RequestExecutor executor) : PendingResponse, IPrep
     public void Write(Request request, PreparedStatement prepared)
     {
         RequestWriter.Execute(
-            Connection.Output, Connection.Version, Stream, prepared, Level, request.Timestamp, request.ValueBytes);
+            Connection.Output, Connection.Version, Stream, prepared, Level, request.Timestamp, request.ValueBytes,
+            request.Statement.SerialConsistency);
         Connection.FlushOrDelay();
     }
 

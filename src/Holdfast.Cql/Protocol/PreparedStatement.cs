@@ -6,6 +6,9 @@ namespace Holdfast.Cql.Protocol;
 /// <param name="resultColumns">How many columns its rows have; 0 for a statement without rows.</param>
 internal sealed class PreparedStatement(byte[] id, byte[]? resultMetadataId, int resultColumns)
 {
+    /// <summary>An id that no coordinator knows. It answers Unprepared, and the client prepares the statement as after a restart.</summary>
+    public static PreparedStatement Unknown => new(new byte[16], new byte[16], resultColumns: 0);
+
     public byte[] Id { get; } = id;
 
     public byte[]? ResultMetadataId { get; private set; } = resultMetadataId;

@@ -12,6 +12,7 @@ internal static class RequestWriter
 
     private const byte FlagValues = 0x01;
     private const byte FlagSkipMetadata = 0x02;
+    private const byte FlagSerialConsistency = 0x10;
     private const byte FlagTimestamp = 0x20;
 
     public static void Options(OutputBuffer output, ProtocolVersion version, short stream) =>
@@ -101,7 +102,7 @@ internal static class RequestWriter
     /// <param name="values">The bytes that <see cref="Values(OutputBuffer, ICqlValues)"/> wrote.</param>
     public static void Execute(
         OutputBuffer output, ProtocolVersion version, short stream, PreparedStatement prepared, ConsistencyLevel level, long? timestamp,
-        ReadOnlySpan<byte> values)
+        ReadOnlySpan<byte> values, ConsistencyLevel? serialLevel = null)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(timestamp.GetValueOrDefault(), nameof(timestamp));
         int start = output.Length;
@@ -116,9 +117,14 @@ internal static class RequestWriter
 
             output.Short((ushort)level);
             int flags = (prepared.ResultColumns > 0 ? FlagSkipMetadata : 0) | (values.IsEmpty ? 0 : FlagValues)
-                | (timestamp is null ? 0 : FlagTimestamp);
+                | (serialLevel is null ? 0 : FlagSerialConsistency) | (timestamp is null ? 0 : FlagTimestamp);
             Flags(output, version, flags);
             output.Bytes(values);
+            if (serialLevel is { } serial)
+            {
+                output.Short((ushort)serial);
+            }
+
             if (timestamp is { } microseconds)
             {
                 output.Long(microseconds);
