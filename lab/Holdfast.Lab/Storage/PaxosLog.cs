@@ -2,7 +2,7 @@ namespace Holdfast.Lab.Storage;
 
 /// <summary>
 /// A replica's <see cref="PaxosState"/> of one partition. It is a row of a hidden table in the same store, stamped with the
-/// ballots, so a full disk, a loss of power and a reimage do to it what they do to the data.
+/// ballots. So a full disk, a loss of power and a reimage affect it in the same way as the data.
 /// </summary>
 internal sealed class PaxosLog(ReplicaStore store, Guid table, PartitionKey key)
 {

@@ -30,9 +30,9 @@ public sealed partial class PackageTests : IDisposable
         try
         {
             await RunAsync("dpkg", "--install", package);
-            Assert.InRange(new FileInfo(Installed).Length, 1, ProgramBytesMax);
             Assert.Equal("/etc/holdfast/holdfast.yaml: ok\n", await RunAsync("holdfast", "config", "check", "/etc/holdfast/holdfast.yaml"));
             await ServeSessionAsync();
+            Assert.InRange(new FileInfo(Installed).Length, 1, ProgramBytesMax);
         }
         finally
         {

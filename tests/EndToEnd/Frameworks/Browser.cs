@@ -12,7 +12,7 @@ internal sealed partial class Browser : IDisposable
     public Browser(Uri application)
     {
         Application = application;
-        _http = new HttpClient(new HttpClientHandler { CookieContainer = _cookies }) { Timeout = Eventually.Limit };
+        _http = new HttpClient(new HttpClientHandler { CookieContainer = _cookies });
     }
 
     /// <summary>The server of the next page. Cookies go to every port.</summary>
