@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.Metrics;
+using Holdfast.Cassandra.Atomic;
 using Holdfast.Cql;
 using Holdfast.Cql.Execution;
 using Holdfast.Cql.Health;
@@ -12,7 +13,7 @@ namespace Holdfast.Cassandra;
 /// Sessions in a Cassandra cluster, with Kask's table and statements, so that Kask can run beside Holdfast. The client handles failures of single
 /// coordinators. If the cluster cannot serve a request, that is a result.
 /// </summary>
-public sealed class CassandraSessionStore : ISessionStore, ITruncation, IBackdatedWrites
+public sealed class CassandraSessionStore : ISessionStore, ITruncation
 {
     private readonly SessionStatements _statements;
     private readonly CassandraStoreOptions _options;
@@ -22,6 +23,7 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation, IBackdat
     private readonly DeleteFallback? _deleteFallback;
     private readonly ClusterWatch _watch;
     private readonly TableTruncation _truncation;
+    private readonly PatternWatch? _patterns;
 
     /// <summary>Starts to connect and returns at once. Without a reachable cluster, it keeps trying.</summary>
     /// <param name="options">The table and the consistency levels.</param>
@@ -45,7 +47,8 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation, IBackdat
         _time = time;
         _deadline = cluster.Deadline;
         _statements = new SessionStatements(options);
-        Cluster = connect(cluster with { Keyspace = options.Keyspace, Probe = _statements.Get }, _statements.All);
+        AtomicStatements? atomic = options.AtomicKeys is null ? null : new(options, _statements);
+        Cluster = connect(cluster with { Keyspace = options.Keyspace, Probe = _statements.Get }, [.. _statements.All, .. atomic?.All ?? []]);
         _logger = loggers.CreateLogger("Holdfast.Cassandra");
         if (options.DeadlineAsked is { } asked && asked > cluster.Deadline)
         {
@@ -57,16 +60,32 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation, IBackdat
             : null;
         meters?.Create("Holdfast.Cassandra").CreateObservableCounter(
             "holdfast_deletes_local_only", () => DeletesLocalOnly, "{delete}", "Deletes that succeeded in the local data centre only");
-        _truncation = new TableTruncation(this, _statements.Truncate, time, _logger);
+        _truncation = new TableTruncation(
+            this, () => _patterns is { HasTables: true } ? [_statements.Truncate, $"TRUNCATE {atomic!.Table}"] : [_statements.Truncate], time, _logger);
         Cluster.Start();
         _watch = new ClusterWatch(Cluster, options, DeleteReach, time, _logger);
+        if (atomic is not null)
+        {
+            PlainEntryStore plain = new(this, time);
+            AtomicTable table = new(Cluster, atomic, _deleteFallback, _deadline, time);
+            _patterns = new PatternWatch(Cluster, new PatternTable(Cluster, atomic, options), table, options.AtomicKeys!, cluster, time, _logger);
+            AtomicEntries entries = new(table, plain, time);
+            Entries = new TwoTables(this, plain, entries, new AtomicDatabases(table, entries, () => plain.NowMs), _patterns);
+        }
     }
 
     /// <summary>The client, with the states of its coordinators.</summary>
     public CqlCluster Cluster { get; }
 
+    /// <summary>
+    /// The entries of both tables; null without <see cref="CassandraStoreOptions.AtomicKeys"/>. The other members know only Kask's table, so they
+    /// must not be used for an atomic key.
+    /// </summary>
+    public IEntryStore? Entries { get; }
+
     /// <summary>What the checks of the cluster find at present. Each warning is also logged when it begins.</summary>
-    public IReadOnlyList<ClusterWarning> Warnings => _watch.Warnings();
+    public IReadOnlyList<ClusterWarning> Warnings =>
+        [.. _watch.Warnings(), .. (_patterns?.Warnings ?? []).Select(text => new ClusterWarning($"cassandra.atomic_keys: {text}", LosesWrites: false))];
 
     /// <summary>Null if deletes do not fall back.</summary>
     internal DeleteReach? DeleteReach => _deleteFallback?.Reach;
@@ -81,11 +100,6 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation, IBackdat
     public ValueTask<WriteResult> SetAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
         SetAtAsync(key, value, ttl, Cluster.NextTimestamp(), cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetAsOfAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, long writtenAtMs, CancellationToken cancellationToken) =>
-        SetAtAsync(key, value, ttl, writtenAtMs * TimeSpan.MicrosecondsPerMillisecond, cancellationToken);
 
     /// <summary>As <see cref="GetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
     public ValueTask<ReadResult> GetAtQuorumAsync(SessionKey key, CancellationToken cancellationToken) =>
@@ -156,6 +170,7 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation, IBackdat
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        await (_patterns?.DisposeAsync() ?? default);
         await _watch.DisposeAsync();
         await Cluster.DisposeAsync();
     }
@@ -210,7 +225,8 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation, IBackdat
         _ => result.Reason ?? result.Outcome.ToString(),
     };
 
-    private async ValueTask<WriteResult> SetAtAsync(
+    /// <summary>As <see cref="SetAsync"/>, with its write time in microseconds.</summary>
+    internal async ValueTask<WriteResult> SetAtAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, long timestamp, CancellationToken cancellationToken)
     {
         _watch.LongestTtl.Note(ttl);

@@ -33,6 +33,9 @@ public sealed record CassandraStoreOptions
     /// <summary>The default life of a session, for the checks of the cluster.</summary>
     public SessionTtl DefaultTtl { get; init; } = new(24 * 60 * 60);
 
+    /// <summary>Null for a store that has only Kask's table, and no <see cref="CassandraSessionStore.Entries"/>.</summary>
+    public AtomicKeys? AtomicKeys { get; init; }
+
     /// <summary>The configured deadline of a request. A line at the start warns if it is longer than the real one.</summary>
     public TimeSpan? DeadlineAsked { get; init; }
 }

@@ -31,7 +31,12 @@ internal sealed class DeleteFallback(
 
     public DeleteReach Reach { get; } = new(time, logger);
 
-    public async ValueTask<CqlResult> ExecuteAsync(ICqlValues key, long timestamp, long began, CancellationToken cancellationToken)
+    public ValueTask<CqlResult> ExecuteAsync(ICqlValues key, long timestamp, long began, CancellationToken cancellationToken) =>
+        ExecuteAsync(everywhere, locally, key, timestamp, began, cancellationToken);
+
+    /// <summary>The same for another pair of statements. What each delete shows about the other data centres holds for all.</summary>
+    public async ValueTask<CqlResult> ExecuteAsync(
+        CqlStatement everywhere, CqlStatement locally, ICqlValues key, long timestamp, long began, CancellationToken cancellationToken)
     {
         CqlResult? failed = null;
         if (time.GetTimestamp() >= Volatile.Read(ref _onlyLocalUntil) && !Reach.IsForbidden)

@@ -20,6 +20,18 @@ internal static partial class StoreLog
     [LoggerMessage(420, LogLevel.Warning, "Deletes reach only the local data centre ({Reason}): Cassandra sends them to the others later")]
     public static partial void DeletesLocalOnly(this ILogger logger, string? reason);
 
+    [LoggerMessage(430, LogLevel.Information, "All instances have '{Pattern}' in cassandra.atomic_keys. Its keys are atomic in {Seconds} s")]
+    public static partial void PatternAdded(this ILogger logger, string pattern, long seconds);
+
+    [LoggerMessage(431, LogLevel.Information, "No instance has '{Pattern}' in cassandra.atomic_keys. Its keys are in Kask's table again")]
+    public static partial void PatternRemoved(this ILogger logger, string pattern);
+
+    [LoggerMessage(432, LogLevel.Warning, "cassandra.atomic_keys: {Finding}")]
+    public static partial void PatternsDiffer(this ILogger logger, string finding);
+
+    [LoggerMessage(433, LogLevel.Warning, "A pattern of cassandra.atomic_keys stays for now, because the search for its entries failed: {Reason}")]
+    public static partial void PatternNotRemoved(this ILogger logger, string reason);
+
     [LoggerMessage(
         712,
         LogLevel.Warning,

@@ -4,12 +4,17 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Cassandra;
 
-/// <summary>Empties the table, and leaves a mark in it, by which every instance can tell this from a loss of sessions.</summary>
+/// <summary>Empties the tables, and leaves a mark in Kask's, by which every instance can tell this from a loss of sessions.</summary>
 /// <remarks>
 /// The truncation also removes the mark, and can take long. So the mark is written again and again until it is over. The age of
 /// the mark follows from its TTL, so the clocks of the instances do not matter.
 /// </remarks>
-internal sealed class TableTruncation(CassandraSessionStore store, string cql, TimeProvider time, ILogger logger)
+internal sealed class TableTruncation(
+    CassandraSessionStore store,
+    Func<IReadOnlyList<string>> statements,
+    TimeProvider time,
+    ILogger logger
+)
 {
     /// <summary>Cassandra checks that all nodes are up before it begins. Only this text tells that error from the others.</summary>
     private const string NodeIsDown = "Cannot achieve consistency level";
@@ -77,7 +82,14 @@ internal sealed class TableTruncation(CassandraSessionStore store, string cql, T
         using CancellationTokenSource late = new(s_patience, time);
         try
         {
-            return await store.Cluster.QueryAsync(cql, ConsistencyLevel.All, late.Token);
+            CqlResult result = default;
+            foreach (string cql in statements().TakeWhile(_ => result.Outcome == CqlOutcome.Success))
+            {
+                result.Rows?.Dispose();
+                result = await store.Cluster.QueryAsync(cql, ConsistencyLevel.All, late.Token);
+            }
+
+            return result;
         }
         catch (OperationCanceledException)
         {

@@ -72,4 +72,16 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
 
     /// <summary>Whether the condition holds for a key without a live entry.</summary>
     public bool AcceptsAbsence => Condition is Condition.Always or Condition.Absent;
+
+    /// <summary>What a commit returns for this condition.</summary>
+    /// <param name="found">The live entry of the key; null for none.</param>
+    public WriteResult Judge(Entry? found)
+    {
+        if (found is { } entry)
+        {
+            return Accepts(entry.Version, entry.EndsAtMs) ? WriteResult.Ok : WriteResult.Exists;
+        }
+
+        return AcceptsAbsence ? WriteResult.Ok : WriteResult.NotFound;
+    }
 }

@@ -1,21 +1,11 @@
-using System.Buffers;
-
 namespace Holdfast.Sessions;
 
-/// <summary>A feature of a plain <see cref="IEntryStore"/>, in which the write with the latest time wins.</summary>
+/// <summary>A feature of a plain <see cref="IEntryStore"/>, which has no commit that checks one key and writes another.</summary>
 public interface IBackdatedWrites
 {
-    /// <summary>Writes a session as if that had happened at an earlier time. So each write or delete since that time stays in force.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value.</param>
-    /// <param name="ttl">Its life from now on.</param>
+    /// <summary>Stores an entry as if that had happened at an earlier time. So each write or delete since that time stays in force.</summary>
+    /// <param name="put">The key and its entry. Its condition does not count.</param>
     /// <param name="writtenAtMs">The earlier time, in milliseconds since the Unix epoch.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    ValueTask<WriteResult> SetAsOfAsync(
-        SessionKey key,
-        ReadOnlySequence<byte> value,
-        SessionTtl ttl,
-        long writtenAtMs,
-        CancellationToken cancellationToken
-    );
+    ValueTask<WriteResult> PutAsOfAsync(Change put, long writtenAtMs, CancellationToken cancellationToken);
 }

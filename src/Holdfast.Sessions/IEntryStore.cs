@@ -10,11 +10,14 @@ public interface IEntryStore
     /// <summary>The store's clock, by which entries end. Milliseconds since the Unix epoch.</summary>
     long NowMs { get; }
 
-    /// <summary>
-    /// True for a store that keeps only strings under keys of database 0, with lives of whole seconds, and applies changes one by one. Its
-    /// conditions are reads before the write.
-    /// </summary>
+    /// <summary>True for a store that applies the changes of a commit one by one, and cannot flush database 0. Its keys are plain as a rule.</summary>
     bool IsPlain { get; }
+
+    /// <summary>
+    /// True for a key that can only have a string, with a life of whole seconds and without a version. Its conditions are reads before the
+    /// write. Such a key must be a plain name of database 0.
+    /// </summary>
+    bool IsPlainKey(SessionKey key) => IsPlain;
 
     /// <summary>True if the store has served while a write without a time still got <c>default_ttl</c>. Its clients may rely on that.</summary>
     bool KeepsDefaultLife { get; }

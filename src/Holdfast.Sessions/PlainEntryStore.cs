@@ -36,26 +36,15 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
-        changes.Length == 1 ? ApplyAsync(changes.Span[0], cancellationToken) : ApplyEachAsync(changes, cancellationToken);
+        changes.Length == 1
+            ? ApplyAsync(changes.Span[0], cancellationToken)
+            : OneByOne.CommitAsync(this, changes, ApplyAsync, cancellationToken);
 
     /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()
         where TFeature : class => sessions as TFeature;
 
-    /// <summary>A change that fails does not stop the others, so that as many logouts as possible hold.</summary>
-    private async ValueTask<WriteResult> ApplyEachAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
-    {
-        WriteResult first = WriteResult.Ok;
-        for (int index = 0; index < changes.Length; index++)
-        {
-            WriteResult result = await ApplyAsync(changes.Span[index], cancellationToken).ConfigureAwait(false);
-            first = first.Status == StoreStatus.Ok ? result : first;
-        }
-
-        return first;
-    }
-
-    private ValueTask<WriteResult> ApplyAsync(in Change change, CancellationToken cancellationToken)
+    private ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
     {
         SessionKey key = change.Key;
         SessionTtl life = SessionTtl.Until(change.EndsAtMs, NowMs);
@@ -81,7 +70,7 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
             { Kind: ChangeKind.Delete } => sessions.DeleteAsync(key, cancellationToken),
             { Kind: ChangeKind.Renew, Condition: Condition.Present } => sessions.TouchAsync(key, life, cancellationToken),
             { Kind: ChangeKind.Renew } => sessions.RenewAsync(key, change.Basis.Value, life, cancellationToken),
-            _ => new ValueTask<WriteResult>(WriteResult.Ok),
+            _ => this.CheckAsync(change, cancellationToken),
         };
     }
 }

@@ -177,6 +177,7 @@ internal sealed class CassandraOptions
     public ConsistencyLevel GetConsistency = ConsistencyLevel.LocalQuorum;
     public ConsistencyLevel SetConsistency = ConsistencyLevel.LocalQuorum;
     public ConsistencyLevel DeleteConsistency = ConsistencyLevel.EachQuorum;
+    public IReadOnlyList<string> AtomicKeys = [];
     public bool DeleteFallback = true;
     public bool RemoteFallback = true;
     public bool Protection = true;

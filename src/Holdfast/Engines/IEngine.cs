@@ -19,6 +19,9 @@ internal interface IEngine
     /// <summary>What <see cref="IEntryStore.IsPlain"/> will be, for a command that opens no store.</summary>
     bool IsPlain => false;
 
+    /// <summary>The same for <see cref="IEntryStore.IsPlainKey"/>, by the configuration alone.</summary>
+    bool IsPlainKey(SessionKey key) => IsPlain;
+
     /// <summary>What to use instead of <c>holdfast backup</c> and <c>restore</c>, if the engine lacks them.</summary>
     string BackupAdvice => $"{Name}'s own tools back up and restore a cluster.";
 

@@ -107,7 +107,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.GetFeature<ICertificates>());
         BackgroundLoops loops = new(meters, _time, _logger);
 
-        var mover = _mover = new Mover(_options, _store as IEntryStore ?? new PlainEntryStore(_store, _time), _time, _logger);
+        var entries = _engine.GetFeature<IEntryStore>() ?? _store as IEntryStore ?? new PlainEntryStore(_store, _time);
+        var mover = _mover = new Mover(_options, entries, _time, _logger);
         _health.ReadMove = () => mover.Health;
         Doors doors = new(_options, mover.Store, _access, _health, meters, _time, _logger);
         var hosts = _engine.GetFeature<IHosts>();

@@ -30,7 +30,7 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
             Dictionary<SessionKey, Change> puts = [];
             foreach (var (name, entry) in entries)
             {
-                if (intake.FindObstacle(name, entry) is { } obstacle)
+                if (intake.FindObstacle(Databases.KeyOf(database, name), entry) is { } obstacle)
                 {
                     notTaken.Add(new(database, obstacle));
                 }
@@ -91,7 +91,7 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
             return;
         }
 
-        var isTaken = intake.FindObstacle(name, entry) is null;
+        var isTaken = intake.FindObstacle(key, entry) is null;
         if (isTaken && store.IsPlain)
         {
             await BackdateAsync(PutOf(key, entry));
@@ -129,10 +129,7 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
     {
         var writes = store.GetFeature<IBackdatedWrites>()
             ?? throw new NotSupportedException("A plain store must backdate writes.");
-        var life = new SessionTtl(Math.Min(SessionTtl.Until(put.EndsAtMs, store.NowMs).Seconds, SessionTtl.MaxSeconds));
-        StoreFailedException.IsOk(
-            await writes.SetAsOfAsync(put.Key, put.Value, life, move.BeganMs - ClockMarginMs, CancellationToken.None)
-        );
+        StoreFailedException.IsOk(await writes.PutAsOfAsync(put, move.BeganMs - ClockMarginMs, CancellationToken.None));
     }
 
     private Change IsOpen(int database) => Marks.Absent(_marks.OfDatabase(database));

@@ -6,9 +6,9 @@ using static System.FormattableString;
 namespace Holdfast.Move;
 
 /// <summary>Holds the commands that an old store has run against Holdfast's table of commands.</summary>
-/// <param name="isPlain">Whether the new store has only the commands for plain sessions.</param>
+/// <param name="hasAtomicKeys">Whether any key that was sampled is atomic.</param>
 /// <param name="hasListing">Whether <c>listing.key_file</c> is set.</param>
-internal sealed class CommandCheck(bool isPlain, bool hasListing)
+internal sealed class CommandCheck(Intake intake, bool hasAtomicKeys, bool hasListing)
 {
     /// <summary>Only a check or a move sends these.</summary>
     private static readonly string[] s_own = ["RANDOMKEY", "EXPORTKEYS", "EXPORTSEALED"];
@@ -43,7 +43,7 @@ internal sealed class CommandCheck(bool isPlain, bool hasListing)
             var calls = alike.Select(command =>
                 Invariant($"{command.Name} ({command.Calls:N0} {(command.Calls == 1 ? "call" : "calls")})")
             );
-            (obstacle.IsOfTools ? report.Notes : report.Problems).Add($"{string.Join(", ", calls)}: {obstacle.Text}");
+            (obstacle.IsNote ? report.Notes : report.Problems).Add($"{string.Join(", ", calls)}: {obstacle.Text}");
         }
 
         if (report.Problems.Count > 0 && used.Exists(command => command.Name is "SUBSCRIBE" or "PUBLISH"))
@@ -63,22 +63,43 @@ internal sealed class CommandCheck(bool isPlain, bool hasListing)
             var family = UnknownCommands.FamilyOf(words[0]);
             if (s_ofTools.Contains(words[0]) || family is UnknownCommands.Replication or UnknownCommands.Management)
             {
-                return new("not offered. As a rule only replicas, tools and operators send this.", IsOfTools: true);
+                return new("not offered. As a rule only replicas, tools and operators send this.", IsNote: true);
             }
 
             return new($"Holdfast has no {family ?? "such command"}. That part of the application needs a Redis of its own.");
         }
 
-        if (isPlain && !row.Has(Traits.Plain))
+        if (intake.IsPlain && !row.WorksOnPlainKeys)
         {
-            return new(
-                "Kask's table on Cassandra cannot serve this. Use another engine, or turn that off in the application. "
-                    + "(An earlier check or move has itself sent scripts that read keys.)"
-            );
+            return FindObstacleOnCassandra(row);
         }
 
         return row.Operation == Operation.List && !hasListing ? new("this needs the setting listing.key_file.") : null;
     }
 
-    private sealed record Obstacle(string Text, bool IsOfTools = false);
+    /// <summary>The statistics do not tell which keys a command has met.</summary>
+    private Obstacle FindObstacleOnCassandra(Command row)
+    {
+        if (row.Has(Traits.WholeDatabase))
+        {
+            return new(
+                "Cassandra serves this only after the move, and not in database 0. Check where it is sent.",
+                IsNote: hasAtomicKeys
+            );
+        }
+
+        if (row.Keys == Keys.None)
+        {
+            return new("Cassandra cannot serve this. Turn it off in the application, or use another engine.");
+        }
+
+        return hasAtomicKeys
+            ? new(
+                "this works only in another database than 0, and for cassandra.atomic_keys. Check that its keys are such.",
+                IsNote: true
+            )
+            : new("Kask's table on Cassandra cannot serve this. Its keys need a pattern in cassandra.atomic_keys.");
+    }
+
+    private sealed record Obstacle(string Text, bool IsNote = false);
 }

@@ -32,7 +32,7 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             ),
             var entry => new(
                 StoreStatus.Unavailable,
-                Reason: $"the old store has the key, but {intake.FindObstacle(name, entry)}"
+                Reason: $"the old store has the key, but {intake.FindObstacle(key, entry)}"
             ),
         };
     }
@@ -44,14 +44,11 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {
         var byOwner = changes.ToLookup(MovingStore.IsOwn);
-        foreach (var change in byOwner[true].Where(change => change.Condition != Condition.Always))
+        foreach (var change in byOwner[true])
         {
-            var (status, entry, reason) = await store.ReadAsync(change.Key, cancellationToken);
-            entry?.Value.Dispose();
-            var isPresent = StoreFailedException.IsOk(status, reason);
-            if (isPresent ? !change.Accepts(entry!.Value.Version, entry.Value.EndsAtMs) : !change.AcceptsAbsence)
+            if (await store.CheckAsync(change, cancellationToken) is { Status: not StoreStatus.Ok } obstacle)
             {
-                return isPresent ? WriteResult.Exists : WriteResult.NotFound;
+                return obstacle;
             }
         }
 

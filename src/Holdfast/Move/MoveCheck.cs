@@ -1,4 +1,5 @@
 using Holdfast.Move.Old;
+using Holdfast.Sessions;
 using Holdfast.Values;
 using static System.FormattableString;
 
@@ -14,6 +15,8 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
     /// <summary>With so many draws for each key, a small database is seen whole.</summary>
     private const int DrawsPerKey = 20;
 
+    private bool _hasAtomicKeys;
+
     public async Task<CheckReport> RunAsync()
     {
         // First of all, so that the script with which Holdfast introduces itself is not among them.
@@ -23,12 +26,12 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
         if (server.IsPlain)
         {
             report.Notes.Add(
-                "This Holdfast has only plain sessions, which every engine takes. It cannot list them, so each comes over when it is used."
+                "This Holdfast cannot list its sessions, so each comes over when it is used. Only the strings of database 0 do: "
+                    + "if it has atomic keys on Cassandra, their hashes, sets, lists and other databases stay behind."
             );
             return report;
         }
 
-        new CommandCheck(intake.IsPlain, hasListing).AddTo(report, commands);
         report.Notes.Add(
             $"The commands are those since its start, {server["uptime_in_days"]} days ago, or since CONFIG RESETSTAT."
         );
@@ -60,6 +63,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
             }
         }
 
+        new CommandCheck(intake, _hasAtomicKeys, hasListing).AddTo(report, commands);
         return report;
     }
 
@@ -107,8 +111,9 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
             foreach (var (name, entry) in entries)
             {
                 report.Types[entry.Type] = report.Types.GetValueOrDefault(entry.Type) + 1;
+                _hasAtomicKeys |= !intake.IsPlainKey(Databases.KeyOf(database, name));
                 report.LargestBytes = Math.Max(report.LargestBytes, entry.Bytes);
-                if (intake.FindObstacle(name, entry) is { } obstacle)
+                if (intake.FindObstacle(Databases.KeyOf(database, name), entry) is { } obstacle)
                 {
                     notTaken.Add(new(database, obstacle));
                 }

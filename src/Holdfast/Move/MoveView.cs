@@ -16,7 +16,7 @@ internal sealed record MoveView(MovePhase? Phase, string Summary)
     /// <summary>The keys of the old store; null unless the copy runs.</summary>
     public long? Total { get; init; }
 
-    /// <summary>True if the copy has done what it can, and the other sessions come over when they are used.</summary>
+    /// <summary>True if the copy has ended, but unlisted sessions are left. Each of them comes over at its next request.</summary>
     public bool WaitsForUse { get; init; }
 
     /// <summary>True if something else has written to the old store since the change-over.</summary>

@@ -34,7 +34,7 @@ internal sealed class Mover : IAsyncDisposable
     public Mover(HoldfastOptions options, IEntryStore store, TimeProvider time, ILogger logger)
     {
         (_store, _time, _logger) = (store, time, logger);
-        _intake = Intake.Of(options, store.IsPlain);
+        _intake = Intake.Of(options, store.IsPlain, store.IsPlainKey);
         _old = options.Move.From is { } url
             ? new(RedisUrl.Parse(url), options.Move, _intake.MostValueBytes, () => store.NowMs)
             : null;

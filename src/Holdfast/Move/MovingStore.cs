@@ -25,13 +25,17 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     public long NowMs => store.NowMs;
 
     /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
-    public bool IsPlain => store.IsPlain || (_route is ForwardingRoute && old!.IsPlain);
+    public bool IsPlain => store.IsPlain || IsOldPlain;
 
     public bool KeepsDefaultLife => store.KeepsDefaultLife;
 
     public bool MayReadUnconfirmed => store.MayReadUnconfirmed;
 
     public bool CanList => store.GetFeature<IKeyListing>() is { CanList: true };
+
+    private bool IsOldPlain => _route is ForwardingRoute && old!.IsPlain;
+
+    public bool IsPlainKey(SessionKey key) => store.IsPlainKey(key) || IsOldPlain;
 
     public static bool IsOwn(Change change) => Databases.DatabaseOf(change.Key.Utf8.Span) is null;
 
@@ -86,7 +90,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
         change with
         {
             Basis = change.Basis with { Value = null! },
-            Condition = change.Kind == ChangeKind.Renew && store.IsPlain ? Condition.Present : change.Condition,
+            Condition = change.Kind == ChangeKind.Renew && store.IsPlainKey(change.Key) ? Condition.Present : change.Condition,
         };
 
     private async ValueTask<TResult> RunAsync<TResult>(Func<IRoute, ValueTask<TResult>> call, Func<WriteResult, TResult> failed)

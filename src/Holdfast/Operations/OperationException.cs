@@ -9,6 +9,9 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
     /// <summary>What the operator is told; null for a failure that has been logged.</summary>
     public Refusal? Refusal => refusal;
 
+    /// <summary>The first word of its error on Redis.</summary>
+    public string Code { get; init; } = "ERR";
+
     public static OperationException TooLong(string what, Limit limit, Outcome outcome = Outcome.Invalid) =>
         new($"the {what} is longer than {limit.Setting} ({limit.Most})", outcome, limit.Refusal);
 

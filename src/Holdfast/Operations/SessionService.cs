@@ -46,6 +46,9 @@ internal sealed class SessionService(
 
     public FinalLogouts Logouts { get; } = new(options.FinalLogout, store, meters, time, logger);
 
+    /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
+    public IKeyListing? Listing => store.GetFeature<IKeyListing>() ?? store.GetFeature<ISlowListing>();
+
     public KeyTurns Turns { get; } = new();
 
     public Watches Watches { get; } = new();
@@ -158,7 +161,10 @@ internal sealed class SessionService(
     {
         List<Mark>? marks = null;
         Logouts.Plan(change, 0, intent, ref marks);
-        return Turns.IsTaken(change.Key) ? WaitAndCommitAsync(change, marks) : CommitAsync([change], marks);
+
+        // The condition of a plain key is a read before the write. A turn gives its creation one winner within this instance.
+        var needsTurn = Turns.IsTaken(change.Key) || (change.Condition == Condition.Absent && store.IsPlainKey(change.Key));
+        return needsTurn ? WaitAndCommitAsync(change, marks) : CommitAsync([change], marks);
 
         async ValueTask<Outcome> WaitAndCommitAsync(Change change, List<Mark>? marks)
         {

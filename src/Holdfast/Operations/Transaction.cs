@@ -15,8 +15,11 @@ namespace Holdfast.Operations;
 /// <param name="borrowedBytes">The size of the request, which the budget has counted already.</param>
 internal sealed class Transaction(SessionService service, long borrowedBytes) : IDisposable
 {
-    /// <summary>It gives up only when both are used up, so that a machine that has stood still tries again.</summary>
-    private const int Attempts = 8;
+    /// <summary>
+    /// It gives up only when both are used up, so that a machine that has stood still tries again. On Cassandra an attempt is slow, and the
+    /// instance that won the last conflict is likely to win the next.
+    /// </summary>
+    private const int Attempts = 32;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2.5);
 
     /// <summary>A slot, its item, its change, and their places in the dictionary and the commit.</summary>
@@ -40,6 +43,9 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
 
     /// <summary>Whether any read has found an entry.</summary>
     public bool HasFound { get; private set; }
+
+    /// <summary>Counts only on a plain store.</summary>
+    public Leniency Leniency { get; set; }
 
     /// <summary>Runs the work until its changes are committed. The work must have no other effect that matters if it is repeated.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -119,7 +125,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
         _needsCommit = neededCommit || !isOptional || IsOver(endsAtMs);
     }
 
-    /// <summary>Returns whether the key had an entry. A plain store is not asked, so that a logout needs no read, and the answer is true.</summary>
+    /// <summary>Returns whether the key had an entry. For a plain key the store is not asked, so that a logout needs no read, and the answer is true.</summary>
     public async ValueTask<bool> DeleteAsync(SessionKey key)
     {
         if (IsTooLong(key))
@@ -127,7 +133,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
             return false;
         }
 
-        if (!service.Store.IsPlain && !await ExistsAsync(key))
+        if (!service.Store.IsPlainKey(key) && !await ExistsAsync(key))
         {
             // The logout that is repeated after an error must not succeed by a delete that can still be undone.
             _needsCommit |= service.Store.MayReadUnconfirmed;
@@ -164,6 +170,9 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
         mark?.Value.Dispose();
         return mark is not null;
     }
+
+    /// <summary>Says that the change of a key that was read does not depend on what it had.</summary>
+    public void ForgetRead(SessionKey key) => _slots[key].IsRead = false;
 
     public void Flush(int database)
     {
@@ -258,7 +267,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
         }
 
         var entry = Found(await service.ReadAsync(key, CancellationToken.None));
-        _isStale |= slot.IsRead && !slot.IsSameAs(entry);
+        _isStale |= slot.IsRead && !slot.IsSameAs(entry) && !service.Store.IsPlainKey(key);
         (slot.IsRead, slot.Basis, slot.HoldsValue, slot.Current) = (true, entry, entry is not null, null);
         if (entry is { } found)
         {
@@ -282,10 +291,14 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<bool> TryCommitAsync(bool hasTurn)
     {
-        var isPlain = service.Store.IsPlain;
         if ((Done & ~Operation.Read) == Operation.None && !_needsCommit)
         {
-            return _slots.Count <= 1 || isPlain || await AreReadsCurrentAsync();
+            return _slots.Count <= 1 || await AreReadsCurrentAsync();
+        }
+
+        if (service.Store.IsPlain)
+        {
+            PlainRules.Check(service.Store, _slots.Values, Leniency);
         }
 
         var changes = new Change[int.PopCount(_flushed) + _slots.Count];
@@ -301,7 +314,9 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
         List<Mark>? marks = null;
         foreach (var slot in _slots.Values)
         {
-            if (!hasTurn && service.Turns.IsTaken(slot.Key))
+            // A plain key has no condition. Only a turn gives its creation one winner within this instance.
+            var isPlain = service.Store.IsPlainKey(slot.Key);
+            if (!hasTurn && (service.Turns.IsTaken(slot.Key) || (isPlain && (slot.Intent & Intent.Create) != 0)))
             {
                 return false;
             }
@@ -323,7 +338,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
     /// <summary>If a second read of each key finds the same, all were so at one moment. That needs no write, so it works on a full disk.</summary>
     private async ValueTask<bool> AreReadsCurrentAsync()
     {
-        foreach (var slot in _slots.Values)
+        foreach (var slot in _slots.Values.Where(slot => !service.Store.IsPlainKey(slot.Key)))
         {
             var entry = Found(await service.ReadAsync(slot.Key, CancellationToken.None));
             entry?.Value.Dispose();

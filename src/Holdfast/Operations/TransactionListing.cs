@@ -49,7 +49,7 @@ internal static class TransactionListing
     private static IEnumerable<KeySlot> ChangedIn(Transaction transaction, int database) =>
         transaction.SlotsIn(database).Where(slot => slot.Change != ChangeKind.Check);
 
-    private static IKeyListing ListingOf(SessionService service) => service.Store.GetFeature<IKeyListing>()!;
+    private static IKeyListing ListingOf(SessionService service) => service.Listing!;
 
     private static void ThrowIfFailed(SessionService service, WriteResult result)
     {

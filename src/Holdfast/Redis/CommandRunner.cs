@@ -44,6 +44,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
                     await Task.Yield();
                 }
 
+                call.Transaction.Leniency = call.Command!.Leniency;
                 reply = await call.Transaction.RunAsync((call, database), AttemptAsync);
                 outcome = OutcomeOf(call.Transaction, operation);
                 metrics.CountLookups(call, operation);
@@ -153,7 +154,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
         }
 
         var (outcome, message, refusal) = failure is OperationException whole
-            ? (whole.Outcome, $"ERR {whole.Message}", whole.Refusal)
+            ? (whole.Outcome, $"{whole.Code} {whole.Message}", whole.Refusal)
             : (((CommandException)failure).Outcome, failure.Message, ((CommandException)failure).Refusal);
         if (refusal is not null)
         {

@@ -88,17 +88,18 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
         await using CqlCluster schema = new(client, [], TimeProvider.System, NullLoggerFactory.Instance, null);
         schema.Start();
         using CancellationTokenSource patience = Eventually.CancelAtLimit();
-        string[] statements = [SchemaText.Keyspace("kask", [new("eqiad", 3), new("codfw", 3)]), SchemaText.Table("kask", "values")];
+        string[] statements = [SchemaText.Keyspace("kask", [new("eqiad", 3), new("codfw", 3)]), SchemaText.Table("kask", "values"),
+            .. SchemaText.AtomicTables("kask", "values")];
         await Eventually.TrueAsync( // a pause of this machine can end the connection
             async () => await SchemaInstaller.ApplyAsync(schema, statements, TimeProvider.System, patience.Token) is null, "the schema");
         return cluster;
     }
 
     /// <summary>A client of the table, which goes past every instance.</summary>
-    public CassandraSessionStore OpenStore()
+    public CassandraSessionStore OpenStore(AtomicKeys? atomicKeys = null)
     {
         CqlClusterOptions client = new() { ContactPoints = Hosts, Port = Port, LocalDataCenter = "eqiad", Keyspace = "kask", Deadline = TimeSpan.FromSeconds(60) };
-        return new(new CassandraStoreOptions(), client, TimeProvider.System, NullLoggerFactory.Instance, null);
+        return new(new CassandraStoreOptions { AtomicKeys = atomicKeys }, client, TimeProvider.System, NullLoggerFactory.Instance, null);
     }
 
     /// <summary>Faults begin when the plan says, counted from now.</summary>

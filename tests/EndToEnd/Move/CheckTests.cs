@@ -49,13 +49,14 @@ public sealed class CheckTests
     public async Task The_engine_of_the_configuration_decides()
     {
         using var redis = await RealRedis.StartAsync();
-        await redis.Address.AskAsync("SELECT 1", "INCR counter");
+        await redis.Address.AskAsync("INCR counter", "HSET cart a 1");
 
         var (exitCode, output) = await CheckAsync(redis, ("HOLDFAST__STORAGE__ENGINE", "cassandra"));
 
         Assert.Equal(1, exitCode);
+        Assert.Contains("1 key of database 0: Kask's table lacks the type hash", output);
         Assert.Contains("would not work: INCR (1 call): Kask's table on Cassandra cannot serve this", output);
-        Assert.Contains("would not work: 1 key of database 1: Kask's table has only database 0", output);
+        Assert.Equal(0, (await CheckAsync(redis, ("HOLDFAST__CASSANDRA__ATOMIC_KEYS", "*"))).ExitCode);
     }
 
     private static async Task<(int ExitCode, string Output)> CheckAsync(RealRedis redis, params (string, string)[] settings)

@@ -131,7 +131,7 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
         var output = await cassandra.FinishAsync();
         await redis.Address.AskAsync("FLUSHALL");
 
-        Assert.Contains("3 keys of database 2: Kask's table has only database 0", output);
+        Assert.Equal(Bulk("2"), await cassandra.Redis!.AskAsync("SELECT 2", "HGET hash b"));
         Assert.Contains("1 key of database 0: Kask's table lacks the type hash", output);
         Assert.Contains("1 key of database 0: Kask's table has only keys of UTF-8 without NUL", output);
         Assert.InRange(await cassandra.Redis!.AskNumberAsync("TTL string"), 5001, 6001);

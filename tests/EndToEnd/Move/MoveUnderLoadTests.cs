@@ -10,7 +10,10 @@ namespace Holdfast.Acceptance.Move;
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class MoveUnderLoadTests
 {
-    private const int Keys = 1_000_000;
+    private const int Million = 1_000_000;
+
+    /// <summary>The lab keeps six copies of each key in this process, and has one thread.</summary>
+    private const int KeysInTheLab = 100_000;
 
     /// <summary>So that a write without a time has no end on every engine.</summary>
     private static readonly (string, string) s_endless = ("HOLDFAST__REDIS__DEFAULT_TTL", "0");
@@ -20,7 +23,9 @@ public sealed class MoveUnderLoadTests
     {
         using var redis = await RealRedis.StartAsync();
         using TemporaryFolder folder = new();
-        await MoveAsync(redis.Address, settings => HoldfastProcess.StartAsync(folder.Combine("data"), environment: settings));
+        await MoveAsync(redis.Address, Million, settings =>
+            HoldfastProcess.StartAsync(folder.Combine("data"), environment: settings)
+        );
     }
 
     [Fact]
@@ -29,7 +34,7 @@ public sealed class MoveUnderLoadTests
         using TemporaryFolder folder = new();
         await using var embedded = await Moves.StartEmbeddedAsync(folder, from: null);
         await using var postgres = await RealPostgres.StartPrimaryAsync();
-        await MoveAsync(embedded.Redis!, settings =>
+        await MoveAsync(embedded.Redis!, Million, settings =>
             HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), settings)
         );
     }
@@ -39,12 +44,14 @@ public sealed class MoveUnderLoadTests
     {
         using var redis = await RealRedis.StartAsync();
         await using var cluster = await ClusterOnSockets.StartAsync(16);
-        await MoveAsync(redis.Address, settings => HoldfastProcess.StartOnClusterAsync(cluster, protection: true, settings));
+        await MoveAsync(redis.Address, KeysInTheLab, settings =>
+            HoldfastProcess.StartOnClusterAsync(cluster, protection: true, settings)
+        );
     }
 
-    private static async Task MoveAsync(Uri old, Func<(string, string)[], Task<HoldfastProcess>> start)
+    private static async Task MoveAsync(Uri old, int keys, Func<(string, string)[], Task<HoldfastProcess>> start)
     {
-        IdleSessions idle = new(Keys);
+        IdleSessions idle = new(keys);
         await idle.FillAsync(old);
         using SwitchingSite express = new(ExampleApplication.StartExpressAsync);
         using SwitchingSite django = new(ExampleApplication.StartDjangoAsync);
@@ -64,7 +71,7 @@ public sealed class MoveUnderLoadTests
 
         Assert.Equal(75, (await killed.RunAsync("move", "finish", "--wait", "0s")).ExitCode);
         await Eventually.TrueAsync(
-            async () => await CountCopiedAsync(killed) is not (>= 0 and < Keys / 10),
+            async () => await CountCopiedAsync(killed) is not { } count || count >= keys / 10,
             "a part of the copy"
         );
         Array.ForEach(sites, site => site.ToggleOutage());
@@ -75,7 +82,7 @@ public sealed class MoveUnderLoadTests
         await using var holdfast = await start(settings);
         await Task.WhenAll(sites.Select(site => site.LetUsersVisitAsync()));
         Array.ForEach(sites, site => site.ToggleOutage());
-        Assert.InRange(copied ?? -1, Keys / 10, Keys);
+        Assert.InRange(copied ?? -1, keys / 10, keys);
         Assert.InRange(await CountCopiedAsync(holdfast) ?? long.MaxValue, copied!.Value, long.MaxValue);
         while (await CountCopiedAsync(holdfast) is { } before)
         {

@@ -14,11 +14,13 @@ public abstract class ProgramContract : IAsyncLifetime
 
     public async ValueTask InitializeAsync() => await _store.StartAsync();
 
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         await _store.DisposeAsync();
         GC.SuppressFinalize(this);
     }
+
+    protected virtual async Task AssertDatabase0IsEmptyAsync() => Assert.Equal(":0\r\n", await _store.AskAsync(0, "DBSIZE"));
 
     [Fact]
     public async Task Phpredis_with_locking_loses_no_change_of_parallel_requests()
@@ -32,7 +34,7 @@ public abstract class ProgramContract : IAsyncLifetime
         await _store.KillAndStartAsync();
 
         await AddInParallelAsync(browser, itemsBefore: ParallelRequests);
-        Assert.Equal(":0\r\n", await _store.AskAsync(0, "DBSIZE")); // the application uses database 2
+        await AssertDatabase0IsEmptyAsync(); // the application uses database 2
         await LogOutAsync(browser);
         await _store.AssertNothingRefusedAsync();
     }
@@ -79,7 +81,7 @@ public abstract class ProgramContract : IAsyncLifetime
         await _store.KillAndStartAsync();
 
         Assert.Equal("ada 2", await browser.PressAsync("add"));
-        Assert.Equal(":0\r\n", await _store.AskAsync(0, "DBSIZE"));
+        await AssertDatabase0IsEmptyAsync();
         Assert.Equal(":1\r\n", await _store.AskAsync(1, "DBSIZE"));
         await LogOutAsync(browser);
         await _store.AssertNothingRefusedAsync();

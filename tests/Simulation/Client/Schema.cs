@@ -13,7 +13,9 @@ internal static class Schema
         "CREATE TABLE sessions.values (key text PRIMARY KEY, value blob)",
     ];
 
-    public static void Create(SimulatedLab lab)
+    public static void Create(SimulatedLab lab) => Run(lab, s_statements);
+
+    public static void Run(SimulatedLab lab, IEnumerable<string> statements)
     {
         CqlCluster cluster = new(
             new CqlClusterOptions
@@ -31,7 +33,7 @@ internal static class Schema
             new LabTransport(lab.Clients),
             new Random(1));
         cluster.Start();
-        foreach (string cql in s_statements)
+        foreach (string cql in statements)
         {
             Task<CqlResult> done = cluster.QueryAsync(cql, ConsistencyLevel.One, CancellationToken.None);
             if (!lab.Scheduler.RunUntil(() => done.IsCompleted, TimeSpan.FromSeconds(30)))

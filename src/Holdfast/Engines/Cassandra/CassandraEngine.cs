@@ -2,10 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Holdfast.Cassandra;
 using Holdfast.Configuration;
 using Holdfast.Engines.Features;
 using Holdfast.Sessions;
+using Holdfast.Values;
 
 namespace Holdfast.Engines.Cassandra;
 
@@ -23,6 +25,10 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
     public bool IsPlain => true;
 
     private CassandraSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
+
+    public bool IsPlainKey(SessionKey key) =>
+        Databases.DatabaseOf(key.Utf8.Span) == 0
+        && !_cassandra.AtomicKeys.Any(pattern => Glob.Matches(Encoding.UTF8.GetBytes(pattern), Databases.NameOf(key).Span));
 
     public string Describe() =>
         $"Cassandra, {_cassandra.Keyspace}.{_cassandra.Table} by way of {string.Join(", ", _cassandra.Hosts)}";
@@ -61,6 +67,11 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
         if (typeof(TFeature) == typeof(ISchema))
         {
             return new CassandraSchema(options, _cassandra, time) as TFeature;
+        }
+
+        if (typeof(TFeature) == typeof(IEntryStore))
+        {
+            return Store.Entries as TFeature;
         }
 
         if (typeof(TFeature) == typeof(IHostStops))

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Engines.Cassandra;
 
-/// <summary>Kask's keyspace and table.</summary>
+/// <summary>Kask's keyspace and table, and the tables for atomic keys.</summary>
 internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions cassandra, TimeProvider time) : ISchema
 {
     private static readonly TimeSpan s_reachMin = TimeSpan.FromSeconds(15);
@@ -19,6 +19,7 @@ internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions 
                 replicas.Count > 0 ? replicas : [new(cassandra.LocalDataCenter ?? "datacenter1", 3)]
             ),
             SchemaText.Table(cassandra.Keyspace, cassandra.Table),
+            .. SchemaText.AtomicTables(cassandra.Keyspace, cassandra.Table),
         ];
 
     public async Task<SchemaAnswer> ApplyAsync(

@@ -3,6 +3,7 @@ using Holdfast.Configuration;
 using Holdfast.Cql;
 using Holdfast.Cql.Health;
 using Holdfast.Cql.Transport;
+using Holdfast.Values;
 
 namespace Holdfast.Engines.Cassandra;
 
@@ -18,6 +19,7 @@ internal static class CassandraSettings
             SetConsistency = cassandra.SetConsistency,
             DeleteConsistency = cassandra.DeleteConsistency,
             DeleteFallback = cassandra.DeleteFallback,
+            AtomicKeys = new(cassandra.AtomicKeys, Glob.Matches),
             MaxTtl = options.Limits.MaxTtl,
             DefaultTtl = options.Service.DefaultTtl,
             DeadlineAsked = cassandra.QueryTimeout,

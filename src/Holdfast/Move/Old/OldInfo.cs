@@ -27,7 +27,7 @@ internal sealed class OldInfo(string text)
         }
     }
 
-    /// <summary>The first number of the version of Redis whose commands it has; 0 if it does not say.</summary>
+    /// <summary>The major version in <c>redis_version</c>; 0 without that field.</summary>
     public long RedisMajor => NumberIn(this["redis_version"]?.Split('.')[0]) ?? 0;
 
     /// <summary>"standalone", "cluster" or "sentinel".</summary>

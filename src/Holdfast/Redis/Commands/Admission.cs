@@ -58,14 +58,27 @@ internal static class Admission
 
     private static void CheckForPlainStore(Call call, Command command)
     {
-        if (!command.Has(Traits.Plain))
+        if (command.Has(Traits.WholeDatabase) && (call.Client.Database == 0 || call.Server.Sessions.Listing is null))
         {
-            throw Errors.NotOnPlainStore(command.Name);
+            throw Errors.NotOffered(
+                $"Cassandra cannot serve {command.Name} in database 0, or during a move",
+                "Give that part of the application another database."
+            );
         }
 
-        for (var key = 0; key < call.KeyCount; key++)
+        if (!command.WorksOnPlainKeys && !command.Has(Traits.WholeDatabase))
         {
-            if (!Databases.IsPlainName(call.NameOfKey(key).Span))
+            throw call.KeyCount > 0
+                ? Errors.NotOnPlainStore(command.Name)
+                : Errors.NotOffered(
+                    $"Cassandra cannot serve {command.Name}",
+                    "Turn that off in the application, or use another engine."
+                );
+        }
+
+        foreach (var key in call.AllKeys)
+        {
+            if (!Databases.IsPlainName(key.Utf8.Span) && call.Server.Sessions.Store.IsPlainKey(key))
             {
                 throw Errors.NotOnPlainStore("a key that is empty, has a NUL or is not UTF-8");
             }

@@ -30,8 +30,11 @@ internal sealed class Call
 
     public Transaction Transaction { get; }
 
-    /// <inheritdoc cref="IEntryStore.IsPlain"/>
-    public bool IsPlain => Server.Sessions.Store.IsPlain;
+    /// <summary>Whether one of its keys is <see cref="IEntryStore.IsPlainKey">plain</see>. Without keys, whether the store is.</summary>
+    public bool IsPlain => Server.Sessions.Store is { IsPlain: true } store && (KeyCount == 0 || AllKeys.Any(store.IsPlainKey));
+
+    /// <summary>False if the store has only database 0.</summary>
+    public bool HasDatabases => !Server.Sessions.Store.IsPlainKey(Databases.KeyOf(1, default));
 
     public int KeyCount { get; }
 

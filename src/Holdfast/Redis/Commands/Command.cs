@@ -37,6 +37,14 @@ internal sealed record Command(
     /// <summary>The position in <see cref="CommandTable.All"/>.</summary>
     public int Index { get; init; }
 
+    /// <summary>Whether it answers correctly for the keys of Kask's table. Of a queue or a script, each command is asked.</summary>
+    public bool WorksOnPlainKeys =>
+        Has(Traits.Plain) || (Operation is Operation.None or Operation.Read && !Has(Traits.NeverPlain));
+
+    /// <summary>What holds when a client sends it alone.</summary>
+    public Leniency Leniency =>
+        (Has(Traits.Plain) ? Leniency.ReadThenWrite : Leniency.None) | (Has(Traits.KeyByKey) ? Leniency.KeyByKey : Leniency.None);
+
     public bool Has(Traits trait) => (Traits & trait) != 0;
 
     public bool Takes(int count) => Arity >= 0 ? count == Arity : count >= -Arity;

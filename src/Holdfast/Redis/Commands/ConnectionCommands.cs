@@ -6,7 +6,7 @@ namespace Holdfast.Redis.Commands;
 /// <summary>The handshakes of clients.</summary>
 internal static class ConnectionCommands
 {
-    private const Traits Handshake = Traits.Plain | Traits.BeforeLogin | Traits.NotInScripts;
+    private const Traits Handshake = Traits.BeforeLogin | Traits.NotInScripts;
 
     public static readonly Command[] Rows =
     [
@@ -14,8 +14,8 @@ internal static class ConnectionCommands
         new("HELLO", -1, Keys.None, Operation.None, Hello, Handshake),
         new("QUIT", -1, Keys.None, Operation.None, Quit, Handshake | Traits.NeverQueued),
         new("RESET", 1, Keys.None, Operation.None, Reset, Handshake | Traits.NeverQueued),
-        new("PING", -1, Keys.None, Operation.None, Ping, Traits.Plain),
-        new("ECHO", 2, Keys.None, Operation.None, Echo, Traits.Plain),
+        new("PING", -1, Keys.None, Operation.None, Ping),
+        new("ECHO", 2, Keys.None, Operation.None, Echo),
         new("CLIENT", ClientSubcommands.Table, Traits.Plain | Traits.NotInScripts),
     ];
 

@@ -14,13 +14,11 @@ internal static class DatabaseCommands
 
     public static readonly Command[] Rows =
     [
-        new("SELECT", 2, Keys.None, Operation.None, Select, Traits.Plain),
-        new("DBSIZE", 1, Keys.None, Operation.None, async call =>
-            Reply.Integer(await call.Transaction.CountAsync(call.Client.Database))
-        ),
-        new("SCAN", -2, Keys.None, Operation.List, ScanAsync),
-        new("KEYS", 2, Keys.None, Operation.List, ListAllAsync),
-        new("FLUSHDB", -1, Keys.None, Operation.Flush, call => Flush(call, [call.Client.Database])),
+        new("SELECT", 2, Keys.None, Operation.None, Select),
+        new("DBSIZE", 1, Keys.None, Operation.None, CountAsync, Traits.NeverPlain | Traits.WholeDatabase),
+        new("SCAN", -2, Keys.None, Operation.List, ScanAsync, Traits.WholeDatabase),
+        new("KEYS", 2, Keys.None, Operation.List, ListAllAsync, Traits.WholeDatabase),
+        new("FLUSHDB", -1, Keys.None, Operation.Flush, call => Flush(call, [call.Client.Database]), Traits.WholeDatabase),
         new("FLUSHALL", -1, Keys.None, Operation.Flush, call => Flush(call, Enumerable.Range(0, Databases.Count))),
     ];
 
@@ -45,9 +43,20 @@ internal static class DatabaseCommands
     private static Reply Select(Call call)
     {
         var database = DatabaseAt(call, 1);
-        call.Client.Database = database == 0 || !call.IsPlain ? database : throw Errors.NotOnPlainStore("other databases than 0");
+        if (database != 0 && !call.HasDatabases)
+        {
+            throw Errors.NotOffered(
+                "Kask's table on Cassandra has only database 0",
+                "Run 'holdfast schema apply': it creates the table for the others, and for cassandra.atomic_keys."
+            );
+        }
+
+        call.Client.Database = database;
         return Reply.Ok;
     }
+
+    private static async ValueTask<Reply> CountAsync(Call call) =>
+        Reply.Integer(await call.Transaction.CountAsync(call.Client.Database));
 
     private static Reply Flush(Call call, IEnumerable<int> databases)
     {
@@ -94,7 +103,7 @@ internal static class DatabaseCommands
         List<ReadOnlyMemory<byte>> names
     )
     {
-        if (call.Server.Sessions.Store.GetFeature<IKeyListing>() is not { CanList: true })
+        if (call.Server.Sessions.Listing is not { CanList: true })
         {
             throw Errors.NotOffered(
                 "Holdfast stores no keys, so it cannot list them",

@@ -45,9 +45,9 @@ internal static class Errors
         new($"ERR {cause}. {remedy}", refusal: new(RefusalKind.UnknownCommand, cause, remedy));
 
     /// <param name="what">Has nothing that a client sent.</param>
-    public static CommandException NotOnPlainStore(string what) =>
-        NotOffered(
-            $"Kask's table on Cassandra cannot serve {what}",
-            "Turn that off in the application, or use the embedded store."
-        );
+    public static CommandException NotOnPlainStore(string what)
+    {
+        var refusal = PlainRules.NotOnPlainKey(what);
+        return NotOffered(refusal.Cause, refusal.Remedy);
+    }
 }

@@ -15,14 +15,14 @@ internal static class HashCommands
         new("HGET", 3, Keys.First, Operation.Read, async call => Reply.StringOrNull(await FindAsync(call))),
         new("HEXISTS", 3, Keys.First, Operation.Read, async call => Reply.Integer(await FindAsync(call) is not null)),
         new("HSTRLEN", 3, Keys.First, Operation.Read, async call => Reply.Integer((await FindAsync(call))?.Length ?? 0)),
-        new("HMGET", -3, Keys.First, Operation.Read, GetManyAsync, Traits.Plain),
+        new("HMGET", -3, Keys.First, Operation.Read, GetManyAsync),
         new("HGETALL", 2, Keys.First, Operation.Read, async call => Reply.Strings((await ReadAsync(call)).Items, ReplyKind.Map)),
         new("HKEYS", 2, Keys.First, Operation.Read, call => GetEverySecondAsync(call, first: 0)),
         new("HVALS", 2, Keys.First, Operation.Read, call => GetEverySecondAsync(call, first: 1)),
         new("HLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Items.Count / 2)),
         new("HRANDFIELD", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
         new("HSCAN", -3, Keys.First, Operation.Read, call => ScanOptions.ScanAsync(call, EntryKind.Hash, width: 2), Traits.Slow),
-        new("HSET", -4, Keys.First, Operation.Write, async call => Reply.Integer(await SetAsync(call))),
+        new("HSET", -4, Keys.First, Operation.Write, async call => Reply.Integer(await SetAsync(call)), Traits.Plain),
         new("HMSET", -4, Keys.First, Operation.Write, SetManyAsync, Traits.Plain),
         new("HSETNX", 4, Keys.First, Operation.Write, async call =>
             Reply.Integer(await FindAsync(call) is null ? await SetAsync(call) : 0)
@@ -77,12 +77,12 @@ internal static class HashCommands
 
     private static async ValueTask<Reply> SetManyAsync(Call call)
     {
-        await SetAsync(call);
+        await SetAsync(call, needsCount: false);
         return Reply.Ok;
     }
 
     /// <summary>Returns the number of new fields.</summary>
-    private static async ValueTask<int> SetAsync(Call call)
+    private static async ValueTask<int> SetAsync(Call call, bool needsCount = true)
     {
         var given = call.Arguments.Count % 2 == 0 ? call.Arguments.From(2) : throw Errors.WrongArity(call.Command!);
         var isCacheEntry = DistributedCacheText.Fits(given);
@@ -91,8 +91,13 @@ internal static class HashCommands
             throw Errors.NotOnPlainStore("other fields than absexp, sldexp and data of .NET's distributed cache, in this order");
         }
 
-        // A plain store has no other fields to keep, so its write needs no read.
-        var hash = call.IsPlain ? new Collection(call, call.Key, EntryKind.Hash, [], 0) : await ReadAsync(call);
+        // A plain key has no other fields to keep, so its write does not depend on a read.
+        var hash = call.IsPlain && !needsCount ? new Collection(call, call.Key, EntryKind.Hash, [], 0) : await ReadAsync(call);
+        if (call.IsPlain && needsCount)
+        {
+            call.Transaction.ForgetRead(call.Key);
+        }
+
         Fields fields = new(hash.Items);
         var added = 0;
         for (var index = 0; index < given.Count; index += 2)

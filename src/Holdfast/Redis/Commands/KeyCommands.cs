@@ -12,13 +12,34 @@ internal static class KeyCommands
 
     public static readonly Command[] Rows =
     [
-        new("EXISTS", -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync), Traits.Plain),
+        new("EXISTS", -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync)),
         new("TOUCH", -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync)),
         new("TYPE", 2, Keys.First, Operation.Read, TypeAsync),
-        new("DEL", -2, Keys.All, Operation.Delete, call => CountAsync(call, call.Transaction.LogOutAsync), Traits.Plain),
-        new("UNLINK", -2, Keys.All, Operation.Delete, call => CountAsync(call, call.Transaction.LogOutAsync), Traits.Plain),
-        new("RENAME", 3, Keys.FirstTwo, Move, RenameAsync),
-        new("RENAMENX", 3, Keys.FirstTwo, Move, async call => Reply.Integer(await MoveAsync(call, replaces: false))),
+        new(
+            "DEL",
+            -2,
+            Keys.All,
+            Operation.Delete,
+            call => CountAsync(call, call.Transaction.LogOutAsync),
+            Traits.Plain | Traits.KeyByKey
+        ),
+        new(
+            "UNLINK",
+            -2,
+            Keys.All,
+            Operation.Delete,
+            call => CountAsync(call, call.Transaction.LogOutAsync),
+            Traits.Plain | Traits.KeyByKey
+        ),
+        new("RENAME", 3, Keys.FirstTwo, Move, RenameAsync, Traits.Plain | Traits.KeyByKey),
+        new(
+            "RENAMENX",
+            3,
+            Keys.FirstTwo,
+            Move,
+            async call => Reply.Integer(await MoveAsync(call, replaces: false)),
+            Traits.KeyByKey
+        ),
         new("COPY", -3, Keys.FirstTwo, Operation.Read | Operation.Write, CopyAsync),
     ];
 

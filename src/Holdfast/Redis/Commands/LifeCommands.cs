@@ -9,19 +9,19 @@ internal static class LifeCommands
 {
     public static readonly Command[] Rows =
     [
-        new("TTL", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.Seconds), Traits.Plain),
+        new("TTL", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.Seconds)),
         new("PTTL", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.Millis)),
         new("EXPIRETIME", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.UnixSeconds)),
         new("PEXPIRETIME", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.UnixMillis)),
-        Expire("EXPIRE", TimeUnit.Seconds, Traits.Plain),
-        Expire("PEXPIRE", TimeUnit.Millis, Traits.Plain),
+        Expire("EXPIRE", TimeUnit.Seconds),
+        Expire("PEXPIRE", TimeUnit.Millis),
         Expire("EXPIREAT", TimeUnit.UnixSeconds),
         Expire("PEXPIREAT", TimeUnit.UnixMillis),
-        new("PERSIST", 2, Keys.First, Operation.Renew, PersistAsync),
+        new("PERSIST", 2, Keys.First, Operation.Renew, PersistAsync, Traits.Plain),
     ];
 
-    private static Command Expire(string name, TimeUnit unit, Traits traits = Traits.None) =>
-        new(name, -3, Keys.First, Operation.Renew, call => ExpireAsync(call, unit), traits)
+    private static Command Expire(string name, TimeUnit unit) =>
+        new(name, -3, Keys.First, Operation.Renew, call => ExpireAsync(call, unit), Traits.Plain)
         {
             OperationOf = arguments => Integers.Parse(arguments[2].Span) <= 0 ? Operation.Delete : Operation.Renew,
         };

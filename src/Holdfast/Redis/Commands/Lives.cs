@@ -34,7 +34,7 @@ internal static class Lives
             );
         }
 
-        return call.IsPlain && seconds > SessionTtl.MaxSeconds
+        return seconds > SessionTtl.MaxSeconds && call.IsPlain
             ? throw Errors.NotOnPlainStore("a life of more than twenty years")
             : Math.Max(end, 1);
     }

@@ -10,7 +10,7 @@ namespace Holdfast.Redis.Commands;
 /// <remarks>Holdfast answers as a single Redis without modules, whose slow log and latency monitor are turned off.</remarks>
 internal static class ServerCommands
 {
-    private const Traits Admin = Traits.Plain | Traits.NotInScripts;
+    private const Traits Admin = Traits.NotInScripts;
     private const string SeeMetrics = "Holdfast's own metrics have the durations of requests.";
 
     private static readonly Subcommands s_config = new(
@@ -39,20 +39,20 @@ internal static class ServerCommands
 
     public static readonly Command[] Rows =
     [
-        new("INFO", -1, Keys.None, Operation.None, ServerInfo.AnswerAsync, Traits.Plain | Traits.Slow),
-        new("COMMAND", -1, Keys.None, Operation.None, CommandDescriptions.AnswerAsync, Traits.Plain)
+        new("INFO", -1, Keys.None, Operation.None, ServerInfo.AnswerAsync, Traits.Slow),
+        new("COMMAND", -1, Keys.None, Operation.None, CommandDescriptions.AnswerAsync)
         {
             Subcommands = CommandDescriptions.Subcommands,
         },
         new("ROLE", 1, Keys.None, Operation.None, Role, Admin),
-        new("TIME", 1, Keys.None, Operation.None, Time, Traits.Plain),
+        new("TIME", 1, Keys.None, Operation.None, Time),
         new("CONFIG", s_config, Admin | Traits.Slow),
-        new("SLOWLOG", s_slowLog, Traits.Plain),
+        new("SLOWLOG", s_slowLog),
         new("LATENCY", s_latency, Admin),
         new("MODULE", s_modules, Admin),
-        new("CLUSTER", -2, Keys.None, Operation.None, NoCluster, Traits.Plain),
-        new("READONLY", 1, Keys.None, Operation.None, NoCluster, Traits.Plain),
-        new("READWRITE", 1, Keys.None, Operation.None, NoCluster, Traits.Plain),
+        new("CLUSTER", -2, Keys.None, Operation.None, NoCluster),
+        new("READONLY", 1, Keys.None, Operation.None, NoCluster),
+        new("READWRITE", 1, Keys.None, Operation.None, NoCluster),
     ];
 
     private static Reply Role(Call call) => Reply.Array(Reply.String("master"), Reply.Integer(0), Reply.Array());
@@ -89,7 +89,7 @@ internal static class ServerCommands
         Dictionary<string, string> settings = new()
         {
             ["cluster-enabled"] = "no",
-            ["databases"] = Text(call.IsPlain ? 1 : Databases.Count),
+            ["databases"] = Text(call.HasDatabases ? Databases.Count : 1),
             ["latency-monitor-threshold"] = "0",
             ["latency-tracking"] = "no",
             ["maxclients"] = Text(limits.Connections.Most),

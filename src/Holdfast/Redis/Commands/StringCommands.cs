@@ -11,7 +11,7 @@ internal static class StringCommands
 
     public static readonly Command[] Rows =
     [
-        new("GET", 2, Keys.First, Operation.Read, GetAsync, Traits.Plain),
+        new("GET", 2, Keys.First, Operation.Read, GetAsync),
         new("GETEX", -2, Keys.First, Operation.Read | Operation.Renew, GetExAsync, Traits.Plain)
         {
             OperationOf = arguments => arguments.Count == 2 ? Operation.Read : Operation.Read | Operation.Renew,
@@ -26,7 +26,7 @@ internal static class StringCommands
         new("SETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Seconds), Traits.Plain),
         new("PSETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Millis), Traits.Plain),
         new("GETSET", 3, Keys.First, ReadAndWrite, call => SetAsync(call, new StringOptions { ReturnsOld = true })),
-        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, Intent.None)),
+        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, Intent.None), Traits.Plain | Traits.KeyByKey),
         new("MSETNX", -3, Keys.Pairs, Operation.Write, SetAllIfAbsentAsync),
         new("APPEND", 3, Keys.First, Operation.Write, AppendAsync),
         new("SETRANGE", 4, Keys.First, Operation.Write, SetRangeAsync),

@@ -42,9 +42,8 @@ internal record struct StringOptions(
             throw Errors.Syntax();
         }
 
-        var needsMore =
-            options.IfPresent || options.ReturnsOld || options.KeepsEnd || options.Persists || options.Unit?.IsFromNow is false;
-        return call.IsPlain && needsMore ? throw Errors.NotOnPlainStore("other options than EX, PX and NX") : options;
+        var needsOld = options.IfPresent || options.ReturnsOld || options.KeepsEnd;
+        return needsOld && call.IsPlain ? throw Errors.NotOnPlainStore("the options XX, GET and KEEPTTL") : options;
     }
 
     /// <summary>Returns null if no option has a time.</summary>

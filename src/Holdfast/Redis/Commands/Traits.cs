@@ -6,7 +6,7 @@ internal enum Traits
 {
     None = 0,
 
-    /// <summary>It also works on a plain store, such as Kask's table.</summary>
+    /// <summary>It changes keys, and can do that on plain keys too, such as those of Kask's table.</summary>
     Plain = 1,
     BeforeLogin = 2,
 
@@ -25,4 +25,13 @@ internal enum Traits
 
     /// <summary>A few arguments can ask for much work, such as a pattern or a count. So it runs on the thread pool.</summary>
     Slow = 128,
+
+    /// <summary>It changes nothing, and still cannot work on plain keys.</summary>
+    NeverPlain = 256,
+
+    /// <summary>On a plain store it may change several keys, one after the other.</summary>
+    KeyByKey = 512,
+
+    /// <summary>It is about all keys of the selected database.</summary>
+    WholeDatabase = 1024,
 }

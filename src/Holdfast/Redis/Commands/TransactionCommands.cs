@@ -14,7 +14,7 @@ internal static class TransactionCommands
         new("MULTI", 1, Keys.None, Operation.None, Multi, Control),
         new("EXEC", 1, Keys.None, Operation.None, ExecAsync, Control | Traits.EndsTransaction | Traits.AbortsIfRefused),
         new("DISCARD", 1, Keys.None, Operation.None, Discard, Control | Traits.EndsTransaction),
-        new("WATCH", -2, Keys.All, Operation.Read, WatchAsync, Control | Traits.Alone),
+        new("WATCH", -2, Keys.All, Operation.Read, WatchAsync, Control | Traits.Alone | Traits.NeverPlain),
         new("UNWATCH", 1, Keys.None, Operation.None, Unwatch, Traits.NotInScripts),
     ];
 

@@ -4,7 +4,8 @@ namespace Holdfast.Acceptance.Redis.Comparison;
 
 /// <summary>Sends one random sequence of commands to Holdfast and to Redis, and compares every reply and the final state.</summary>
 /// <remarks>It empties both servers. Holdfast must be able to list its keys, and must give no life to a write without one.</remarks>
-internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed)
+/// <param name="only">The commands to send, all to database 0; null for all. Holdfast then need neither flush nor list.</param>
+internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed, IReadOnlySet<string>? only = null)
 {
     private const int Batches = 100;
 
@@ -37,7 +38,7 @@ internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed)
             await SendAsync(
                 0,
                 [
-                    ["FLUSHALL"],
+                    only is null ? ["FLUSHALL"] : ["DEL", .. CommandGenerator.Keys],
                     ["SCRIPT", "FLUSH"],
                     ["HELLO", _random.Next(2) == 0 ? "2" : "3"],
                 ]
@@ -78,6 +79,11 @@ internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed)
         {
             var commands = generator.Next();
             var name = NameOf(commands[0]);
+            if (only?.Contains(name) is false)
+            {
+                continue;
+            }
+
             mayBeQueuing |= name == "MULTI";
 
             // Redis would change the protocol in the middle of the reply to EXEC.
@@ -103,7 +109,7 @@ internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed)
                 ["RESET"],
             ]
         );
-        for (var database = 0; database < Databases.Count; database++)
+        for (var database = 0; database < (only is null ? Databases.Count : 1); database++)
         {
             List<string[]> reads =
             [
@@ -111,7 +117,7 @@ internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed)
                 ["DBSIZE"],
                 ["KEYS", "*"],
             ];
-            if (await SendAsync(0, reads) is [_, not ":0\r\n", _])
+            if (only is not null || await SendAsync(0, reads) is [_, not ":0\r\n", _])
             {
                 await SendAsync(
                     0,

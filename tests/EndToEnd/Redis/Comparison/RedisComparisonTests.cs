@@ -1,4 +1,6 @@
+using Holdfast.Acceptance.Cassandra;
 using Holdfast.Acceptance.Postgres;
+using Holdfast.Redis.Commands;
 using Xunit;
 
 namespace Holdfast.Acceptance.Redis.Comparison;
@@ -45,6 +47,31 @@ public sealed class RedisComparisonTests
         await AssertSameAsync(holdfast.Redis!, redis.Address, sequencesWhenLong: 300);
 
         Assert.DoesNotContain("\"level\":\"ERROR\"", holdfast.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Atomic_keys_on_Cassandra_answer_random_commands_as_Redis_does()
+    {
+        using var redis = await RealRedis.StartAsync();
+        await using LabWithAtomicKeys lab = new();
+        await using var holdfast = await lab.StartAsync("*", ("HOLDFAST__REDIS__DEFAULT_TTL", "0"));
+        HashSet<string> commands =
+        [
+            .. CommandTable.All.Where(row => row.Keys == Keys.First || row.Has(Traits.KeyByKey)).Select(row => row.Name),
+            .. "MGET EXISTS TOUCH SINTER SUNION SDIFF SINTERCARD SINTERSTORE SUNIONSTORE SDIFFSTORE".Split(' '),
+        ];
+
+        Random seeds = new(TestRun.Seed);
+        for (var sequence = 0; sequence < TestRun.Count(4, 40); sequence++)
+        {
+            var difference = await new RedisComparison(
+                holdfast.Redis!,
+                redis.Address,
+                seeds.Next(),
+                commands
+            ).FindDifferenceAsync();
+            Assert.True(difference is null, $"{TestRun.Replay}.\n{difference}");
+        }
     }
 
     /// <summary>For every engine that offers all commands.</summary>

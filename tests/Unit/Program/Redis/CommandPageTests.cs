@@ -42,7 +42,7 @@ public sealed class CommandPageTests
         text.Append(
             "<!-- Written by a test: `HOLDFAST_WRITE_PAGES=1 ./test Unit`. It fails when the tables and the program differ. -->\n\n"
         );
-        text.Append("Commands in **bold** also work on Kask's table, some with fewer options.\n\n");
+        text.Append("Commands in **bold** also work for the keys of [Kask's table](#on-cassandra), some with fewer options.\n\n");
         text.Append("| family | rights | commands |\n|---|---|---|\n");
         foreach (var (family, rows) in CommandTable.Families)
         {
@@ -66,7 +66,7 @@ public sealed class CommandPageTests
 
     private static string Row(params string[] cells) => $"| {string.Join(" | ", cells)} |\n";
 
-    private static string NameOf(Command command) => command.Has(Traits.Plain) ? $"**`{command.Name}`**" : $"`{command.Name}`";
+    private static string NameOf(Command command) => command.WorksOnPlainKeys ? $"**`{command.Name}`**" : $"`{command.Name}`";
 
     private static string RightsOf(Command command) =>
         AccessList.ToText(SessionService.RightsFor(command.Operation)).Replace(" and ", ", ", StringComparison.Ordinal);

@@ -13,7 +13,8 @@ public sealed class RedisCommandTests
     private const string Missing = "$-1\r\n";
 
     private static string NotOnKask(string what) =>
-        $"-ERR Kask's table on Cassandra cannot serve {what}. Turn that off in the application, or use the embedded store.\r\n";
+        $"-ERR Kask's table on Cassandra cannot serve {what}. Add a pattern for the key to cassandra.atomic_keys; "
+        + "'holdfast status' says when one is not in force yet.\r\n";
 
     [Fact]
     public async Task Sessions_are_written_read_renewed_and_deleted()
@@ -40,7 +41,8 @@ public sealed class RedisCommandTests
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
         await AssertAsync(client,
             ("PING", "+PONG\r\n"), ("PING x", "$1\r\nx\r\n"), ("ECHO x", "$1\r\nx\r\n"), ("SELECT 0", Ok),
-            ("SELECT 1", NotOnKask("other databases than 0")),
+            ("SELECT 1", "-ERR Kask's table on Cassandra has only database 0. "
+                + "Run 'holdfast schema apply': it creates the table for the others, and for cassandra.atomic_keys.\r\n"),
             ("CLIENT SETINFO LIB-NAME x", Ok), ("client setname x", Ok), ("HELLO 4", "-NOPROTO unsupported protocol version\r\n"),
             ("AUTH x", "-ERR Holdfast has no password: remove the password from the client's settings\r\n"),
             ("HELLO 3 AUTH default x", "-ERR Holdfast has no password: remove the password from the client's settings\r\n"));
@@ -83,10 +85,11 @@ public sealed class RedisCommandTests
         const string LongTime = "-ERR the expire time is longer than limits.max_ttl (100000 seconds): raise that setting of Holdfast\r\n";
         const string Syntax = "-ERR syntax error\r\n";
         const string Arity = "-ERR wrong number of arguments for 'get' command\r\n";
-        var otherOption = NotOnKask("other options than EX, PX and NX");
+        var otherOption = NotOnKask("the options XX, GET and KEEPTTL");
         await AssertAsync(client,
             ("GET", Arity), ("GET a b", Arity),
-            ("scan 0", NotOnKask("SCAN")), ("MULTI", NotOnKask("MULTI")), ("INCR k", NotOnKask("INCR")),
+            ("scan 0", "-ERR Cassandra cannot serve SCAN in database 0, or during a move. Give that part of the application another database.\r\n"),
+            ("WATCH k", NotOnKask("WATCH")), ("GETDEL k", NotOnKask("GETDEL")), ("INCR k", NotOnKask("INCR")),
             ("zadd k 1 a", "-ERR unknown command 'zadd': Holdfast has no sorted sets\r\n"),
             ($"{new string('x', 99)}\r\n\u00ff k", $"-ERR unknown command '{new string('x', 32)}': Holdfast has only the commands for sessions\r\n"),
             ("a\r\n+OK k", "-ERR unknown command 'a__+OK': Holdfast has only the commands for sessions\r\n"),
@@ -94,10 +97,10 @@ public sealed class RedisCommandTests
             ("SET k v EX x", NoNumber), ("EXPIRE k 1.5", NoNumber), ("SET k v PX 99999999999999999999999", NoNumber),
             ("SET k v EX 100001", LongTime), ("EXPIRE k 100001", LongTime), ("PSETEX k 100000001 v", LongTime),
             ("SET k v EX", Syntax), ("GETEX k NX", Syntax), ("EXPIRE k 5 NX", NotOnKask("the options of EXPIRE")),
-            ("SET k v XX", otherOption), ("SET k v KEEPTTL", otherOption), ("GETEX k PERSIST", otherOption),
+            ("SET k v XX", otherOption), ("SET k v KEEPTTL", otherOption), ("SET k v GET", otherOption),
             ("GET longer", Missing), ("SET longer v", "-ERR the key is longer than limits.max_key_bytes (5)\r\n"));
         Assert.Equal(0, server.Store.Count);
-        await Eventually.TrueAsync(() => server.Log.Contains("cannot serve MULTI", StringComparison.Ordinal), "the refusal in the log");
+        await Eventually.TrueAsync(() => server.Log.Contains("cannot serve WATCH", StringComparison.Ordinal), "the refusal in the log");
         var metrics = (await server.AdminAsync("/metrics")).Text;
         Assert.Contains("holdfast_limit_hits_total{limit=\"max_ttl\"} 3", metrics);
         Assert.Contains("holdfast_limit_hits_total{limit=\"max_key_bytes\"} 1", metrics);

@@ -1,0 +1,158 @@
+using System.Security.Cryptography;
+using Holdfast.Sessions;
+
+namespace Holdfast.Cassandra.Atomic;
+
+/// <summary>Reads and changes entries by lightweight transactions. Each failure is a <see cref="ClusterFailedException"/>.</summary>
+/// <remarks>docs/internals/decisions/atomic-keys.md has the reasons.</remarks>
+/// <param name="plain">Kask's table, which may still have a key from the time before its pattern.</param>
+internal sealed class AtomicEntries(AtomicTable table, IEntryStore plain, TimeProvider time)
+{
+    /// <summary>Kask's table tells lives in whole seconds, and by the clock of a node.</summary>
+    private const long HidingMarginMs = 5_000;
+
+    private readonly long _writer = DrawNumber();
+    private readonly KeyQueues _queues = new();
+
+    private long NowMs => plain.NowMs;
+
+    /// <summary>Returns the live entry, or null.</summary>
+    public async ValueTask<Entry?> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        long began = time.GetTimestamp();
+        AtomicRow row = await table.ReadAsync(key, began, cancellationToken);
+        if (await FindOlderAsync(key, row, cancellationToken) is not null)
+        {
+            row = await _queues.RunAsync(key, () => LoadAsync(key, began, cancellationToken));
+        }
+
+        return row.EntryAt(NowMs);
+    }
+
+    /// <summary>The row as it is. Nothing is taken over from Kask's table.</summary>
+    public ValueTask<AtomicRow> PeekAsync(SessionKey key, CancellationToken cancellationToken) =>
+        table.ReadAsync(key, time.GetTimestamp(), cancellationToken);
+
+    /// <summary>Applies a put, a renewal or a delete if its condition holds.</summary>
+    public ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
+    {
+        long began = time.GetTimestamp();
+        return _queues.RunAsync(change.Key, async () =>
+        {
+            for (AtomicRow? row = (change.Basis.Value as AtomicValue)?.Row; ; row = null)
+            {
+                row ??= await LoadAsync(change.Key, began, cancellationToken);
+                Entry? found = row.EntryAt(NowMs);
+                WriteResult verdict =
+                    change.Kind == ChangeKind.Renew && found is null ? WriteResult.NotFound : change.Judge(found);
+                if (verdict.Status != StoreStatus.Ok)
+                {
+                    return verdict;
+                }
+
+                AtomicRow next = row.After(change);
+                if (change.Kind == ChangeKind.Delete && MayBePlain(change.Key))
+                {
+                    Change delete = new(ChangeKind.Delete, change.Key);
+                    ClusterFailedException.Check(await plain.CommitAsync(new[] { delete }, cancellationToken));
+                    next = next with { HidesUntilMs = 0 };
+                }
+
+                if (await TryWriteAsync(change.Key, row, next, began, cancellationToken))
+                {
+                    return WriteResult.Ok;
+                }
+            }
+        });
+    }
+
+    /// <summary>Stores an entry only if its key has had no write in the last hours, not even a delete.</summary>
+    public ValueTask<bool> TryCreateAsync(Change put, CancellationToken cancellationToken) =>
+        _queues.RunAsync(put.Key, () =>
+            TryWriteAsync(put.Key, AtomicRow.None, AtomicRow.None.After(put), time.GetTimestamp(), cancellationToken)
+        );
+
+    /// <summary>Lets Kask's table answer for a key, after a write to it. The new version also stops a take-over of the value before.</summary>
+    public ValueTask<bool> GiveWayAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        long began = time.GetTimestamp();
+        return _queues.RunAsync(key, async () =>
+        {
+            while (true)
+            {
+                AtomicRow row = await table.ReadAsync(key, began, cancellationToken);
+                if (await TryWriteAsync(key, row, AtomicRow.None with { Receipts = row.Receipts }, began, cancellationToken))
+                {
+                    return true;
+                }
+            }
+        });
+    }
+
+    private static bool MayBePlain(SessionKey key) => Databases.IsPlainName(key.Utf8.Span);
+
+    private static long DrawNumber() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+
+    /// <summary>Reads the row. An entry that only Kask's table has is first taken over, so that all conditions are about one row.</summary>
+    private async ValueTask<AtomicRow> LoadAsync(SessionKey key, long began, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            AtomicRow row = await table.ReadAsync(key, began, cancellationToken);
+            if (await FindOlderAsync(key, row, cancellationToken) is not { } older)
+            {
+                return row;
+            }
+
+            await TryWriteAsync(key, row, older, began, cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the row with the entry of Kask's table; null if the row decides, or if that table has none.</summary>
+    private async ValueTask<AtomicRow?> FindOlderAsync(SessionKey key, AtomicRow row, CancellationToken cancellationToken)
+    {
+        if (row.Decides(NowMs) || !MayBePlain(key))
+        {
+            return null;
+        }
+
+        EntryResult read = await plain.ReadAsync(key, cancellationToken);
+        ClusterFailedException.Check(new WriteResult(read.Status, read.Reason));
+        if (read.Entry is not { } entry)
+        {
+            return null;
+        }
+
+        using SessionValue value = entry.Value;
+        return row with
+        {
+            Kind = EntryKind.Bytes,
+            Value = value.Copy().ToArray(),
+            EndsAtMs = entry.EndsAtMs,
+            HidesUntilMs = entry.EndsAtMs == 0 ? long.MaxValue : entry.EndsAtMs + HidingMarginMs,
+        };
+    }
+
+    /// <summary>Returns false if another write came first. This one can then never be applied, because no version comes back.</summary>
+    private async ValueTask<bool> TryWriteAsync(
+        SessionKey key,
+        AtomicRow row,
+        AtomicRow next,
+        long began,
+        CancellationToken cancellationToken
+    )
+    {
+        long version = DrawNumber();
+        next = next with { Version = version, Receipts = Receipts.Add(next.Receipts, _writer, version, NowMs) };
+        while (!await table.SwapAsync(key, row.Version, next, began, cancellationToken))
+        {
+            AtomicRow found = await table.ReadAsync(key, began, cancellationToken);
+            if (found.Version != row.Version)
+            {
+                return Receipts.Has(found.Receipts, _writer, version);
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,90 @@
+using Holdfast.Cql;
+
+namespace Holdfast.Cassandra.Atomic;
+
+/// <summary>The statements for the atomic table and for the table of the patterns. A cluster that only Kask has set up lacks both.</summary>
+internal sealed class AtomicStatements
+{
+    public AtomicStatements(CassandraStoreOptions options, SessionStatements plain)
+    {
+        string keyspace = SchemaText.Quote(options.Keyspace);
+        string patterns = $"{keyspace}.{SchemaText.Quote(SchemaText.PatternsName(options.Table))}";
+        Table = $"{keyspace}.{SchemaText.Quote(SchemaText.AtomicName(options.Table))}";
+        SomePlainKeys = $"SELECT key FROM {keyspace}.{SchemaText.Quote(options.Table)} LIMIT {SomeKeys}";
+
+        // A write is acknowledged when a quorum has its commit. So a read needs no round of Paxos.
+        Get = OnDemand(
+            "get_atomic",
+            $"SELECT kind, value, ends_at_ms, hides_until_ms, version, receipts FROM {Table} WHERE key = ?",
+            columns: 6
+        );
+        Swap = CreateSwap("swap", ConsistencyLevel.LocalQuorum, like: null);
+        SwapForDelete = plain.Delete.Consistency is ConsistencyLevel.EachQuorum or ConsistencyLevel.Quorum or ConsistencyLevel.All
+            ? CreateSwap("swap_for_delete", plain.Delete.Consistency, plain.Delete)
+            : Swap;
+
+        const string Tables = "SELECT table_name FROM system_schema.tables WHERE keyspace_name = ?";
+        ListTables = OnDemand("list_tables", Tables, columns: 1, ConsistencyLevel.LocalOne);
+        GetPatterns = OnDemand("get_patterns", $"SELECT name, value FROM {patterns} WHERE scope = ?", columns: 2);
+        GetPatternsOfOne = OnDemand("get_patterns_of_one", GetPatterns.Cql, columns: 2, ConsistencyLevel.LocalOne);
+        SetPattern = OnDemand(
+            "set_pattern",
+            $"INSERT INTO {patterns} (scope, name, value) VALUES (?, ?, ?) USING TTL ?",
+            columns: 0
+        );
+        DeletePattern = OnDemand("delete_pattern", $"DELETE FROM {patterns} WHERE scope = ? AND name = ?", columns: 0);
+    }
+
+    /// <summary>The limit of <see cref="SomePlainKeys"/>.</summary>
+    public static int SomeKeys => 200;
+
+    /// <summary>The atomic table, with its keyspace and in quotes.</summary>
+    public string Table { get; }
+
+    public string SomePlainKeys { get; }
+
+    public CqlStatement Get { get; }
+
+    /// <summary>Replaces a row if it has a version. It can be repeated, also on two coordinators at once: only one of them applies.</summary>
+    public CqlStatement Swap { get; }
+
+    /// <summary>As <see cref="Swap"/>, and waits for as many replicas as a delete in Kask's table.</summary>
+    public CqlStatement SwapForDelete { get; }
+
+    public CqlStatement ListTables { get; }
+
+    public CqlStatement GetPatterns { get; }
+
+    public CqlStatement GetPatternsOfOne { get; }
+
+    public CqlStatement SetPattern { get; }
+
+    public CqlStatement DeletePattern { get; }
+
+    public IEnumerable<CqlStatement> All =>
+        new[] { Get, Swap, SwapForDelete, ListTables, GetPatterns, GetPatternsOfOne, SetPattern, DeletePattern }.Distinct();
+
+    private static CqlStatement OnDemand(
+        string name,
+        string cql,
+        int columns,
+        ConsistencyLevel level = ConsistencyLevel.LocalQuorum
+    ) => new(name, cql, level) { Columns = columns, IsPreparedOnDemand = true };
+
+    /// <param name="like">The statement whose way of waiting it takes.</param>
+    private CqlStatement CreateSwap(string name, ConsistencyLevel level, CqlStatement? like) =>
+        new(
+            name,
+            $"UPDATE {Table} USING TTL ? SET kind = ?, value = ?, ends_at_ms = ?, hides_until_ms = ?, version = ?, receipts = ? "
+                + "WHERE key = ? IF version = ?",
+            level
+        )
+        {
+            Columns = 1,
+            IsPreparedOnDemand = true,
+            SerialConsistency = ConsistencyLevel.LocalSerial,
+            IsOptional = like?.IsOptional ?? false,
+            WaitsInOutage = like?.WaitsInOutage ?? true,
+            Deadline = like?.Deadline,
+        };
+}

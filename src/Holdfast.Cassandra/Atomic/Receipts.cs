@@ -1,0 +1,35 @@
+using System.Buffers.Binary;
+
+namespace Holdfast.Cassandra.Atomic;
+
+/// <summary>
+/// The last version that each writer has given a row, with its time. A writer whose answer was lost finds its version here, even after
+/// others have written. It has only one write of a key on its way, so one receipt for each writer is enough.
+/// </summary>
+/// <remarks>A receipt is three numbers of eight bytes: the writer, the version and the time.</remarks>
+internal static class Receipts
+{
+    private const int Bytes = 3 * sizeof(long);
+
+    /// <summary>Far beyond the deadline of a write, and beyond a difference of the clocks.</summary>
+    private const long KeepMs = 5 * TimeSpan.MillisecondsPerMinute;
+
+    public static bool Has(byte[] receipts, long writer, long version) =>
+        receipts.Chunk(Bytes).Any(receipt => NumberOf(receipt, 0) == writer && NumberOf(receipt, 1) == version);
+
+    /// <summary>Replaces the writer's receipt, and drops old ones.</summary>
+    public static byte[] Add(byte[] receipts, long writer, long version, long nowMs)
+    {
+        byte[] added = new byte[Bytes];
+        BinaryPrimitives.WriteInt64BigEndian(added, writer);
+        BinaryPrimitives.WriteInt64BigEndian(added.AsSpan(sizeof(long)), version);
+        BinaryPrimitives.WriteInt64BigEndian(added.AsSpan(2 * sizeof(long)), nowMs);
+        IEnumerable<byte[]> kept = receipts
+            .Chunk(Bytes)
+            .Where(receipt => NumberOf(receipt, 0) != writer && NumberOf(receipt, 2) > nowMs - KeepMs);
+        return [.. kept.SelectMany(receipt => receipt), .. added];
+    }
+
+    private static long NumberOf(byte[] receipt, int place) =>
+        receipt.Length == Bytes ? BinaryPrimitives.ReadInt64BigEndian(receipt.AsSpan(place * sizeof(long))) : 0;
+}

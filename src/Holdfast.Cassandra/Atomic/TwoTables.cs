@@ -1,0 +1,152 @@
+using Holdfast.Sessions;
+
+namespace Holdfast.Cassandra.Atomic;
+
+/// <summary>The entries of a cluster. The key alone decides between Kask's table and the atomic one.</summary>
+internal sealed class TwoTables(
+    CassandraSessionStore sessions,
+    IEntryStore plain,
+    AtomicEntries atomic,
+    AtomicDatabases databases,
+    PatternWatch patterns
+) : IEntryStore, IBackdatedWrites
+{
+    private static readonly WriteResult s_notAtomic = WriteResult.Unavailable(
+        "Kask's table cannot hold this entry: run 'holdfast schema apply', and add the key's pattern to cassandra.atomic_keys"
+    );
+
+    public long NowMs => plain.NowMs;
+
+    public bool IsPlain => true;
+
+    public bool KeepsDefaultLife => plain.KeepsDefaultLife;
+
+    public bool IsPlainKey(SessionKey key) => patterns.Guess(key) != Placement.Atomic;
+
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+        patterns.IsSurelyPlain(key) && FitsPlain(key)
+            ? plain.ReadAsync(key, cancellationToken)
+            : PlaceAndReadAsync(key, cancellationToken);
+
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
+        changes.Span switch
+        {
+            [var only] when IsSurelyPlain(only) => plain.CommitAsync(changes, cancellationToken),
+            [{ Kind: not ChangeKind.Check } only] => ApplyAsync(only, cancellationToken),
+            _ => OneByOne.CommitAsync(this, changes, ApplyAsync, cancellationToken),
+        };
+
+    /// <summary>An atomic row tells of a write or a delete for some hours, whatever its time.</summary>
+    public async ValueTask<WriteResult> PutAsOfAsync(Change put, long writtenAtMs, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await patterns.PlaceAsync(put.Key, cancellationToken) == Placement.Atomic)
+            {
+                await atomic.TryCreateAsync(put, cancellationToken);
+                return WriteResult.Ok;
+            }
+        }
+        catch (ClusterFailedException failure)
+        {
+            return failure.Result;
+        }
+
+        SessionTtl life = new(Math.Min(SessionTtl.Until(put.EndsAtMs, NowMs).Seconds, SessionTtl.MaxSeconds));
+        long timestamp = writtenAtMs * TimeSpan.MicrosecondsPerMillisecond;
+        return FitsPlain(put) ? await sessions.SetAtAsync(put.Key, put.Value, life, timestamp, cancellationToken) : s_notAtomic;
+    }
+
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => this as TFeature ?? FindSlowListing<TFeature>() ?? plain.GetFeature<TFeature>();
+
+    private static bool FitsPlain(SessionKey key) =>
+        Databases.IsPlainName(key.Utf8.Span) || Databases.DatabaseOf(key.Utf8.Span) is null;
+
+    private static bool FitsPlain(in Change change) =>
+        FitsPlain(change.Key) && (change.Kind != ChangeKind.Put || change.EntryKind == EntryKind.Bytes);
+
+    /// <summary>Only under its own name. The metrics ask for an <see cref="IKeyListing"/>, and would search the table at each scrape.</summary>
+    private TFeature? FindSlowListing<TFeature>()
+        where TFeature : class => typeof(TFeature) == typeof(ISlowListing) ? databases as TFeature : null;
+
+    private bool IsSurelyPlain(in Change change) =>
+        FitsPlain(change) && change.Basis.Value is not AtomicValue && patterns.IsSurelyPlain(change.Key);
+
+    private async ValueTask<EntryResult> PlaceAndReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            switch (await patterns.PlaceAsync(key, cancellationToken))
+            {
+                case Placement.Atomic:
+                    return ResultOf(await atomic.ReadAsync(key, cancellationToken));
+                case Placement.Shared when await atomic.PeekAsync(key, cancellationToken) is var row && row.Decides(NowMs):
+                    return ResultOf(row.EntryAt(NowMs));
+                default:
+                    return FitsPlain(key)
+                        ? await plain.ReadAsync(key, cancellationToken)
+                        : new(s_notAtomic.Status, Reason: s_notAtomic.Reason);
+            }
+        }
+        catch (ClusterFailedException failure)
+        {
+            return new EntryResult(failure.Result.Status, Reason: failure.Result.Reason);
+        }
+
+        static EntryResult ResultOf(Entry? entry) => new(entry is null ? StoreStatus.NotFound : StoreStatus.Ok, entry);
+    }
+
+    private async ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (change.Kind == ChangeKind.Flush && Databases.DatabaseOf(change.Key.Utf8.Span) is > 0 and var database)
+            {
+                await databases.FlushAsync(database, cancellationToken);
+                return WriteResult.Ok;
+            }
+
+            return await patterns.PlaceAsync(change.Key, cancellationToken) switch
+            {
+                Placement.Atomic => await atomic.ApplyAsync(change, cancellationToken),
+                Placement.Shared => await ApplySharedAsync(change, cancellationToken),
+                _ => await ApplyPlainAsync(change, cancellationToken),
+            };
+        }
+        catch (ClusterFailedException failure)
+        {
+            return failure.Result;
+        }
+    }
+
+    /// <summary>A renewal reads its value again, because the owner of the basis may have disposed of it during a wait.</summary>
+    private async ValueTask<WriteResult> ApplyPlainAsync(Change change, CancellationToken cancellationToken)
+    {
+        change = change.Kind == ChangeKind.Renew ? change with { Condition = Condition.Present } : change;
+        return FitsPlain(change) ? await plain.CommitAsync(new[] { change }, cancellationToken) : s_notAtomic;
+    }
+
+    /// <summary>Whatever it writes, an instance that already or still takes the key for atomic reads the same.</summary>
+    private async ValueTask<WriteResult> ApplySharedAsync(Change change, CancellationToken cancellationToken)
+    {
+        if (change.Kind == ChangeKind.Renew)
+        {
+            return (await atomic.PeekAsync(change.Key, cancellationToken)).Decides(NowMs)
+                ? await atomic.ApplyAsync(change, cancellationToken)
+                : await ApplyPlainAsync(change, cancellationToken);
+        }
+
+        WriteResult result = await this.CheckAsync(change, cancellationToken);
+        result =
+            result.Status == StoreStatus.Ok
+                ? await ApplyPlainAsync(change with { Condition = Condition.Always }, cancellationToken)
+                : result;
+        if (result.Status == StoreStatus.Ok)
+        {
+            await atomic.GiveWayAsync(change.Key, cancellationToken);
+        }
+
+        return result;
+    }
+}

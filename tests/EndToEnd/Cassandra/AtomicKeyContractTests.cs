@@ -1,0 +1,54 @@
+using Holdfast.Acceptance.Cluster;
+using Holdfast.Sessions;
+using Holdfast.Sessions.Contract;
+using Holdfast.Values;
+using Xunit;
+
+namespace Holdfast.Cassandra.Tests;
+
+/// <summary>The contract of atomic keys on the lab, over sockets.</summary>
+public sealed class AtomicKeyContractTests(AtomicKeyContractTests.TwoInstances instances)
+    : AtomicKeyContract,
+        IClassFixture<AtomicKeyContractTests.TwoInstances>
+{
+    protected override IEntryStore One => instances.Stores[0].Entries!;
+
+    protected override IEntryStore Other => instances.Stores[1].Entries!;
+
+    public sealed class TwoInstances : IAsyncLifetime
+    {
+        private ClusterOnSockets _cluster = null!;
+
+        public CassandraSessionStore[] Stores { get; private set; } = [];
+
+        public async ValueTask InitializeAsync()
+        {
+            _cluster = await ClusterOnSockets.StartAsync(17);
+            AtomicKeys keys = new(["atomic:*"], Glob.Matches);
+            Stores = [_cluster.OpenStore(keys), _cluster.OpenStore(keys)];
+            await Task.WhenAll(Stores.Select(WaitForPatternAsync));
+        }
+
+        /// <summary>Until its first read, a store only guesses by its configuration.</summary>
+        internal static Task WaitForPatternAsync(CassandraSessionStore store)
+        {
+            var key = EntryCalls.Key("atomic:first");
+            return Eventually.TrueAsync(
+                async () =>
+                    (await store.Entries!.ReadAsync(key, default)).Status == StoreStatus.NotFound
+                    && !store.Entries.IsPlainKey(key),
+                "a pattern in force"
+            );
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            foreach (var store in Stores)
+            {
+                await store.DisposeAsync();
+            }
+
+            await _cluster.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using Holdfast.Cql;
+using Holdfast.Sessions;
+using Holdfast.Sessions.Contract;
+using Holdfast.Values;
+using Microsoft.Extensions.Logging.Abstractions;
+using Xunit;
+
+namespace Holdfast.Cassandra.Tests;
+
+/// <summary>The contract of atomic keys on the <see cref="RealCassandra"/>, in tables of its own in the keyspace holdfast_test.</summary>
+[Collection(nameof(RealCassandra))]
+public sealed class RealAtomicKeyContractTests(RealAtomicKeyContractTests.TwoInstances instances)
+    : AtomicKeyContract,
+        IClassFixture<RealAtomicKeyContractTests.TwoInstances>
+{
+    protected override IEntryStore One => instances.Entries(0);
+
+    protected override IEntryStore Other => instances.Entries(1);
+
+    public sealed class TwoInstances : IAsyncLifetime
+    {
+        private const string Table = "with_patterns";
+
+        private CassandraSessionStore[] _stores = [];
+
+        public IEntryStore Entries(int instance)
+        {
+            RealCassandra.SkipUnlessNamed();
+            return _stores[instance].Entries!;
+        }
+
+        public async ValueTask InitializeAsync()
+        {
+            if (!RealCassandra.IsNamed)
+            {
+                return;
+            }
+
+            CqlClusterOptions client = RealCassandra.Client with { Deadline = TimeSpan.FromSeconds(60) };
+            await RealCassandra.MakeSchemaAsync([
+                SchemaText.Table(client.Keyspace, Table),
+                .. SchemaText.AtomicTables(client.Keyspace, Table),
+            ]);
+            CassandraStoreOptions options = new()
+            {
+                Keyspace = client.Keyspace,
+                Table = Table,
+                AtomicKeys = new(["atomic:*"], Glob.Matches),
+            };
+            CassandraSessionStore Open() => new(options, client, TimeProvider.System, NullLoggerFactory.Instance, null);
+            _stores = [Open(), Open()];
+            await Task.WhenAll(_stores.Select(AtomicKeyContractTests.TwoInstances.WaitForPatternAsync));
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            foreach (CassandraSessionStore store in _stores)
+            {
+                await store.DisposeAsync();
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using Holdfast.Cassandra;
+using Holdfast.Cql;
+using Holdfast.Lab;
+using Holdfast.Lab.Cluster;
+using Holdfast.Simulation.Tests.Client;
+using Holdfast.Simulation.Tests.Sites;
+using Holdfast.Values;
+using Xunit;
+
+namespace Holdfast.Simulation.Tests.Atomic;
+
+/// <summary>A cluster of two data centres in virtual time, on which instances with atomic keys start and stop.</summary>
+internal sealed class AtomicSite : IDisposable
+{
+    private readonly SimulationLog _log;
+    private readonly SynchronizationContext? _context = SynchronizationContext.Current;
+    private int _instances;
+
+    public AtomicSite(ulong seed = 1, bool hasTables = true)
+    {
+        SynchronizationContext.SetSynchronizationContext(null); // continuations must stay on the one thread
+        Lab = new SimulatedLab(seed, new ClusterOptions { Datacenters = [new("eqiad", 3), new("codfw", 3)] });
+        _log = new SimulationLog(Lab.Scheduler);
+        Schema.Create(Lab);
+        if (hasTables)
+        {
+            CreateTables();
+        }
+    }
+
+    public SimulatedLab Lab { get; }
+
+    public string Log => string.Join('\n', _log.Lines);
+
+    public void CreateTables() => Schema.Run(Lab, SchemaText.AtomicTables("sessions", "values"));
+
+    /// <summary>Returns when the instance has served its first read.</summary>
+    public CassandraSessionStore Start(params string[] patterns)
+    {
+        var (number, name) = (++_instances, $"instance{_instances}");
+        CassandraSessionStore store = new(
+            new CassandraStoreOptions { Keyspace = "sessions", AtomicKeys = new(patterns, Glob.Matches) },
+            new CqlClusterOptions
+            {
+                ContactPoints = [Lab.Cluster.Nodes[0].Address.ToString()],
+                LocalDataCenter = "eqiad",
+                Keyspace = "sessions",
+                CompleteInline = true,
+                Instance = name,
+            },
+            Lab.Time,
+            _log.Of(name),
+            null,
+            (options, statements) =>
+                new CqlCluster(
+                    options,
+                    statements,
+                    Lab.Time,
+                    _log.Of(name),
+                    null,
+                    new LabTransport(Lab.Clients),
+                    new Random(number)
+                )
+        );
+        Await(store.Entries!.ReadAsync(new("first"u8.ToArray()), default).AsTask());
+        return store;
+    }
+
+    /// <summary>Ends an instance as a kill does.</summary>
+    public void Kill(CassandraSessionStore store)
+    {
+        _ = store.Cluster.DisposeAsync().AsTask();
+        Run(1);
+    }
+
+    public void Run(double seconds) => Lab.Scheduler.RunFor(TimeSpan.FromSeconds(seconds));
+
+    public T Await<T>(Task<T> work)
+    {
+        Assert.True(Lab.Scheduler.RunUntil(() => work.IsCompleted, TimeSpan.FromMinutes(10)), "no answer");
+#pragma warning disable VSTHRD002 // it is complete: virtual time has no other thread to wait for
+        return work.GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+    }
+
+    public void Dispose()
+    {
+        SynchronizationContext.SetSynchronizationContext(_context);
+        _log.Dispose();
+    }
+}

@@ -1,0 +1,132 @@
+using Holdfast.Cassandra;
+using Holdfast.Sessions;
+using Holdfast.Sessions.Contract;
+using Xunit;
+using static Holdfast.Sessions.Contract.EntryCalls;
+
+namespace Holdfast.Simulation.Tests.Atomic;
+
+/// <summary>All instances put a key into the same table, also while patterns come and go.</summary>
+public sealed class PatternTests
+{
+    private static readonly SessionKey s_key = Key("s:1");
+
+    [Fact]
+    public void On_a_new_cluster_a_pattern_holds_at_once()
+    {
+        using AtomicSite site = new();
+        var store = site.Start("s:*");
+
+        Assert.False(store.Entries!.IsPlainKey(s_key));
+        Assert.False(store.Entries.IsPlainKey(Key("other", database: 1)));
+        Assert.True(store.Entries.IsPlainKey(Key("other")));
+        Assert.Equal("", WarningsOf(store));
+    }
+
+    [Fact]
+    public void Without_the_tables_sessions_are_served_and_the_operator_is_told()
+    {
+        using AtomicSite site = new(hasTables: false);
+        var store = site.Start("s:*");
+
+        Assert.Equal(StoreStatus.Ok, site.Await(store.Entries!.Commit(Put(s_key, "in"))));
+        Assert.True(store.Entries!.IsPlainKey(Key("other", database: 1)));
+        Assert.Contains("run 'holdfast schema apply'", WarningsOf(store));
+
+        site.CreateTables();
+        site.Run(30);
+        Assert.False(store.Entries.IsPlainKey(s_key));
+        Assert.Equal("in", site.Await(store.Entries.Text(s_key)));
+    }
+
+    [Fact]
+    public void A_new_pattern_waits_for_all_instances_and_no_write_or_logout_is_lost_meanwhile()
+    {
+        using AtomicSite site = new();
+        var lacking = site.Start();
+        site.Await(lacking.Entries!.Commit(Put(Key("s:idle"), "in")));
+        var first = site.Start("s:*");
+
+        TakeTurns(site, first, lacking, seconds: 40);
+        Assert.True(first.Entries!.IsPlainKey(s_key));
+        Assert.Contains("add it on instance1", WarningsOf(first));
+
+        site.Kill(lacking);
+        var second = site.Start("s:*");
+        TakeTurns(site, first, second, seconds: 60);
+        Assert.False(first.Entries.IsPlainKey(s_key) || second.Entries!.IsPlainKey(s_key));
+        Assert.Equal("in", site.Await(second.Entries!.Text(Key("s:idle"))));
+    }
+
+    [Fact]
+    public void An_instance_without_the_pattern_follows_the_cluster()
+    {
+        using AtomicSite site = new();
+        var first = site.Start("s:*");
+        var lacking = site.Start();
+
+        Assert.False(lacking.Entries!.IsPlainKey(s_key));
+        Assert.Contains("follows it without having it", WarningsOf(lacking));
+        TakeTurns(site, first, lacking, seconds: 2);
+    }
+
+    [Fact]
+    public void A_delete_clears_both_tables_and_an_end_uncovers_no_older_value()
+    {
+        using AtomicSite site = new();
+        var store = site.Start("s:*");
+        var ended = Key("s:2");
+        site.Await(store.SetAsync(s_key, new("old"u8.ToArray()), default, default).AsTask());
+        site.Await(store.SetAsync(ended, new("old"u8.ToArray()), default, default).AsTask());
+
+        site.Await(store.Entries!.Commit(new Change(ChangeKind.Delete, s_key)));
+        site.Await(store.Entries!.Commit(Put(ended, "short", store.Entries!.NowMs + 1000)));
+        site.Run(2);
+
+        Assert.Equal(StoreStatus.NotFound, site.Await(store.GetAsync(s_key, default).AsTask()).Status);
+        Assert.Equal((null, null), (site.Await(store.Entries.Text(s_key)), site.Await(store.Entries.Text(ended))));
+    }
+
+    [Fact]
+    public void A_pattern_is_removed_only_when_it_has_no_live_entry()
+    {
+        using AtomicSite site = new();
+        var before = site.Start("s:*");
+        site.Await(before.Entries!.Commit(Put(Key("s:live"), "in", kind: EntryKind.Hash)));
+        site.Kill(before);
+        var (first, second) = (site.Start(), site.Start());
+
+        site.Run(90);
+        Assert.Contains("the removal of the pattern 's:*' is refused", WarningsOf(first));
+        Assert.Equal("in", site.Await(first.Entries!.Text(Key("s:live"))));
+
+        site.Await(first.Entries!.Commit(new Change(ChangeKind.Delete, Key("s:live"))));
+        Assert.True(site.Lab.Scheduler.RunUntil(() => first.Entries!.IsPlainKey(s_key), TimeSpan.FromMinutes(2)));
+        TakeTurns(site, first, second, seconds: 60);
+        Assert.Contains("Its keys are in Kask's table again", site.Log);
+        Assert.Equal("", WarningsOf(first) + WarningsOf(second));
+    }
+
+    private static string WarningsOf(CassandraSessionStore store) =>
+        string.Join(
+            '\n',
+            store.Warnings.Select(warning => warning.Text).Where(text => text.Contains("atomic_keys", StringComparison.Ordinal))
+        );
+
+    /// <summary>Each instance must see the other one's last write and logout.</summary>
+    private static void TakeTurns(AtomicSite site, CassandraSessionStore one, CassandraSessionStore other, int seconds)
+    {
+        var until = site.Lab.Scheduler.Now + TimeSpan.FromSeconds(seconds);
+        for (var turn = 0; site.Lab.Scheduler.Now < until; turn++)
+        {
+            var (writer, reader) = turn % 2 == 0 ? (one.Entries!, other.Entries!) : (other.Entries!, one.Entries!);
+            var value = turn % 3 == 2 ? null : $"{turn}";
+            Assert.Equal(
+                StoreStatus.Ok,
+                site.Await(writer.Commit(value is null ? new(ChangeKind.Delete, s_key) : Put(s_key, value)))
+            );
+            Assert.Equal(value, site.Await(reader.Text(s_key)));
+            site.Run(0.05);
+        }
+    }
+}

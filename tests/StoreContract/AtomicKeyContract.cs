@@ -1,0 +1,98 @@
+using Xunit;
+using static Holdfast.Sessions.Contract.EntryCalls;
+
+namespace Holdfast.Sessions.Contract;
+
+/// <summary>What two instances of a plain store must do for its atomic keys: those of database 1, and those that start with "atomic:".</summary>
+public abstract class AtomicKeyContract
+{
+    private readonly string _prefix = System.Security.Cryptography.RandomNumberGenerator.GetHexString(8);
+
+    protected abstract IEntryStore One { get; }
+
+    protected abstract IEntryStore Other { get; }
+
+    [Theory]
+    [InlineData(EntryKind.Bytes, 0)]
+    [InlineData(EntryKind.Hash, 0)]
+    [InlineData(EntryKind.Set, 1)]
+    [InlineData(EntryKind.List, 1)]
+    public async Task An_entry_keeps_its_kind_and_its_exact_end(EntryKind kind, int database)
+    {
+        var (key, end) = (KeyOf("\0\u00ff", database), One.NowMs + 3_600_123);
+        await One.Commit(Put(key, "v", end, kind));
+        var written = (await Other.Read(key))!.Value;
+
+        await Other.Commit(new Change(ChangeKind.Renew, key, Condition.Present) { EndsAtMs = end + 1 });
+
+        var renewed = (await One.Read(key))!.Value;
+        Assert.Equal((kind, end, kind, end + 1), (written.Kind, written.EndsAtMs, renewed.Kind, renewed.EndsAtMs));
+        Assert.Equal("v", await One.Text(key));
+    }
+
+    [Fact]
+    public async Task An_ended_and_a_deleted_entry_are_absent()
+    {
+        var key = KeyOf("lock");
+        var create = Put(key, "v") with { Condition = Condition.Absent };
+        await One.Commit(Put(key, "ended", endsAtMs: One.NowMs - 1));
+
+        Assert.Equal(StoreStatus.NotFound, await Other.Commit(new Change(ChangeKind.Renew, key, Condition.Present)));
+        Assert.Equal((StoreStatus.Ok, StoreStatus.Exists), (await Other.Commit(create), await One.Commit(create)));
+        await One.Commit(new Change(ChangeKind.Delete, key));
+        Assert.Null(await Other.Text(key));
+        Assert.Equal(StoreStatus.Ok, await Other.Commit(create));
+    }
+
+    [Fact]
+    public async Task Each_race_for_a_key_has_one_winner()
+    {
+        for (var race = 0; race < 30; race++)
+        {
+            var create = Put(KeyOf($"race{race}"), "v") with { Condition = Condition.Absent };
+
+            var results = await Task.WhenAll(One.Commit(create), Other.Commit(create));
+
+            Assert.Equal([StoreStatus.Ok, StoreStatus.Exists], results.Order());
+        }
+    }
+
+    [Fact]
+    public async Task Two_writers_lose_nothing_and_apply_nothing_twice()
+    {
+        var key = KeyOf("log");
+        await One.Commit(Put(key, ""));
+
+        await Task.WhenAll(AppendAsync(One, 'a'), AppendAsync(Other, 'b'));
+
+        Assert.Equal(new string('a', 20) + new string('b', 20), string.Concat((await One.Text(key))!.Order()));
+
+        async Task AppendAsync(IEntryStore store, char letter)
+        {
+            for (var done = 0; done < 20; )
+            {
+                var basis = (await store.Read(key))!.Value;
+                var longer = Put(key, System.Text.Encoding.Latin1.GetString(basis.Value.Copy()) + letter);
+                var status = await store.Commit(longer with { Condition = Condition.Unchanged, Basis = basis });
+                Assert.Contains(status, new[] { StoreStatus.Ok, StoreStatus.Exists });
+                done += status == StoreStatus.Ok ? 1 : 0;
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_rename_whose_source_has_changed_writes_nothing()
+    {
+        var (from, to) = (KeyOf("from"), KeyOf("to"));
+        await One.Commit(Put(from, "first"));
+        var basis = (await One.Read(from))!.Value;
+        await Other.Commit(Put(from, "second"));
+
+        var status = await One.Commit(new(ChangeKind.Delete, from, Condition.Unchanged) { Basis = basis }, Put(to, "first"));
+
+        Assert.Equal((StoreStatus.Exists, "second", null), (status, await One.Text(from), await One.Text(to)));
+    }
+
+    private SessionKey KeyOf(string name, int database = 0) =>
+        Key($"{(database == 0 ? "atomic:" : "")}{_prefix}{name}", database);
+}
