@@ -16,8 +16,8 @@ namespace Holdfast.Operations;
 internal sealed class Transaction(SessionService service, long borrowedBytes) : IDisposable
 {
     /// <summary>
-    /// It gives up only when both are used up, so that a machine that has stood still tries again. On Cassandra an attempt is slow, and the
-    /// instance that won the last conflict is likely to win the next.
+    /// It gives up only when both are used up, so that a machine that has stood still tries again. On Cassandra an attempt is slow, so
+    /// the time is soon over.
     /// </summary>
     private const int Attempts = 32;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2.5);
