@@ -23,6 +23,9 @@ internal sealed class SpeculativeExecutionPolicy(
     /// <summary>A coordinator is silent when it has answered no request for this time. At 20 requests a second, chance rarely makes such a gap.</summary>
     private static readonly TimeSpan s_silentAfter = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>The attempts of a conditional statement preempt each other in Paxos. So the first delay is this long, and each further one doubles.</summary>
+    private static readonly TimeSpan s_conditionalDelay = TimeSpan.FromMilliseconds(300);
+
     /// <summary>An attempt that got no second one is looked at again after this time.</summary>
     private static readonly TimeSpan s_again = TimeSpan.FromMilliseconds(20);
 
@@ -81,6 +84,11 @@ internal sealed class SpeculativeExecutionPolicy(
         if (options.SpeculativeDelayMin is null)
         {
             return TimeSpan.MaxValue;
+        }
+
+        if (request.Statement.SerialConsistency is not null)
+        {
+            return core.Now + (s_conditionalDelay * (1 << Math.Min(request.Out.Count, 8)));
         }
 
         TimeSpan lateAfter = LateAfter(request.Statement.Consistency);

@@ -4,11 +4,16 @@ namespace Holdfast.Simulation.Tests.Client;
 
 /// <summary>The store's statements, on one key and one value.</summary>
 internal sealed class Statements(
-    ConsistencyLevel delete = ConsistencyLevel.LocalQuorum, ConsistencyLevel get = ConsistencyLevel.LocalQuorum, bool isPatient = true)
+    ConsistencyLevel delete = ConsistencyLevel.LocalQuorum, ConsistencyLevel get = ConsistencyLevel.LocalQuorum, bool isPatient = true,
+    ConsistencyLevel? serial = null)
 {
     public CqlStatement Get { get; } = new("get", "SELECT value, TTL(value), WRITETIME(value) FROM sessions.values WHERE key = ?", get) { Columns = 3, WaitsInOutage = isPatient };
 
-    public CqlStatement Set { get; } = new("set", "INSERT INTO sessions.values (key, value) VALUES (?, ?)", ConsistencyLevel.LocalQuorum) { WaitsInOutage = isPatient };
+    public CqlStatement Set { get; } = new("set", "INSERT INTO sessions.values (key, value) VALUES (?, ?)", ConsistencyLevel.LocalQuorum)
+    {
+        WaitsInOutage = isPatient,
+        SerialConsistency = serial,
+    };
 
     public CqlStatement Delete { get; } = new("delete", "DELETE FROM sessions.values WHERE key = ?", delete) { WaitsInOutage = isPatient };
 
