@@ -117,7 +117,16 @@ internal sealed class SwitchingSite(Func<Uri, Task<ExampleApplication>> start) :
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
             browser.Application = Volatile.Read(ref _servers[random.Next(2)]);
             Interlocked.Increment(ref _pages[user]);
-            return await request();
+            try
+            {
+                return await request();
+            }
+            catch (HttpRequestException)
+            {
+                // A framework that fails to save after its headers went out can only drop the connection.
+                // That is a failed page like any other: only an outage excuses it.
+                return "500";
+            }
         }
     }
 
