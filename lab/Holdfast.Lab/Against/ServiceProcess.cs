@@ -112,6 +112,7 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
     [GeneratedRegex("\"addresses\":\\s*\"([^\" ]+)")]
     private static partial Regex Addresses();
 
-    [GeneratedRegex(@"Coordinator \S+ \((?<address>[^)]+)\) is (?<to>\w+), was (?<from>\w+): (?<reason>\w+)")]
+    /// <summary>Reads the fields of a log line, in any order. They stay from release to release, and its sentence may change.</summary>
+    [GeneratedRegex("""^(?=.*"address":"(?<address>[^"]+)")(?=.*"from":"(?<from>\w+)")(?=.*"to":"(?<to>\w+)")(?=.*"reason":"(?<reason>\w+)")""")]
     private static partial Regex Transition();
 }
