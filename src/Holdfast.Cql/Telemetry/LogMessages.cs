@@ -63,7 +63,7 @@ internal static partial class LogMessages
     [LoggerMessage(317, LogLevel.Error, "A task of the Cassandra client failed. The client goes on")]
     public static partial void ActionFailed(this ILogger logger, Exception failure);
 
-    [LoggerMessage(330, LogLevel.Error, "The cluster fails writes ({Reason}): check the disks and the logs of its nodes")]
+    [LoggerMessage(332, LogLevel.Error, "The cluster fails writes ({Reason}): check the disks and the logs of its nodes")]
     public static partial void WritesFail(this ILogger logger, string reason);
 
     [LoggerMessage(318, LogLevel.Warning, "Cassandra warns that the disk of a replica is nearly full: soon it refuses writes and deletes")]
