@@ -112,7 +112,7 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
     [GeneratedRegex("\"addresses\":\\s*\"([^\" ]+)")]
     private static partial Regex Addresses();
 
-    /// <summary>Reads the fields of a log line, in any order. They stay from release to release, and its sentence may change.</summary>
-    [GeneratedRegex("""^(?=.*"address":"(?<address>[^"]+)")(?=.*"from":"(?<from>\w+)")(?=.*"to":"(?<to>\w+)")(?=.*"reason":"(?<reason>\w+)")""")]
+    /// <summary>The sentence of the log line begins with the address. The rest is read from its fields, in any order.</summary>
+    [GeneratedRegex("""^(?=.*"msg":"(?<address>[^" ]+) )(?=.*"from":"(?<from>\w+)")(?=.*"to":"(?<to>\w+)")(?=.*"reason":"(?<reason>\w+)")""")]
     private static partial Regex Transition();
 }
