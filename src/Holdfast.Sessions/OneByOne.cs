@@ -3,7 +3,7 @@ namespace Holdfast.Sessions;
 /// <summary>The commit of a plain store: its changes go one after the other.</summary>
 /// <remarks>
 /// A caller repeats a commit whose condition has failed, so nothing may be applied by then. Therefore only the first change that writes keeps
-/// its condition. Those of the others are read before it.
+/// its condition. The conditions of the other changes are checked by reads, before the first write.
 /// </remarks>
 public static class OneByOne
 {

@@ -3,7 +3,7 @@ using static Holdfast.Sessions.Contract.EntryCalls;
 
 namespace Holdfast.Sessions.Contract;
 
-/// <summary>What two instances of a plain store must do for its atomic keys: those of database 1, and those that start with "atomic:".</summary>
+/// <summary>Tests atomic keys across two instances. Here a key is atomic if it is in database 1 or starts with "atomic:".</summary>
 public abstract class AtomicKeyContract
 {
     private readonly string _prefix = System.Security.Cryptography.RandomNumberGenerator.GetHexString(8);

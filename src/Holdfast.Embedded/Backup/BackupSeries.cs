@@ -43,7 +43,7 @@ public sealed class BackupSeries(string folder, string store)
     }
 
     /// <summary>Deletes a complete backup.</summary>
-    /// <exception cref="IOException">It cannot be deleted, or somebody has added files to it.</exception>
+    /// <exception cref="IOException">The backup's folder cannot be deleted, or has files that its manifest does not list.</exception>
     public void Delete(DateTimeOffset time)
     {
         string path = PathOf(time);

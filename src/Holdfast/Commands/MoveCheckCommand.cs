@@ -8,7 +8,7 @@ using static System.FormattableString;
 
 namespace Holdfast.Commands;
 
-/// <summary><c>holdfast move check</c>: asks an old store what a site uses, and says what would not work. It needs no server.</summary>
+/// <summary><c>holdfast move check</c>: lists the old store's commands and keys that Holdfast cannot take. It needs no server.</summary>
 internal static class MoveCheckCommand
 {
     public static Command Create(Terminal terminal)

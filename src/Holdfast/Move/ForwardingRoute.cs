@@ -4,7 +4,9 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Move;
 
-/// <summary>Sends everything to the old store. So servers that still use it see the same sessions, and the others can go back to it.</summary>
+/// <summary>
+/// Sends every request to the old store. Application servers then see the same sessions, whether they use Holdfast or the old store.
+/// </summary>
 /// <param name="store">The new store. It keeps only the service's own entries so far.</param>
 /// <param name="changeOver">Called when the fence is there. Returns the route that the request takes instead.</param>
 internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake intake, Func<Task<IRoute>> changeOver) : IRoute
@@ -38,8 +40,8 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
     }
 
     /// <summary>
-    /// Changes of the service's own entries cannot be part of a commit in the old store. Their conditions are checked before it, and they are
-    /// applied after it.
+    /// Changes of the service's own entries cannot be part of a commit in the old store. So this method checks their conditions, then
+    /// commits in the old store, and then applies those changes.
     /// </summary>
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {

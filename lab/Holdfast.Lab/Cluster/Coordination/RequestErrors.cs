@@ -30,7 +30,7 @@ internal sealed record TransactionTimedOut(ConsistencyLevel Level, int Received,
     public override string Message => $"CAS operation timed out - encountered contentions: {Contentions}";
 }
 
-/// <summary>Some replicas accepted the proposal and the others had promised a higher ballot, whose owner may finish it.</summary>
+/// <summary>Fewer than a quorum accepted the write. A competing coordinator may still complete the write.</summary>
 internal sealed record TransactionUnknown(ConsistencyLevel Level, int Received, int BlockFor) : RequestError(Level)
 {
     public override string Message => $"CAS operation result is unknown - proposal accepted by {Received} but not a quorum.";
