@@ -43,7 +43,7 @@ internal sealed record NodeFiles(RunOptions Options, IReadOnlyList<string> Seeds
         Directory.CreateDirectory(Path.Combine(node.Folder, "conf", "triggers"));
         void File(string name, string text) => System.IO.File.WriteAllText(Path.Combine(node.Folder, "conf", name), text);
 
-        File("cassandra.yaml", Settings(node) + (Options.IsSecure ? Security() : ""));
+        File("cassandra.yaml", Settings(node) + (Options.IsSecure ? Security() + LocalLogins() : ""));
         File("cassandra-rackdc.properties", $"dc={node.DataCenter}\nrack={node.Name}\n");
         File("logback.xml", Logging);
         File("jvm-server.options", JvmOptions);
@@ -102,6 +102,14 @@ internal sealed record NodeFiles(RunOptions Options, IReadOnlyList<string> Seeds
             start_native_transport: true
 
             """;
+    }
+
+    // A node of 4.0 checks a password with its own replica. Later versions ask a quorum, so no client could reach a blind node.
+    private string LocalLogins()
+    {
+        const string Setting = "auth_read_consistency_level";
+        string original = File.ReadAllText(Path.Combine(Options.Home, "conf", "cassandra.yaml"));
+        return original.Contains(Setting, StringComparison.Ordinal) ? $"{Setting}: LOCAL_ONE\n" : "";
     }
 
     private string Security() =>
