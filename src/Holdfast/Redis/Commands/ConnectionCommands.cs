@@ -43,14 +43,8 @@ internal static class ConnectionCommands
             throw new CommandException("NOPROTO unsupported protocol version");
         }
 
-        var (token, name) = ReadHelloOptions(arguments, client.Name);
-        if (token is { } given)
-        {
-            LogIn(call, given);
-        }
-
+        ApplyHelloOptions(call);
         client.IsResp3 = client.Login.IsComplete ? version == 3 : throw Errors.NotLoggedIn();
-        client.Name = name;
 
         // Clients need all of these entries.
         (string Name, Reply Value)[] entries =
@@ -66,19 +60,19 @@ internal static class ConnectionCommands
         return Reply.Map([.. entries.SelectMany(entry => new[] { Reply.String(entry.Name), entry.Value })]);
     }
 
-    /// <param name="name">The client's name so far.</param>
-    private static (ReadOnlyMemory<byte>? Token, string? Name) ReadHelloOptions(Arguments arguments, string? name)
+    /// <summary>As in Redis 7.0, an option holds even if a later one is wrong.</summary>
+    private static void ApplyHelloOptions(Call call)
     {
-        ReadOnlyMemory<byte>? token = null;
+        var arguments = call.Arguments;
         for (var index = 2; index < arguments.Count; index++)
         {
             if (arguments.Is(index, "AUTH"u8) && index + 2 < arguments.Count)
             {
-                token = arguments[index += 2];
+                LogIn(call, arguments[index += 2]);
             }
             else if (arguments.Is(index, "SETNAME"u8) && index + 1 < arguments.Count)
             {
-                name = ClientSubcommands.ParseName(arguments[++index].Span);
+                call.Client.Name = ClientSubcommands.ParseName(arguments[++index].Span);
             }
             else
             {
@@ -87,8 +81,6 @@ internal static class ConnectionCommands
                 );
             }
         }
-
-        return (token, name);
     }
 
     private static Reply Quit(Call call)

@@ -62,6 +62,8 @@ public sealed class ToolCommandTests
         Assert.Equal("$4 shop", await AskAsync(client, "CLIENT GETNAME"));
         Assert.Matches(@"id=1 addr=127\.0\.0\.1:\d+ name=shop .* lib-name=predis ", await AskAsync(client, "CLIENT INFO"));
         Assert.StartsWith("-ERR the name of a client", await AskAsync(client, $"CLIENT SETNAME {new string('n', 1025)}"));
+        Assert.StartsWith("-ERR Syntax error", await AskAsync(client, "HELLO 2 SETNAME wiki x"));
+        Assert.Equal("$4 wiki", await AskAsync(client, "CLIENT GETNAME"));
         Assert.Equal("+OK", await AskAsync(client, "CLIENT SETNAME "));
         Assert.Equal("$-1", await AskAsync(client, "CLIENT GETNAME"));
         Assert.Equal("*2 $10 1800000000 $6 250000", await AskAsync(client, "TIME"));
