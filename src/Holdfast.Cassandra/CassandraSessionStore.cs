@@ -68,8 +68,10 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
         {
             PlainEntryStore plain = new(this, time);
             AtomicTable table = new(Cluster, atomic, _deleteFallback, _deadline, time);
-            _patterns = new PatternWatch(Cluster, new PatternTable(Cluster, atomic, options), table, options.AtomicKeys!, cluster, time, _logger);
-            AtomicEntries entries = new(table, plain, time);
+            AtomicEntries entries = new(table, this, time);
+            PatternTable patterns = new(Cluster, atomic, options);
+            PatternRemoval removal = new(patterns, table, entries, options.AtomicKeys!.Matches, time, _logger);
+            _patterns = new PatternWatch(Cluster, patterns, removal, options.AtomicKeys, cluster, time, _logger);
             Entries = new TwoTables(this, plain, entries, new AtomicDatabases(table, entries, () => plain.NowMs), _patterns);
         }
     }

@@ -31,6 +31,8 @@ internal sealed class DeleteFallback(
 
     public DeleteReach Reach { get; } = new(time, logger);
 
+    private bool TriesEverywhere => time.GetTimestamp() >= Volatile.Read(ref _onlyLocalUntil) && !Reach.IsForbidden;
+
     public ValueTask<CqlResult> ExecuteAsync(ICqlValues key, long timestamp, long began, CancellationToken cancellationToken) =>
         ExecuteAsync(everywhere, locally, key, timestamp, began, cancellationToken);
 
@@ -39,7 +41,7 @@ internal sealed class DeleteFallback(
         CqlStatement everywhere, CqlStatement locally, ICqlValues key, long timestamp, long began, CancellationToken cancellationToken)
     {
         CqlResult? failed = null;
-        if (time.GetTimestamp() >= Volatile.Read(ref _onlyLocalUntil) && !Reach.IsForbidden)
+        if (TriesEverywhere)
         {
             CqlResult result = await cluster.ExecuteAsync(everywhere, key, timestamp, deadline / 2, cancellationToken).ConfigureAwait(false);
             if (!Reach.NeedsFallback(result))
@@ -72,6 +74,26 @@ internal sealed class DeleteFallback(
         }
 
         return local;
+    }
+
+    /// <summary>Reads a key at EACH_QUORUM after a delete that is known to hold locally. If that fails, the delete counts as local only.</summary>
+    public async ValueTask ConfirmAsync(CqlStatement read, ICqlValues key, CancellationToken cancellationToken)
+    {
+        if (!TriesEverywhere) // the delete has fallen back, and is counted
+        {
+            return;
+        }
+
+        CqlResult result = await cluster.ExecuteAsync(read, key, null, deadline / 2, cancellationToken).ConfigureAwait(false);
+        result.Rows?.Dispose();
+
+        // A cluster may offer the level for writes only, so a refusal says nothing about deletes.
+        if (result.Outcome != CqlOutcome.Refused && Reach.NeedsFallback(result))
+        {
+            NotAnswered(result);
+            Reach.FellBack(result);
+            Interlocked.Increment(ref _localOnly);
+        }
     }
 
     private void NotAnswered(in CqlResult result)

@@ -28,6 +28,9 @@ public interface IEntryStore
     /// </summary>
     bool MayReadUnconfirmed => false;
 
+    /// <summary>True if a read can miss a write that another data centre has acknowledged. A later delete still wins over it.</summary>
+    bool MayLag => false;
+
     /// <summary>Reads the live entry of a key. The caller disposes of its value.</summary>
     ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);
 

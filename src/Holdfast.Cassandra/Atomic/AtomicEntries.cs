@@ -6,7 +6,7 @@ namespace Holdfast.Cassandra.Atomic;
 /// <summary>Reads and changes entries by lightweight transactions. Each failure is a <see cref="ClusterFailedException"/>.</summary>
 /// <remarks>docs/internals/decisions/atomic-keys.md has the reasons.</remarks>
 /// <param name="plain">Kask's table, which may still have a key from the time before its pattern.</param>
-internal sealed class AtomicEntries(AtomicTable table, IEntryStore plain, TimeProvider time)
+internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore plain, TimeProvider time)
 {
     /// <summary>Kask's table tells lives in whole seconds, and by the clock of a node.</summary>
     private const long HidingMarginMs = 5_000;
@@ -14,7 +14,7 @@ internal sealed class AtomicEntries(AtomicTable table, IEntryStore plain, TimePr
     private readonly long _writer = DrawNumber();
     private readonly KeyQueues _queues = new();
 
-    private long NowMs => plain.NowMs;
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Returns the live entry, or null.</summary>
     public async ValueTask<Entry?> ReadAsync(SessionKey key, CancellationToken cancellationToken)
@@ -53,8 +53,7 @@ internal sealed class AtomicEntries(AtomicTable table, IEntryStore plain, TimePr
                 AtomicRow next = row.After(change);
                 if (change.Kind == ChangeKind.Delete && MayBePlain(change.Key))
                 {
-                    Change delete = new(ChangeKind.Delete, change.Key);
-                    ClusterFailedException.Check(await plain.CommitAsync(new[] { delete }, cancellationToken));
+                    ClusterFailedException.Check(await plain.DeleteAsync(change.Key, cancellationToken));
                     next = next with { HidesUntilMs = 0 };
                 }
 
@@ -116,20 +115,23 @@ internal sealed class AtomicEntries(AtomicTable table, IEntryStore plain, TimePr
             return null;
         }
 
-        EntryResult read = await plain.ReadAsync(key, cancellationToken);
+        // Whatever get_consistency says: a replica that has missed a logout would bring the session back for good.
+        long askedMs = NowMs;
+        ReadResult read = await plain.GetAtQuorumAsync(key, cancellationToken);
         ClusterFailedException.Check(new WriteResult(read.Status, read.Reason));
-        if (read.Entry is not { } entry)
+        using SessionValue? value = read.Value;
+        if (value is null)
         {
             return null;
         }
 
-        using SessionValue value = entry.Value;
+        long endsAtMs = new SessionTtl(value.TtlSecondsLeft).EndFrom(askedMs);
         return row with
         {
             Kind = EntryKind.Bytes,
             Value = value.Copy().ToArray(),
-            EndsAtMs = entry.EndsAtMs,
-            HidesUntilMs = entry.EndsAtMs == 0 ? long.MaxValue : entry.EndsAtMs + HidingMarginMs,
+            EndsAtMs = endsAtMs,
+            HidesUntilMs = endsAtMs == 0 ? long.MaxValue : endsAtMs + HidingMarginMs,
         };
     }
 
@@ -149,7 +151,13 @@ internal sealed class AtomicEntries(AtomicTable table, IEntryStore plain, TimePr
             AtomicRow found = await table.ReadAsync(key, began, cancellationToken);
             if (found.Version != row.Version)
             {
-                return Receipts.Has(found.Receipts, _writer, version);
+                bool isApplied = Receipts.Has(found.Receipts, _writer, version);
+                if (isApplied && next.EndsAtMs == AtomicRow.Ended)
+                {
+                    await table.ConfirmDeleteAsync(key, began, cancellationToken);
+                }
+
+                return isApplied;
             }
         }
 

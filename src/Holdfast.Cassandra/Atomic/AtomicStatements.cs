@@ -11,6 +11,7 @@ internal sealed class AtomicStatements
         string patterns = $"{keyspace}.{SchemaText.Quote(SchemaText.PatternsName(options.Table))}";
         Table = $"{keyspace}.{SchemaText.Quote(SchemaText.AtomicName(options.Table))}";
         SomePlainKeys = $"SELECT key FROM {keyspace}.{SchemaText.Quote(options.Table)} LIMIT {SomeKeys}";
+        SomeAtomicKeys = $"SELECT key FROM {Table} LIMIT {SomeKeys}";
 
         // A write is acknowledged when a quorum has its commit. So a read needs no round of Paxos.
         Get = OnDemand(
@@ -22,6 +23,17 @@ internal sealed class AtomicStatements
         SwapForDelete = plain.Delete.Consistency is ConsistencyLevel.EachQuorum or ConsistencyLevel.Quorum or ConsistencyLevel.All
             ? CreateSwap("swap_for_delete", plain.Delete.Consistency, plain.Delete)
             : Swap;
+        GetForDelete =
+            SwapForDelete == Swap
+                ? null
+                : new("get_for_delete", $"SELECT version FROM {Table} WHERE key = ?", SwapForDelete.Consistency)
+                {
+                    Columns = 1,
+                    IsPreparedOnDemand = true,
+                    IsOptional = SwapForDelete.IsOptional,
+                    WaitsInOutage = SwapForDelete.WaitsInOutage,
+                    Deadline = SwapForDelete.Deadline,
+                };
 
         const string Tables = "SELECT table_name FROM system_schema.tables WHERE keyspace_name = ?";
         ListTables = OnDemand("list_tables", Tables, columns: 1, ConsistencyLevel.LocalOne);
@@ -35,13 +47,15 @@ internal sealed class AtomicStatements
         DeletePattern = OnDemand("delete_pattern", $"DELETE FROM {patterns} WHERE scope = ? AND name = ?", columns: 0);
     }
 
-    /// <summary>The limit of <see cref="SomePlainKeys"/>.</summary>
+    /// <summary>The limit of <see cref="SomePlainKeys"/> and <see cref="SomeAtomicKeys"/>.</summary>
     public static int SomeKeys => 200;
 
     /// <summary>The atomic table, with its keyspace and in quotes.</summary>
     public string Table { get; }
 
     public string SomePlainKeys { get; }
+
+    public string SomeAtomicKeys { get; }
 
     public CqlStatement Get { get; }
 
@@ -50,6 +64,9 @@ internal sealed class AtomicStatements
 
     /// <summary>As <see cref="Swap"/>, and waits for as many replicas as a delete in Kask's table.</summary>
     public CqlStatement SwapForDelete { get; }
+
+    /// <summary>Reads as many replicas as <see cref="SwapForDelete"/> waits for, which repairs them. Null if these are only local.</summary>
+    public CqlStatement? GetForDelete { get; }
 
     public CqlStatement ListTables { get; }
 
@@ -62,7 +79,9 @@ internal sealed class AtomicStatements
     public CqlStatement DeletePattern { get; }
 
     public IEnumerable<CqlStatement> All =>
-        new[] { Get, Swap, SwapForDelete, ListTables, GetPatterns, GetPatternsOfOne, SetPattern, DeletePattern }.Distinct();
+        new[] { Get, Swap, SwapForDelete, GetForDelete, ListTables, GetPatterns, GetPatternsOfOne, SetPattern, DeletePattern }
+            .OfType<CqlStatement>()
+            .Distinct();
 
     private static CqlStatement OnDemand(
         string name,

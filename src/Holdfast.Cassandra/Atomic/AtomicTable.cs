@@ -83,6 +83,25 @@ internal sealed class AtomicTable(
         return rows is not null && rows.Read() && rows.Column(0) is [not 0];
     }
 
+    /// <summary>For a delete of which only its receipt tells. Nobody has then waited for the other data centres.</summary>
+    /// <param name="began">The timestamp at which the operation began.</param>
+    public async ValueTask ConfirmDeleteAsync(SessionKey key, long began, CancellationToken cancellationToken)
+    {
+        if (statements.GetForDelete is not { } read)
+        {
+            return;
+        }
+
+        if (deleteFallback is not null)
+        {
+            await deleteFallback.ConfirmAsync(read, new SessionValues(key), cancellationToken);
+            return;
+        }
+
+        CqlResult result = await cluster.ExecuteAsync(read, new SessionValues(key), null, LeftSince(began), cancellationToken);
+        ClusterFailedException.RowsOf(result, cancellationToken)?.Dispose();
+    }
+
     /// <summary>Reads the next rows in the order of their tokens, without their values. A page that is not full is the last.</summary>
     public async Task<List<RowHead>> ReadPageAsync(long afterToken, CancellationToken cancellationToken)
     {

@@ -6,11 +6,12 @@ namespace Holdfast.Cassandra.Atomic;
 /// <summary>Removes the patterns that no instance has, unless they have live entries.</summary>
 /// <remarks>
 /// A pattern without entries first begins to leave, which stops new ones. When all instances know that, the table is searched again for one
-/// that came in between.
+/// that came in between. If there is one, the pattern comes back.
 /// </remarks>
 internal sealed class PatternRemoval(
     PatternTable table,
-    AtomicTable entries,
+    AtomicTable rows,
+    AtomicEntries entries,
     PatternMatcher matches,
     TimeProvider time,
     ILogger logger
@@ -34,7 +35,7 @@ internal sealed class PatternRemoval(
     /// <param name="latest">The latest view. It may change during a search.</param>
     public void Follow(Func<PatternView> latest, CancellationToken closing)
     {
-        if (Running.IsCompleted && NowMs >= _restsUntilMs && latest().Unwanted.Any())
+        if (Running.IsCompleted && NowMs >= _restsUntilMs && latest().ToRemoveAt(NowMs).Any())
         {
             Running = RunAsync(latest, closing);
         }
@@ -47,15 +48,22 @@ internal sealed class PatternRemoval(
         {
             PatternView view = latest();
             HashSet<string> refused = [];
-            foreach (PatternState state in view.Unwanted.Where(state => !state.IsLeaving || state.IsKnownToAllAt(beganMs)))
+            foreach (
+                PatternState state in view.ToRemoveAt(beganMs).Where(state => !state.IsLeaving || state.IsKnownToAllAt(beganMs))
+            )
             {
-                if (await HasEntryAsync(view, state, closing))
+                bool IsStillDue() =>
+                    latest().ToRemoveAt(NowMs).Any(now => (now.Pattern, now.SinceMs) == (state.Pattern, state.SinceMs));
+
+                bool hasEntry = await HasEntryAsync(view, state, IsStillDue, closing);
+                if (hasEntry)
                 {
                     refused.Add(state.Pattern);
                 }
-                else if (latest().Unwanted.Any(now => (now.Pattern, now.SinceMs) == (state.Pattern, state.SinceMs)))
+
+                if (IsStillDue())
                 {
-                    await AdvanceAsync(state, closing);
+                    await AdvanceAsync(state, hasEntry, closing);
                 }
             }
 
@@ -73,13 +81,23 @@ internal sealed class PatternRemoval(
         _restsUntilMs = NowMs + Math.Max(PatternState.NoticeMs, RestFactor * (NowMs - beganMs));
     }
 
-    private async Task<bool> HasEntryAsync(PatternView view, PatternState state, CancellationToken closing)
+    /// <summary>A row that only hides an older entry of Kask's table is deleted with that entry, while its key is still atomic.</summary>
+    private async Task<bool> HasEntryAsync(PatternView view, PatternState state, Func<bool> isStillDue, CancellationToken closing)
     {
-        await foreach (List<RowHead> page in entries.ReadAllAsync(closing))
+        await foreach (List<RowHead> page in rows.ReadAllAsync(closing))
         {
-            if (page.Exists(row => row.Decides(NowMs) && DependsOn(view, state, row.Key)))
+            foreach (RowHead row in page.Where(row => row.Decides(NowMs) && DependsOn(view, state, row.Key)))
             {
-                return true;
+                if (row.IsLiveIn(database: 0, NowMs) || state.IsLeaving || !isStillDue())
+                {
+                    return true;
+                }
+
+                WriteResult deleted = await entries.ApplyAsync(new(ChangeKind.Delete, row.Key, Condition.Absent), closing);
+                if (deleted.Status != StoreStatus.Ok)
+                {
+                    return true;
+                }
             }
         }
 
@@ -89,14 +107,18 @@ internal sealed class PatternRemoval(
     private bool DependsOn(PatternView view, PatternState state, SessionKey key) =>
         Databases.DatabaseOf(key.Utf8.Span) == 0 && view.DependsOn(state, Databases.NameOf(key).Span, matches);
 
-    private async Task AdvanceAsync(PatternState state, CancellationToken closing)
+    private async Task AdvanceAsync(PatternState state, bool hasEntry, CancellationToken closing)
     {
-        if (state.IsLeaving)
+        if (state.IsLeaving && hasEntry)
+        {
+            await table.SetAsync(new PatternState(state.Pattern, IsLeaving: false, NowMs), closing);
+        }
+        else if (state.IsLeaving)
         {
             await table.RemoveAsync(state.Pattern, closing);
             logger.PatternRemoved(state.Pattern);
         }
-        else
+        else if (!hasEntry)
         {
             await table.SetAsync(new PatternState(state.Pattern, IsLeaving: true, NowMs), closing);
         }

@@ -29,37 +29,12 @@ internal sealed class PatternTable(CqlCluster cluster, AtomicStatements statemen
         );
     }
 
-    /// <summary>Without a quorum it asks one replica. While that lasts, no instance can change a pattern.</summary>
-    public async Task<PatternView> ReadAsync(CancellationToken cancellationToken)
-    {
-        List<string[]> rows;
-        try
-        {
-            rows = await ReadAsync(statements.GetPatterns, Scope, cancellationToken);
-        }
-        catch (ClusterFailedException) when (cluster.CanServe)
-        {
-            rows = await ReadAsync(statements.GetPatternsOfOne, Scope, cancellationToken);
-        }
+    public Task<PatternView> ReadAsync(CancellationToken cancellationToken) =>
+        ReadViewAsync(statements.GetPatterns, cancellationToken);
 
-        IEnumerable<PatternState> patterns =
-            from row in rows
-            where row[0].StartsWith(Pattern, StringComparison.Ordinal)
-            let state = row[1].Split(' ')
-            select new PatternState(
-                row[0][Pattern.Length..],
-                state[0] == Leaving,
-                long.Parse(state[1], CultureInfo.InvariantCulture)
-            );
-        Dictionary<string, IReadOnlyList<string>> instances = rows.Where(row =>
-                row[0].StartsWith(Instance, StringComparison.Ordinal)
-            )
-            .ToDictionary(
-                row => row[0][Instance.Length..],
-                IReadOnlyList<string> (row) => row[1].Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            );
-        return new PatternView(HasTables: true, [.. patterns], instances);
-    }
+    /// <summary>It needs no quorum, and may lack the latest changes.</summary>
+    public Task<PatternView> ReadOneReplicaAsync(CancellationToken cancellationToken) =>
+        ReadViewAsync(statements.GetPatternsOfOne, cancellationToken);
 
     public Task AnnounceAsync(string instance, IReadOnlyList<string> patterns, CancellationToken cancellationToken) =>
         WriteAsync(
@@ -84,10 +59,14 @@ internal sealed class PatternTable(CqlCluster cluster, AtomicStatements statemen
     public Task RemoveAsync(string pattern, CancellationToken cancellationToken) =>
         WriteAsync(statements.DeletePattern, new Texts([Scope, Pattern + pattern]), cancellationToken);
 
-    /// <summary>True if Kask's table has only a few entries of the service itself. False if it cannot be told.</summary>
-    public async Task<bool> IsClusterNewAsync(CancellationToken cancellationToken)
+    /// <summary>True if both tables have only a few entries of the service itself. False if it cannot be told.</summary>
+    public async Task<bool> IsClusterNewAsync(CancellationToken cancellationToken) =>
+        await HasNoSessionsAsync(statements.SomePlainKeys, cancellationToken)
+        && await HasNoSessionsAsync(statements.SomeAtomicKeys, cancellationToken);
+
+    private async Task<bool> HasNoSessionsAsync(string someKeys, CancellationToken cancellationToken)
     {
-        CqlResult result = await cluster.QueryAsync(statements.SomePlainKeys, ConsistencyLevel.LocalQuorum, cancellationToken);
+        CqlResult result = await cluster.QueryAsync(someKeys, ConsistencyLevel.LocalQuorum, cancellationToken);
         using CqlRows? rows = result.Rows;
         bool isNew = rows?.Count < AtomicStatements.SomeKeys;
         while (isNew && rows!.Read())
@@ -96,6 +75,28 @@ internal sealed class PatternTable(CqlCluster cluster, AtomicStatements statemen
         }
 
         return isNew;
+    }
+
+    private async Task<PatternView> ReadViewAsync(CqlStatement statement, CancellationToken cancellationToken)
+    {
+        List<string[]> rows = await ReadAsync(statement, Scope, cancellationToken);
+        IEnumerable<PatternState> patterns =
+            from row in rows
+            where row[0].StartsWith(Pattern, StringComparison.Ordinal)
+            let state = row[1].Split(' ')
+            select new PatternState(
+                row[0][Pattern.Length..],
+                state[0] == Leaving,
+                long.Parse(state[1], CultureInfo.InvariantCulture)
+            );
+        Dictionary<string, IReadOnlyList<string>> instances = rows.Where(row =>
+                row[0].StartsWith(Instance, StringComparison.Ordinal)
+            )
+            .ToDictionary(
+                row => row[0][Instance.Length..],
+                IReadOnlyList<string> (row) => row[1].Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            );
+        return new PatternView(HasTables: true, [.. patterns], instances);
     }
 
     private async Task<List<string[]>> ReadAsync(CqlStatement statement, string key, CancellationToken cancellationToken)

@@ -21,6 +21,9 @@ internal sealed record PatternView(
     /// <summary>Those that no instance has.</summary>
     public IEnumerable<PatternState> Unwanted => Patterns.Where(state => Lacking(state.Pattern).Count() == Instances.Count);
 
+    /// <summary>None goes while another one comes. Keys that both match would otherwise not be atomic in between.</summary>
+    public IEnumerable<PatternState> ToRemoveAt(long nowMs) => ComingAt(nowMs).Any() ? [] : Unwanted;
+
     public Placement Place(ReadOnlySpan<byte> name, PatternMatcher matches, long nowMs)
     {
         Placement furthest = Placement.Plain;
@@ -48,7 +51,7 @@ internal sealed record PatternView(
 
     /// <summary>Where the cluster differs from the configuration of an instance, in sentences.</summary>
     /// <param name="refused">The patterns whose removal this instance has refused.</param>
-    public IEnumerable<string> Explain(IReadOnlyList<string> configured, IReadOnlySet<string> refused)
+    public IEnumerable<string> Explain(IReadOnlyList<string> configured, IReadOnlySet<string> refused, long nowMs)
     {
         const string Meanwhile = "Until then, its keys are not atomic";
         foreach (string pattern in configured.Where(pattern => Find(pattern) is not { IsLeaving: false }))
@@ -64,6 +67,11 @@ internal sealed record PatternView(
             }
         }
 
+        foreach (PatternState state in ComingAt(nowMs).Where(state => configured.Contains(state.Pattern)))
+        {
+            yield return $"the pattern '{state.Pattern}' takes effect within {PatternState.NoticeMs / 1000} seconds. {Meanwhile}";
+        }
+
         foreach (PatternState state in Patterns.Where(state => !state.IsLeaving && !configured.Contains(state.Pattern)))
         {
             yield return refused.Contains(state.Pattern)
@@ -72,6 +80,9 @@ internal sealed record PatternView(
                     + "It is removed only when no instance has it, and it has no live entries";
         }
     }
+
+    private IEnumerable<PatternState> ComingAt(long nowMs) =>
+        Patterns.Where(state => !state.IsLeaving && !state.IsKnownToAllAt(nowMs));
 
     private PatternState? Find(string pattern) => Patterns.FirstOrDefault(state => state.Pattern == pattern);
 

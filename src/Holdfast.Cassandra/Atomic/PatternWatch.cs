@@ -35,7 +35,7 @@ internal sealed class PatternWatch : IAsyncDisposable
     public PatternWatch(
         CqlCluster cluster,
         PatternTable table,
-        AtomicTable entries,
+        PatternRemoval removal,
         AtomicKeys keys,
         CqlClusterOptions client,
         TimeProvider time,
@@ -45,7 +45,7 @@ internal sealed class PatternWatch : IAsyncDisposable
         (_cluster, _table, _keys, _deadline, _time, _logger) = (cluster, table, keys, client.Deadline, time, logger);
         _instance = $"{client.Instance}/{RandomNumberGenerator.GetHexString(6, lowercase: true)}"; // containers can share a name
         _configured = [.. keys.Patterns.Select(pattern => Encoding.UTF8.GetBytes(pattern))];
-        _removal = new PatternRemoval(table, entries, keys.Matches, time, logger);
+        _removal = removal;
         _watching = WatchAsync();
     }
 
@@ -54,7 +54,7 @@ internal sealed class PatternWatch : IAsyncDisposable
 
     public IEnumerable<string> Warnings =>
         [
-            .. _sight?.View.Explain(_keys.Patterns, _removal.Refused) ?? [],
+            .. _sight?.View.Explain(_keys.Patterns, _removal.Refused, NowMs) ?? [],
             .. _problem is { } problem && !IsFresh(_sight) && _cluster.CanServe
                 ?
                 [
@@ -114,7 +114,7 @@ internal sealed class PatternWatch : IAsyncDisposable
         _closing.Dispose();
     }
 
-    private bool IsFresh(Sight? sight) => sight is not null && _time.GetElapsedTime(sight.AskedAt) < s_freshFor;
+    private bool IsFresh(Sight? sight) => sight?.AskedAt is { } askedAt && _time.GetElapsedTime(askedAt) < s_freshFor;
 
     private Placement Place(SessionKey key, PatternView? view)
     {
@@ -188,7 +188,7 @@ internal sealed class PatternWatch : IAsyncDisposable
         Task announcing = _table.AnnounceAsync(_instance, _keys.Patterns, cancellationToken);
         await announcing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         askedAt = _time.GetTimestamp();
-        PatternView view = await _table.ReadAsync(cancellationToken);
+        PatternView view = await ReadAsync(cancellationToken);
         view = view with
         {
             Instances = new Dictionary<string, IReadOnlyList<string>>(view.Instances) { [_instance] = _keys.Patterns },
@@ -205,6 +205,20 @@ internal sealed class PatternWatch : IAsyncDisposable
         if (announcing.IsCompletedSuccessfully)
         {
             _removal.Follow(() => _sight.View, cancellationToken);
+        }
+    }
+
+    /// <summary>If the first read finds no quorum, one replica is better than nothing. Its view is never fresh, and changes no pattern.</summary>
+    private async Task<PatternView> ReadAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _table.ReadAsync(cancellationToken);
+        }
+        catch (ClusterFailedException) when (!HasTables && _cluster.CanServe)
+        {
+            _sight = new Sight(await _table.ReadOneReplicaAsync(cancellationToken), AskedAt: null);
+            throw;
         }
     }
 
@@ -260,6 +274,6 @@ internal sealed class PatternWatch : IAsyncDisposable
         _logged = warnings;
     }
 
-    /// <param name="AskedAt">The timestamp before the read.</param>
-    private sealed record Sight(PatternView View, long AskedAt);
+    /// <param name="AskedAt">The timestamp before the read; null if only one replica was read.</param>
+    private sealed record Sight(PatternView View, long? AskedAt);
 }

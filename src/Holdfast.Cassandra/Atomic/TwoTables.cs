@@ -19,6 +19,8 @@ internal sealed class TwoTables(
 
     public bool IsPlain => true;
 
+    public bool MayLag => true;
+
     public bool KeepsDefaultLife => plain.KeepsDefaultLife;
 
     public bool IsPlainKey(SessionKey key) => patterns.Guess(key) != Placement.Atomic;

@@ -31,6 +31,8 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
 
     public bool MayReadUnconfirmed => store.MayReadUnconfirmed;
 
+    public bool MayLag => store.MayLag;
+
     public bool CanList => store.GetFeature<IKeyListing>() is { CanList: true };
 
     private bool IsOldPlain => _route is ForwardingRoute && old!.IsPlain;

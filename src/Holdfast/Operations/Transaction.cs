@@ -146,16 +146,31 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
     }
 
     /// <summary>As <see cref="DeleteAsync"/>, for a client that asks for the delete of this very key.</summary>
-    /// <remarks>A missing key gets its mark too, because the first write of a session can be the slow one.</remarks>
-    public ValueTask<bool> LogOutAsync(SessionKey key)
+    /// <remarks>
+    /// A missing key gets its mark too, because the first write of a session can be the slow one. It gets its delete too, if its write can
+    /// still be on the way from another data centre.
+    /// </remarks>
+    public async ValueTask<bool> LogOutAsync(SessionKey key)
     {
-        if (service.Logouts.Covers(key) && !IsTooLong(key))
+        if (IsTooLong(key))
+        {
+            return false;
+        }
+
+        if (service.Logouts.Covers(key))
         {
             SlotOf(key).Intent |= Intent.LogOut;
             _needsCommit = true;
         }
 
-        return DeleteAsync(key);
+        var existed = await DeleteAsync(key);
+        if (!existed && service.Store.MayLag)
+        {
+            Done |= Operation.Delete;
+            Change(SlotOf(key), null, ChangeKind.Delete);
+        }
+
+        return existed;
     }
 
     /// <summary>Whether a write of the key would be dropped. A write with <see cref="Intent.MoveTo"/> demands that it still is not.</summary>

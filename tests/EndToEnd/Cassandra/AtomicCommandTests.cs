@@ -79,6 +79,18 @@ public sealed class AtomicCommandTests(LabWithAtomicKeys lab) : IClassFixture<La
     }
 
     [Fact]
+    public async Task A_logout_holds_against_a_login_that_arrives_after_it()
+    {
+        await using var holdfast = await lab.StartAsync(Patterns);
+
+        Assert.Equal(0, await holdfast.Redis!.AskNumberAsync("SELECT 3", "DEL out"));
+        await lab.WriteLateAsync("out", database: 3);
+        await lab.WriteLateAsync("in", database: 3);
+
+        Assert.Equal($"*2\r\n{Null}{Bulk("late")}", await holdfast.Redis!.AskAsync("SELECT 3", "MGET out in"));
+    }
+
+    [Fact]
     public async Task End_all_empties_both_tables()
     {
         await using var holdfast = await lab.StartAsync(Patterns);

@@ -26,6 +26,15 @@ public sealed class LabWithAtomicKeys : IAsyncLifetime
         return count.Keys;
     }
 
+    /// <summary>Writes a key as one that was written a minute ago, and arrives only now.</summary>
+    internal async Task WriteLateAsync(string key, int database)
+    {
+        await using var store = (await _cluster!).OpenStore(new(["*"], Values.Glob.Matches));
+        var put = Sessions.Contract.EntryCalls.Put(Sessions.Contract.EntryCalls.Key(key, database), "late");
+        var late = store.Entries!.GetFeature<Sessions.IBackdatedWrites>()!;
+        Assert.Null((await late.PutAsOfAsync(put, store.Entries.NowMs - 60_000, default)).Reason);
+    }
+
     /// <summary>Returns when the first pattern is in force. Its star must stand at the end.</summary>
     internal async Task<HoldfastProcess> StartAsync(string patterns, params (string, string)[] more)
     {

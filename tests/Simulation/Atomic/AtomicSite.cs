@@ -1,8 +1,10 @@
 using Holdfast.Cassandra;
 using Holdfast.Cql;
+using Holdfast.Cql.Transport;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Simulation.Tests.Client;
+using Holdfast.Simulation.Tests.Requests;
 using Holdfast.Simulation.Tests.Sites;
 using Holdfast.Values;
 using Xunit;
@@ -16,10 +18,12 @@ internal sealed class AtomicSite : IDisposable
     private readonly SynchronizationContext? _context = SynchronizationContext.Current;
     private int _instances;
 
-    public AtomicSite(ulong seed = 1, bool hasTables = true)
+    public AtomicSite(ulong seed = 1, bool hasTables = true, bool isScripted = false)
     {
         SynchronizationContext.SetSynchronizationContext(null); // continuations must stay on the one thread
-        Lab = new SimulatedLab(seed, new ClusterOptions { Datacenters = [new("eqiad", 3), new("codfw", 3)] });
+        ClusterOptions cluster = new() { Datacenters = [new("eqiad", 3), new("codfw", 3)] };
+        Lab = new SimulatedLab(seed, cluster);
+        Scripted = isScripted ? new ScriptedTransport(new LabTransport(Lab.Clients), Lab.Scheduler) : null;
         _log = new SimulationLog(Lab.Scheduler);
         Schema.Create(Lab);
         if (hasTables)
@@ -30,23 +34,29 @@ internal sealed class AtomicSite : IDisposable
 
     public SimulatedLab Lab { get; }
 
+    public ScriptedTransport? Scripted { get; }
+
     public string Log => string.Join('\n', _log.Lines);
 
     public void CreateTables() => Schema.Run(Lab, SchemaText.AtomicTables("sessions", "values"));
 
     /// <summary>Returns when the instance has served its first read.</summary>
-    public CassandraSessionStore Start(params string[] patterns)
+    public CassandraSessionStore Start(params string[] patterns) =>
+        Start(new CassandraStoreOptions { Keyspace = "sessions", AtomicKeys = new(patterns, Glob.Matches) });
+
+    public CassandraSessionStore Start(CassandraStoreOptions store, string dataCenter = "eqiad")
     {
         var (number, name) = (++_instances, $"instance{_instances}");
-        CassandraSessionStore store = new(
-            new CassandraStoreOptions { Keyspace = "sessions", AtomicKeys = new(patterns, Glob.Matches) },
+        CassandraSessionStore started = new(
+            store,
             new CqlClusterOptions
             {
                 ContactPoints = [Lab.Cluster.Nodes[0].Address.ToString()],
-                LocalDataCenter = "eqiad",
+                LocalDataCenter = dataCenter,
                 Keyspace = "sessions",
                 CompleteInline = true,
                 Instance = name,
+                ProtocolVersionMax = Scripted is null ? 5 : 4,
             },
             Lab.Time,
             _log.Of(name),
@@ -58,12 +68,12 @@ internal sealed class AtomicSite : IDisposable
                     Lab.Time,
                     _log.Of(name),
                     null,
-                    new LabTransport(Lab.Clients),
+                    (ITransport?)Scripted ?? new LabTransport(Lab.Clients),
                     new Random(number)
                 )
         );
-        Await(store.Entries!.ReadAsync(new("first"u8.ToArray()), default).AsTask());
-        return store;
+        Await(started.Entries!.ReadAsync(new("first"u8.ToArray()), default).AsTask());
+        return started;
     }
 
     /// <summary>Ends an instance as a kill does.</summary>

@@ -1,6 +1,8 @@
 using Holdfast.Cassandra;
+using Holdfast.Cql;
 using Holdfast.Sessions;
 using Holdfast.Sessions.Contract;
+using Holdfast.Simulation.Tests.Requests;
 using Xunit;
 using static Holdfast.Sessions.Contract.EntryCalls;
 
@@ -105,6 +107,82 @@ public sealed class PatternTests
         TakeTurns(site, first, second, seconds: 60);
         Assert.Contains("Its keys are in Kask's table again", site.Log);
         Assert.Equal("", WarningsOf(first) + WarningsOf(second));
+    }
+
+    [Fact]
+    public void A_key_stays_atomic_while_its_pattern_is_replaced_by_a_wider_one()
+    {
+        using AtomicSite site = new();
+        var before = site.Start("s:*");
+        site.Await(before.Entries!.Commit(Put(Key("other"), "in")));
+        site.Kill(before);
+        var store = site.Start("*");
+
+        Assert.False(site.Lab.Scheduler.RunUntil(() => store.Entries!.IsPlainKey(s_key), TimeSpan.FromMinutes(2)));
+        Assert.Contains("No instance has 's:*'", site.Log);
+    }
+
+    [Fact]
+    public void A_cluster_with_only_atomic_entries_is_not_new_and_the_operator_sees_the_wait()
+    {
+        using AtomicSite site = new();
+        var before = site.Start();
+        site.Await(before.Entries!.Commit(Put(Key("other", database: 1), "in")));
+        site.Kill(before);
+        var store = site.Start("s:*");
+
+        Assert.True(site.Lab.Scheduler.RunUntil(() => site.Log.Contains("All instances have"), TimeSpan.FromMinutes(1)));
+        site.Run(1);
+        Assert.True(store.Entries!.IsPlainKey(s_key));
+        Assert.Contains("takes effect within 15 seconds", WarningsOf(store));
+        site.Run(15);
+        Assert.Equal((false, ""), (store.Entries.IsPlainKey(s_key), WarningsOf(store)));
+    }
+
+    [Fact]
+    public void An_ended_entry_does_not_stop_a_removal_and_uncovers_nothing()
+    {
+        using AtomicSite site = new();
+        var before = site.Start("s:*");
+        site.Await(before.SetAsync(s_key, new("old"u8.ToArray()), default, default).AsTask());
+        site.Await(before.Entries!.Commit(Put(s_key, "short", before.Entries!.NowMs + 1000)));
+        site.Kill(before);
+        var store = site.Start();
+
+        site.Run(90);
+        Assert.Contains("No instance has 's:*'", site.Log);
+        Assert.Null(site.Await(store.Entries!.Text(s_key)));
+    }
+
+    [Fact]
+    public void A_pattern_comes_back_if_it_got_an_entry_while_it_began_to_leave()
+    {
+        using AtomicSite site = new();
+        site.Kill(site.Start("s:*"));
+        var (first, second) = (site.Start(), site.Start());
+        bool IsLeavingAt(CassandraSessionStore store) => store.Entries!.IsPlainKey(s_key);
+        Assert.True(site.Lab.Scheduler.RunUntil(() => IsLeavingAt(first) || IsLeavingAt(second), TimeSpan.FromMinutes(1)));
+        var late = IsLeavingAt(first) ? second : first;
+        Assert.Equal(StoreStatus.Ok, site.Await(late.Entries!.Commit(Put(s_key, "in", kind: EntryKind.Hash))));
+
+        site.Run(60);
+        Assert.False(IsLeavingAt(first) || IsLeavingAt(second));
+        Assert.Contains("the removal of the pattern 's:*' is refused", WarningsOf(first));
+    }
+
+    [Fact]
+    public void One_replica_that_lacks_a_known_pattern_does_not_end_it()
+    {
+        using AtomicSite site = new(isScripted: true);
+        var store = site.Start("s:*");
+        site.Scripted!.Script = asked =>
+            asked is { IsUsers: true, Timestamp: null } && asked.Body.AsSpan().IndexOf("all"u8) >= 0
+                ? (asked.Level == ConsistencyLevel.LocalOne ? Reply.Nothing : Reply.Silence)
+                : null;
+
+        Assert.False(site.Lab.Scheduler.RunUntil(() => store.Entries!.IsPlainKey(s_key), TimeSpan.FromSeconds(30)));
+        Assert.Contains("the patterns cannot be read", WarningsOf(store));
+        Assert.Equal(StoreStatus.Ok, site.Await(store.Entries!.Commit(Put(s_key, "in", kind: EntryKind.Hash))));
     }
 
     private static string WarningsOf(CassandraSessionStore store) =>
