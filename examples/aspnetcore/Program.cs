@@ -2,7 +2,8 @@ using System.Net;
 
 // Sessions in Holdfast
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddStackExchangeRedisCache(options => options.Configuration = "127.0.0.1:6379");
+var sessions = builder.Configuration.GetConnectionString("sessions") ?? "127.0.0.1:6379";
+builder.Services.AddStackExchangeRedisCache(options => options.Configuration = sessions);
 builder.Services.AddSession();
 
 var app = builder.Build();
