@@ -50,7 +50,7 @@ internal static class DiskSpace
         {
             return what(new DriveInfo(folder));
         }
-        catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException)
+        catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException or ArgumentException) // Windows: no drive letter
         {
             return long.MaxValue;
         }

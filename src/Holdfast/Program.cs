@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Holdfast.Commands;
-using Holdfast.Embedded.Files;
+using Holdfast.Systems;
 
 const string ExitCodes = """
     Exit codes:
@@ -11,7 +11,7 @@ const string ExitCodes = """
       78  the configuration is wrong: every mistake is on standard error as FILE:LINE: key: message
     """;
 
-PrivateFiles.SetUmask(); // before any file is created, because files contain sessions
+Platform.Current.PrepareProcess(); // before any file is created, because files contain sessions
 Terminal terminal = new();
 var serve = ServeCommand.Create(terminal);
 RootCommand root = new($"Holdfast is a server that keeps web sessions.{Environment.NewLine}{Environment.NewLine}{ExitCodes}")

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Holdfast.Cql.Protocol;
+using Holdfast.Systems;
 
 namespace Holdfast.Cql.Transport;
 
@@ -32,10 +33,7 @@ internal sealed class SocketTransport : ITransport
 [SuppressMessage("Design", "CA1001", Justification = "RunAsync disposes of the socket. The semaphore has no wait handle.")]
 internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler handler, TlsClient? tls) : ITransportConnection
 {
-    // Linux: how long sent bytes may stay unacknowledged (tcp(7), TCP_USER_TIMEOUT).
-    private const int TcpLevel = 6;
-    private const int TcpUserTimeout = 18;
-    private const int UserTimeoutMs = 10_000;
+    private static readonly TimeSpan UnacknowledgedLimit = TimeSpan.FromSeconds(10);
 
     /// <summary>After so many sends, the thread pool goes on, because the calling thread has other work.</summary>
     private const int SendsAtOnce = 16;
@@ -131,11 +129,7 @@ internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler ha
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 15);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 5);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
-        if (OperatingSystem.IsLinux())
-        {
-            socket.SetRawSocketOption(TcpLevel, TcpUserTimeout, BitConverter.GetBytes(UserTimeoutMs));
-        }
-
+        Platform.Current.LimitUnacknowledgedTime(socket, UnacknowledgedLimit);
         return socket;
     }
 

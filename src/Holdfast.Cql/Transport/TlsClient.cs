@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Holdfast.Systems;
 
 namespace Holdfast.Cql.Transport;
 
@@ -34,7 +35,7 @@ internal sealed class TlsClient
             X509Certificate2Collection chain = [];
             chain.ImportFromPemFile(certificate);
             _certificate = SslStreamCertificateContext.Create(
-                X509Certificate2.CreateFromPemFile(certificate, options.KeyPath), chain, offline: true);
+                Platform.Current.ReadCertificate(certificate, options.KeyPath), chain, offline: true);
         }
     }
 

@@ -4,7 +4,7 @@ using System.Text;
 using Holdfast.Embedded.Commit;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.RocksDb;
-using Microsoft.Win32.SafeHandles;
+using Holdfast.Systems;
 
 namespace Holdfast.Embedded.Backup;
 
@@ -26,7 +26,8 @@ public static class StoreBackup
         CancellationToken cancellationToken)
     {
         string storeFolder = store.Path;
-        if ($"{AtomicFile.RealPath(DiskSpace.NearestExisting(directory))}/".StartsWith($"{AtomicFile.RealPath(storeFolder)}/", StringComparison.Ordinal))
+        Platform system = Platform.Current;
+        if (system.IsWithin(system.RealPath(DiskSpace.NearestExisting(directory)), system.RealPath(storeFolder)))
         {
             throw new IOException($"{directory}: lies in the data folder {storeFolder}; a backup needs a folder outside it.");
         }
@@ -148,8 +149,8 @@ public static class StoreBackup
 
         // Every file is reached through the open folder. Another user may be allowed to replace the folder by a link while the backup
         // runs, and files must not be written or deleted at the link's target.
-        using SafeFileHandle held = AtomicFile.OpenFolder(directory);
-        string folder = $"/proc/self/fd/{held.DangerousGetHandle()}";
+        using HeldFolder held = Platform.Current.HoldFolder(directory);
+        string folder = held.Path;
         List<string> copies = [];
         try
         {
@@ -171,6 +172,7 @@ public static class StoreBackup
         catch (Exception error)
         {
             copies.ForEach(File.Delete);
+            held.Dispose(); // Windows deletes no open folder
             if (made && Directory.Exists(directory) && !Directory.EnumerateFileSystemEntries(directory).Any())
             {
                 Directory.Delete(directory); // unless another program has added files

@@ -1,3 +1,5 @@
+using Holdfast.Systems;
+
 namespace Holdfast.Embedded.Clock;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace Holdfast.Embedded.Clock;
 /// </summary>
 internal sealed class ExpiryClock(string folder, TimeProvider time)
 {
-    private readonly Guid _boot = ReadBootId();
+    private readonly Guid _boot = Platform.Current.ReadBootId(); // if it is unknown, every start counts as a boot
     private volatile ClockRecord _last = new(ConfirmedTime.Unknown(time.GetUtcNow()), Guid.Empty, time.GetTimestamp());
 
     /// <summary>The file that carries the confirmed time over a restart.</summary>
@@ -43,14 +45,9 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void Save()
     {
-        using FileStream file = new(
+        using FileStream file = Platform.Current.OpenPrivateFile(
             Path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.OpenOrCreate,
-                Access = FileAccess.Write,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            }
+            new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write }
         );
         file.Write(_last.ToBytes());
         file.SetLength(file.Position);
@@ -72,18 +69,6 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
             return null; // sessions can be served without it
-        }
-    }
-
-    private static Guid ReadBootId()
-    {
-        try
-        {
-            return Guid.TryParse(File.ReadAllText("/proc/sys/kernel/random/boot_id"), out Guid id) ? id : Guid.Empty;
-        }
-        catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
-        {
-            return Guid.Empty; // every start then counts as a boot
         }
     }
 }

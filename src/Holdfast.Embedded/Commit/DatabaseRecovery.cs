@@ -302,7 +302,11 @@ internal sealed class LogCopies(string folder)
     {
         try
         {
-            return File.ReadAllBytes(log);
+            // RocksDB may have the log open for writing, and Windows then refuses a reader that does not allow this.
+            using FileStream file = new(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+            byte[] bytes = new byte[file.Length];
+            file.ReadExactly(bytes);
+            return bytes;
         }
         catch (IOException)
         {

@@ -1,5 +1,6 @@
 using Holdfast.Embedded.Clock;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Systems;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -24,8 +25,6 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     // A folder with only these names counts as empty. lost+found is at the root of a filesystem, and the temporary file is left by an
     // interrupted creation.
     private static readonly string[] Ignored = [LockName, "lost+found", CreatingName + ".tmp"];
-
-    private const int Held = 11; // EWOULDBLOCK: another process has locked the file
 
     public string Path => path;
 
@@ -294,7 +293,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         {
             throw new StoreOpenException(
                 $"{Path}: every account of this machine can read the sessions in it, and the user who runs Holdfast may not change that. "
-                + $"Run as root: chown -R {Environment.UserName} {Path} && chmod -R go= {Path}");
+                + Platform.Current.Hints.CloseFolder(Path));
         }
     }
 
@@ -357,7 +356,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             check(path);
             return new DataDirectory(path, held, time, logger);
         }
-        catch (IOException error) when (held is null && error.HResult == Held)
+        catch (IOException error) when (held is null && Platform.Current.IsLockedByOther(error))
         {
             throw new StoreOpenException(
                 $"{path}: is in use by another process, which holds {file}. One process at a time may open a store.", error);

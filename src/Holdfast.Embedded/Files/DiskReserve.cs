@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using Holdfast.Systems;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Embedded.Files;
@@ -7,17 +7,15 @@ namespace Holdfast.Embedded.Files;
 /// A file that reserves disk space for deletes. When RocksDB finds no space, the file shrinks. When there is enough space again, the file
 /// grows back. Until then, new values are refused. Thread-safe.
 /// </summary>
-internal sealed partial class DiskReserve(string folder, long bytes)
+internal sealed class DiskReserve(string folder, long bytes)
 {
     public const string FileName = "RESERVE";
-
-    private static readonly int[] Full = [28, 122]; // ENOSPC and EDQUOT of Linux
 
     private readonly string _path = Path.Combine(folder, FileName);
     private readonly Lock _lock = new();
     private bool _isLent;
     private long _size = bytes;
-    private long _held = File.Exists(Path.Combine(folder, FileName)) ? new FileInfo(Path.Combine(folder, FileName)).Length : 0;
+    private long _held = LengthOf(Path.Combine(folder, FileName));
 
     /// <summary>Bytes that the file has yet to take.</summary>
     public long MissingBytes => Math.Max(0, _size - _held);
@@ -102,20 +100,14 @@ internal sealed partial class DiskReserve(string folder, long bytes)
 
         try
         {
-            using SafeFileHandle file = File.OpenHandle(_path, FileMode.OpenOrCreate, FileAccess.Write);
-            int error = Allocate(file, 0, _size);
-            _held = RandomAccess.GetLength(file);
-            if (error != 0 && !Full.Contains(error))
-            {
-                _size = _held; // this file system reserves nothing
-            }
+            Platform.Current.Allocate(_path, _size);
+            _held = LengthOf(_path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            _size = _held; // sessions can be served without it
+            _size = _held = LengthOf(_path); // sessions can be served without it
         }
     }
 
-    [LibraryImport("libc", EntryPoint = "posix_fallocate")]
-    private static partial int Allocate(SafeFileHandle file, long offset, long length);
+    private static long LengthOf(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 }

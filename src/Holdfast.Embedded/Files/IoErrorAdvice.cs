@@ -1,3 +1,5 @@
+using Holdfast.Systems;
+
 namespace Holdfast.Embedded.Files;
 
 /// <summary>
@@ -24,5 +26,6 @@ internal static class IoErrorAdvice
     ];
 
     /// <summary>Returns the remedy for an I/O error in the message, or null if the message has no known error.</summary>
-    public static string? RemedyFor(string message) => Known.FirstOrDefault(known => message.Contains(known.Words, StringComparison.Ordinal)).Remedy;
+    public static string? RemedyFor(string message) =>
+        Platform.Current.Hints.IoErrors.Concat(Known).FirstOrDefault(known => message.Contains(known.Words, StringComparison.Ordinal)).Remedy;
 }

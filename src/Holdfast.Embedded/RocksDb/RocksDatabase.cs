@@ -308,6 +308,9 @@ internal readonly unsafe ref struct PinnedEntry(nint slice) : IDisposable
 /// <summary>An error from RocksDB. Use <see cref="SafeMessage"/> in logs, because the message may contain a key.</summary>
 internal sealed class RocksDbException(string message) : Exception(message)
 {
+    /// <summary>As RocksDB names them on Linux, macOS and Windows.</summary>
+    private static readonly string[] SyncCalls = ["fsync", "fdatasync", "F_FULLFSYNC", "FlushFileBuffers"];
+
     /// <summary>True when the cause is a full disk (or quota).</summary>
     public bool IsNoSpace =>
         Message.Contains("No space left on device", StringComparison.OrdinalIgnoreCase)
@@ -315,7 +318,7 @@ internal sealed class RocksDbException(string message) : Exception(message)
         || Message.Contains("quota exceeded", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>True when data did not reach the disk. Linux may have dropped the data.</summary>
-    public bool IsSyncFailure => Message.Contains("fsync", StringComparison.Ordinal) || Message.Contains("fdatasync", StringComparison.Ordinal);
+    public bool IsSyncFailure => SyncCalls.Any(call => Message.Contains(call, StringComparison.Ordinal));
 
     /// <summary>
     /// The message without keys, for logs. A few of RocksDB's messages about corruption contain a key, which is a credential. Of these

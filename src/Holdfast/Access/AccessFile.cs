@@ -1,4 +1,5 @@
 using Holdfast.Configuration;
+using Holdfast.Systems;
 
 namespace Holdfast.Access;
 
@@ -6,10 +7,6 @@ namespace Holdfast.Access;
 internal static class AccessFile
 {
     private const int MaxBytes = 4 * 1024 * 1024;
-
-    /// <summary>The file has no secret, and the service reads it as a user of its own.</summary>
-    private const UnixFileMode ReadableByAll =
-        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     /// <summary>Returns null if the file has errors.</summary>
     public static AccessList? Read(string path, out IReadOnlyList<string> errors)
@@ -46,7 +43,7 @@ internal static class AccessFile
 
             if (isNew)
             {
-                File.SetUnixFileMode(stream.SafeFileHandle, ReadableByAll);
+                Platform.Current.LetOthersRead(stream.SafeFileHandle); // the service reads it as a user of its own
             }
 
             stream.Write(file.Encoding.GetBytes(added));

@@ -5,13 +5,14 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Admin;
 using Holdfast.Hosting;
+using Holdfast.Systems;
 
 namespace Holdfast.Commands;
 
 /// <summary>Sends requests of operators to a running server, and explains failures.</summary>
 internal static class AdminClient
 {
-    public const string PermissionRemedy = "run the command as root or as the user of the server.";
+    public static string PermissionRemedy => Platform.Current.Hints.SocketPermission;
 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
 
@@ -21,12 +22,7 @@ internal static class AdminClient
         SocketsHttpHandler handler = new() { UseProxy = false, ConnectTimeout = s_patience };
         if (admin.FindSocket() is { } path)
         {
-            handler.ConnectCallback = async (_, cancellation) =>
-            {
-                Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-                await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellation);
-                return new NetworkStream(socket, ownsSocket: true);
-            };
+            handler.ConnectCallback = (_, cancellation) => Platform.Current.ConnectSocketAsync(path, cancellation);
         }
 
         HttpClient client = new(handler) { Timeout = Timeout.InfiniteTimeSpan };

@@ -5,6 +5,7 @@ using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Hosting;
 using Holdfast.Http;
+using Holdfast.Systems;
 using Spectre.Console;
 
 namespace Holdfast.Commands;
@@ -73,7 +74,9 @@ internal static class ServeCommand
     {
         var configuration = file ?? "built-in ('holdfast config show' prints it)";
         var example = $"{Trimmed(server.Address)}{options.Service.BaseUri}greeting";
-        var flags = (server.Address.Scheme == "https" ? "-k " : "") + (options.AccessFile is null ? "" : "-H 'Authorization: Bearer TOKEN' ");
+        var (curl, quote) = (Platform.Current.Hints.Curl, Platform.Current.Hints.Quote);
+        var flags = (server.Address.Scheme == "https" ? "-k " : "")
+            + (options.AccessFile is null ? "" : $"-H {quote}Authorization: Bearer TOKEN{quote} ");
 
         console.MarkupLineInterpolated($"[green]Holdfast {BuildInfo.Version.Split('+')[0]}[/] serves sessions on [bold]{Trimmed(server.Address)}{options.Service.BaseUri}[/]");
         console.MarkupLineInterpolated($"  data           {engine.Describe()}");
@@ -100,9 +103,9 @@ internal static class ServeCommand
 
         console.WriteLine();
         console.WriteLine("Try it from another terminal:");
-        console.MarkupLineInterpolated($"  [blue]curl {flags}-i -X POST --data-binary 'hello' {example}[/]");
-        console.MarkupLineInterpolated($"  [blue]curl {flags}-i {example}[/]");
-        console.MarkupLineInterpolated($"  [blue]curl {flags}-i -X DELETE {example}[/]");
+        console.MarkupLineInterpolated($"  [blue]{curl} {flags}-i -X POST --data-binary {quote}hello{quote} {example}[/]");
+        console.MarkupLineInterpolated($"  [blue]{curl} {flags}-i {example}[/]");
+        console.MarkupLineInterpolated($"  [blue]{curl} {flags}-i -X DELETE {example}[/]");
         console.WriteLine();
         console.WriteLine("Ctrl+C stops it.");
     }

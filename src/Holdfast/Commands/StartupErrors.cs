@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Holdfast.Configuration;
+using Holdfast.Systems;
 using Microsoft.AspNetCore.Connections;
 
 namespace Holdfast.Commands;
@@ -13,10 +14,11 @@ internal static class StartupErrors
         var addresses =
             $"{options.Service.ListenAddress}:{options.Service.ListenPort} or {options.Admin.ListenAddress}:{options.Admin.ListenPort}"
             + (options.Redis.ListenPort is { } redis ? $" or {options.Redis.ListenAddress}:{redis}" : "");
+        var hints = Platform.Current.Hints;
         return failure switch
         {
             IOException { InnerException: AddressInUseException } =>
-                $"{failure.Message.TrimEnd('.').Replace("http://", "", StringComparison.Ordinal)}; 'ss -ltnp' shows the program that uses it, and "
+                $"{failure.Message.TrimEnd('.').Replace("http://", "", StringComparison.Ordinal)}; '{hints.ListPorts}' shows the program that uses it, and "
                     + (
                         IsBusy(options.Admin.ListenPort) ? "admin.listen_port or HOLDFAST__ADMIN__LISTEN_PORT"
                         : IsBusy(options.Redis.ListenPort) ? "--redis"
@@ -24,9 +26,9 @@ internal static class StartupErrors
                     )
                     + " sets another port.",
             SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } =>
-                $"another program has just taken a port of {addresses}; 'ss -ltnp' shows it.",
+                $"another program has just taken a port of {addresses}; '{hints.ListPorts}' shows it.",
             SocketException { SocketErrorCode: SocketError.AccessDenied } =>
-                $"not allowed to listen on {addresses}: ports below 1024 need the capability CAP_NET_BIND_SERVICE.",
+                $"not allowed to listen on {addresses}: {hints.ForbiddenPort}.",
             SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
                 $"the name in listen_address, admin.listen_address or redis.listen_address ({addresses}) has no address: {failure.Message}.",
             SocketException { SocketErrorCode: SocketError.AddressNotAvailable } =>

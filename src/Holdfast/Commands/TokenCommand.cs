@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Access;
+using Holdfast.Systems;
 using Spectre.Console;
 
 namespace Holdfast.Commands;
@@ -84,7 +85,7 @@ internal static class TokenCommand
             else
             {
                 terminal.Error.WriteLine(
-                    $"Its hash is now in {path}. A running server reads it after 'systemctl reload holdfast'.",
+                    $"Its hash is now in {path}. A running server reads it after {Platform.Current.Hints.Reload}.",
                     Style.Plain
                 );
             }

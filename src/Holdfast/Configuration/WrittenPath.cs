@@ -15,7 +15,8 @@ internal sealed record WrittenPath(string? Path, string? Warning = null)
     /// <param name="exists">Whether a file or folder exists.</param>
     public static WrittenPath Resolve(string literal, string text, string home, Func<string, bool> exists)
     {
-        var isAtHome = text is "~" or ['~', '/', ..];
+        var isAtHome =
+            text is "~" or ['~', '/', ..] || (text is ['~', var next, ..] && next == System.IO.Path.DirectorySeparatorChar);
         if ((isAtHome || literal != text) && exists(literal))
         {
             var oddity = isAtHome

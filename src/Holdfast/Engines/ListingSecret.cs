@@ -1,4 +1,5 @@
 using Holdfast.Configuration;
+using Holdfast.Systems;
 
 namespace Holdfast.Engines;
 
@@ -35,11 +36,12 @@ internal static class ListingSecret
         if (length is < LeastBytes or > MostBytes)
         {
             throw new IOException(
-                $"{Setting}: {path} must have from {LeastBytes} bytes to 1 MiB. 'head -c 32 /dev/urandom > FILE' makes such a file."
+                $"{Setting}: {path} must have from {LeastBytes} bytes to 1 MiB. '{Platform.Current.Hints.RandomFile}' makes such a file."
             );
         }
 
-        if (Directory.Exists(dataFolder) && RealPath.Of(path).StartsWith($"{RealPath.Of(dataFolder)}/", StringComparison.Ordinal))
+        var system = Platform.Current;
+        if (Directory.Exists(dataFolder) && system.IsWithin(system.RealPath(path), system.RealPath(dataFolder)))
         {
             throw new IOException(
                 $"{Setting}: {path} lies in the data folder, so whoever has the data could list the keys. Move it elsewhere."

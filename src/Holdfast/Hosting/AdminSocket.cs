@@ -1,14 +1,16 @@
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using Holdfast.Configuration;
 using Holdfast.Engines.Features;
+using Holdfast.Systems;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Hosting;
 
 /// <summary>The Unix socket for commands that change something. Only root and the user of the server can open it.</summary>
+/// <remarks>On Windows it is a named pipe.</remarks>
 internal static class AdminSocket
 {
-    private const string ServiceFolder = "/run/holdfast";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>The paths that are tried in this order, by the server and by the command line. Empty if the configuration names none.</summary>
@@ -16,16 +18,16 @@ internal static class AdminSocket
     {
         if (options.Admin.Socket is { } path)
         {
-            return [Path.GetFullPath(path)];
+            return [Platform.Current.SocketPathOf(path)];
         }
 
-        var home = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
         return options.Service.ListenPort == 0
             ? [] // no command could know the port
-            : [.. new[] { ServiceFolder, Path.Combine(home, "holdfast") }.Select(folder => Path.GetFullPath($"{folder}/{options.Service.ListenPort}.sock"))];
+            : Platform.Current.DefaultSocketPaths(options.Service.ListenPort);
     }
 
     /// <summary>Listens on the first path that works. Returns null and the reason if none does.</summary>
+    [UnsupportedOSPlatform("windows")]
     public static (Socket? Socket, string? Problem) Listen(IReadOnlyList<string> paths)
     {
         string? problem = null;
@@ -34,7 +36,7 @@ internal static class AdminSocket
             Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             try
             {
-                Directory.CreateDirectory(Path.GetDirectoryName(path)!, OwnerOnly | UnixFileMode.UserExecute);
+                Platform.Current.CreatePrivateFolder(Path.GetDirectoryName(path)!);
                 if (File.Exists(path) && !TryRemoveStale(path))
                 {
                     socket.Dispose();
@@ -70,19 +72,7 @@ internal static class AdminSocket
     }
 
     /// <summary>Whether a process answers at this path.</summary>
-    public static SocketError Connect(string path)
-    {
-        using Socket probe = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            probe.Connect(new UnixDomainSocketEndPoint(path));
-            return SocketError.Success;
-        }
-        catch (SocketException failure)
-        {
-            return failure.SocketErrorCode;
-        }
-    }
+    public static SocketError Connect(string path) => Platform.Current.ProbeSocket(path);
 
     /// <summary>Removes the socket of a process that has ended. Other files stay: a socket has no bytes.</summary>
     private static bool TryRemoveStale(string path)

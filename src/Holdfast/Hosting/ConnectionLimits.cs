@@ -1,10 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using System.Net;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Holdfast.Configuration;
 using Holdfast.Operations;
+using Holdfast.Systems;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Connections;
 
@@ -53,6 +53,10 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
             Remove(ClientOf(connection));
         }
     };
+
+    /// <summary>As <see cref="Count"/>, for a listener that does not accept through <see cref="AcceptAsync"/>.</summary>
+    public ConnectionDelegate AdmitAndCount(ConnectionDelegate next) =>
+        connection => TryAdd(ClientOf(connection)) ? Count(next)(connection) : Task.CompletedTask;
 
     /// <summary>
     /// At the end of a drain, some clients have just connected or are about to send their next request. This waits as long as connections
@@ -125,8 +129,12 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
 }
 
 /// <summary>Kestrel's sockets, which accept connections within each listener's <see cref="ConnectionLimits"/>.</summary>
-internal sealed class LimitedSockets(IConnectionListenerFactory sockets, Func<EndPoint, ConnectionLimits> limitsOf) : IConnectionListenerFactory
+internal sealed class LimitedSockets(IConnectionListenerFactory sockets, Func<EndPoint, ConnectionLimits> limitsOf)
+    : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
+    /// <summary>Kestrel has another factory for the named pipes of Windows.</summary>
+    public bool CanBind(EndPoint endpoint) => endpoint is not NamedPipeEndPoint;
+
     public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         new Listener(await sockets.BindAsync(endpoint, cancellationToken), limitsOf(endpoint));
 
@@ -158,7 +166,7 @@ internal static class OpenFileLimit
     /// <summary>Lowers <c>limits.max_connections</c> if the limit of open files (<c>ulimit -n</c>) is too low for it, and logs that.</summary>
     public static void Apply(LimitsOptions limits, ILogger logger)
     {
-        if (Read() is { } openFiles && Room(openFiles) is var room && room < limits.MaxConnections)
+        if (Platform.Current.ReadOpenFileLimit() is { } openFiles && Room(openFiles) is var room && room < limits.MaxConnections)
         {
             logger.ConnectionsLowered(room, limits.MaxConnections, openFiles);
             limits.MaxConnectionsPerClient = Math.Max(1, (int)((long)limits.MaxConnectionsPerClient * room / limits.MaxConnections));
@@ -187,16 +195,5 @@ internal static class OpenFileLimit
         {
             Assembly.Load(reference);
         }
-    }
-
-    /// <summary>Null where the system has no such file or no limit. .NET has raised the soft limit to the hard one by now.</summary>
-    private static int? Read()
-    {
-        const string Limits = "/proc/self/limits", Name = "Max open files";
-        return File.Exists(Limits)
-            && File.ReadLines(Limits).FirstOrDefault(line => line.StartsWith(Name, StringComparison.Ordinal)) is { } line
-            && int.TryParse(line[Name.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0], NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-                ? count
-                : null;
     }
 }

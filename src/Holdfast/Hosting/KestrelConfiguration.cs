@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using Holdfast.Configuration;
 using Holdfast.Operations;
+using Holdfast.Systems;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -190,6 +192,38 @@ internal sealed class KestrelConfiguration
             });
         }
 
+        if (OperatingSystem.IsWindows())
+        {
+            ListenOnPipe(kestrel);
+        }
+        else
+        {
+            ListenOnSocket(kestrel);
+        }
+    }
+
+    /// <summary>Kestrel lets only the user of the server open a pipe.</summary>
+    [SupportedOSPlatform("windows")]
+    private void ListenOnPipe(KestrelServerOptions kestrel)
+    {
+        if (AdminSocket.Paths(_options) is not [var path])
+        {
+            return;
+        }
+
+        if (AdminSocket.Connect(path) != SocketError.ConnectionRefused)
+        {
+            Problems.Add($"{path} belongs to another process");
+            return;
+        }
+
+        SocketPath = path;
+        kestrel.ListenNamedPipe(WindowsPlatform.PipeName(path), listen => listen.Use(_adminConnections.AdmitAndCount));
+    }
+
+    [UnsupportedOSPlatform("windows")]
+    private void ListenOnSocket(KestrelServerOptions kestrel)
+    {
         var (socket, problem) = AdminSocket.Listen(AdminSocket.Paths(_options));
         if (socket is { LocalEndPoint: { } path })
         {

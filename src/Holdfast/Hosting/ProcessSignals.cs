@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Systems;
 
 namespace Holdfast.Hosting;
 
@@ -9,11 +10,9 @@ namespace Holdfast.Hosting;
 /// </summary>
 internal sealed class ProcessSignals : IDisposable
 {
-    private const PosixSignal FileTooLarge = (PosixSignal)25; // SIGXFSZ, which has no name in .NET
-
     private readonly TaskCompletionSource<bool> _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _forceStop = new();
-    private readonly PosixSignalRegistration[] _registrations;
+    private readonly PosixSignalRegistration?[] _registrations;
 
     public ProcessSignals()
     {
@@ -26,7 +25,7 @@ internal sealed class ProcessSignals : IDisposable
             PosixSignalRegistration.Create(PosixSignal.SIGINT, context => Stop(context, drain: false)),
             PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
             {
-                if (onTerminal)
+                if (onTerminal || !Platform.Current.HasSignals) // on Windows, it means that the console was closed
                 {
                     Stop(context, drain: true);
                 }
@@ -36,7 +35,7 @@ internal sealed class ProcessSignals : IDisposable
                     Reload?.Invoke();
                 }
             }),
-            PosixSignalRegistration.Create(FileTooLarge, context => context.Cancel = true),
+            Platform.Current.SurviveFileSizeLimit(),
         ];
     }
 
@@ -58,7 +57,7 @@ internal sealed class ProcessSignals : IDisposable
 
     public void Dispose()
     {
-        Array.ForEach(_registrations, registration => registration.Dispose());
+        Array.ForEach(_registrations, registration => registration?.Dispose());
         _forceStop.Dispose();
     }
 

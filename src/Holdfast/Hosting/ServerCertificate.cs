@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Holdfast.Systems;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Hosting;
@@ -58,7 +59,7 @@ internal sealed class ServerCertificate
         var setting = $"tls.cert ({_certificatePath}) and tls.key ({_keyPath})";
         try
         {
-            var certificate = X509Certificate2.CreateFromPemFile(_certificatePath, _keyPath);
+            var certificate = Platform.Current.ReadCertificate(_certificatePath, _keyPath);
             X509Certificate2Collection chain = [];
             chain.ImportFromPemFile(_certificatePath);
 

@@ -7,6 +7,7 @@ using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
+using Holdfast.Systems;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -66,7 +67,8 @@ internal sealed class RedisConnection : IDisposable
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 300);
 
             var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
-            await using var registration = stopping.UnsafeRegister(static socket => EndInput((Socket)socket!), socket);
+            var endingInput = Platform.Current.ShutdownEndsReceive ? stopping : default;
+            await using var registration = endingInput.UnsafeRegister(static socket => EndInput((Socket)socket!), socket);
             await using var loginDeadline = served.AbortUnlessLoggedIn();
             await served.ServeAsync(stopping);
         }
@@ -101,9 +103,19 @@ internal sealed class RedisConnection : IDisposable
 
     private async Task ServeAsync(CancellationToken stopping)
     {
+        var endingReceive = Platform.Current.ShutdownEndsReceive ? default : stopping;
         for (var roundsLeft = RoundsAfterStop; roundsLeft > 0; roundsLeft -= stopping.IsCancellationRequested ? 1 : 0)
         {
-            var count = await _stream.ReadAsync(_received.Room, CancellationToken.None);
+            int count;
+            try
+            {
+                count = await _stream.ReadAsync(_received.Room, endingReceive);
+            }
+            catch (OperationCanceledException) when (endingReceive.IsCancellationRequested)
+            {
+                return;
+            }
+
             if (count == 0)
             {
                 return;

@@ -1,15 +1,13 @@
 using System.Text;
 using Holdfast.Engines.Features;
+using Holdfast.Systems;
 
 namespace Holdfast.Engines.Embedded;
 
 /// <summary>The folder of the embedded store. Its file <c>SOCKET</c> has the path of the server's Unix socket.</summary>
 internal sealed class DataFolder(string path) : IDataFolder
 {
-    /// <summary>Linux allows no longer path for a socket.</summary>
-    private const int MaxSocketBytes = 107;
-
-    public string Folder => Directory.Exists(path) ? RealPath.Of(path) : Path.GetFullPath(path);
+    public string Folder => Directory.Exists(path) ? Platform.Current.RealPath(path) : Path.GetFullPath(path);
 
     public string SocketNote => Path.GetFullPath(Path.Combine(path, "SOCKET"));
 
@@ -30,12 +28,13 @@ internal sealed class DataFolder(string path) : IDataFolder
 
     public string? ReadSocket()
     {
-        var bytes = new byte[MaxSocketBytes + 1];
+        var bytes = new byte[Platform.Current.MaxSocketPathBytes + 1];
         try
         {
             using var note = File.OpenRead(SocketNote);
             var text = Encoding.UTF8.GetString(bytes, 0, note.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false));
-            var isValid = text is ['/', .., '\n'] && Encoding.UTF8.GetByteCount(text) <= bytes.Length;
+            var isValid =
+                text is [.., '\n'] && Path.IsPathFullyQualified(text) && Encoding.UTF8.GetByteCount(text) <= bytes.Length;
             return isValid ? text[..^1] : null;
         }
         catch (IOException absent) when (absent is FileNotFoundException or DirectoryNotFoundException)

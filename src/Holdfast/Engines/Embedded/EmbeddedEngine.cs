@@ -1,9 +1,11 @@
 using System.Diagnostics.Metrics;
+using System.Runtime.InteropServices;
 using Holdfast.Configuration;
 using Holdfast.Embedded;
 using Holdfast.Embedded.Backup;
 using Holdfast.Engines.Features;
 using Holdfast.Sessions;
+using Holdfast.Systems;
 
 namespace Holdfast.Engines.Embedded;
 
@@ -48,6 +50,14 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         catch (StoreOpenException failure)
         {
             throw new IOException(failure.Message, failure);
+        }
+        catch (DllNotFoundException missing)
+        {
+            throw new IOException(
+                $"RocksDB cannot be loaded on {RuntimeInformation.RuntimeIdentifier}: use PostgreSQL, or on Windows for Arm the x64 "
+                    + $"build of .NET. {missing.Message}",
+                missing
+            );
         }
     }
 
@@ -113,7 +123,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
             return "this is a file: name a folder";
         }
 
-        var isInside = $"{Path.GetFullPath(path)}/".StartsWith($"{Target.TrimEnd('/')}/", StringComparison.Ordinal);
+        var isInside = Platform.Current.IsWithin(Path.GetFullPath(path), Target);
         return isInside ? "this lies in the data folder: name a folder outside it" : null;
     }
 
@@ -122,7 +132,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         _backups = new(Store, time, logger);
         if (Schedule.Path is { } path)
         {
-            BackupSeries series = new(Path.GetFullPath(path), RealPath.Of(options.Path));
+            BackupSeries series = new(Path.GetFullPath(path), Platform.Current.RealPath(options.Path));
             _scheduled = new(new(Schedule.Interval, Schedule.Keep), series, _backups.BackUpInTurnAsync, time, logger);
             _scheduled.RegisterMetrics(meters);
         }

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Configuration;
+using Holdfast.Systems;
 
 namespace Holdfast.Move.Old;
 
@@ -30,7 +31,7 @@ internal static class OldTls
 
             if (options.TlsCertificatePath is { } certificate)
             {
-                tls.ClientCertificates = [X509Certificate2.CreateFromPemFile(certificate, options.TlsKeyPath)];
+                tls.ClientCertificates = [Platform.Current.ReadCertificate(certificate, options.TlsKeyPath)];
             }
 
             return tls;

@@ -22,9 +22,9 @@ public sealed class BoundaryTests
             @"\b(?!ISessionStore\b)[A-Z]\w*SessionStore\b|\b(?!IEngine\b|StorageEngine\b)[A-Z]\w*Engine\b|\bEngines\.(?!Features\b)[A-Z]"
         ),
 
-        // Configuration/ holds the options of the stores. Program.cs sets the umask with a helper of the embedded store.
+        // Configuration/ holds the options of the stores.
         ["only Engines/ uses the projects of the stores"] = new(
-            file => !IsIn(file, "Engines") && !IsIn(file, "Configuration") && file != "Program.cs",
+            file => !IsIn(file, "Engines") && !IsIn(file, "Configuration"),
             $@"\bHoldfast\.({StoreProjects()})\b|(?<![\w.])({StoreProjects()})\.[A-Z]"
         ),
         ["only the choice of the engine asks which one it is"] = new(
@@ -93,7 +93,7 @@ public sealed class BoundaryTests
             SourceTree
                 .Files("src", "Holdfast.*.csproj")
                 .Select(project => Path.GetFileNameWithoutExtension(project)["Holdfast.".Length..])
-                .Where(name => name != "Sessions")
+                .Where(name => name is not ("Sessions" or "Systems"))
         );
 
     /// <param name="AppliesTo">Gets the path below src/Holdfast.</param>

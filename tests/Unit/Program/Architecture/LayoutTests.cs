@@ -10,12 +10,13 @@ public sealed class LayoutTests
     private static readonly Dictionary<string, string[]> s_mayReference = new(StringComparer.Ordinal)
     {
         ["Holdfast.Sessions"] = [],
+        ["Holdfast.Systems"] = [],
         ["Holdfast.Sealing"] = ["Holdfast.Sessions"],
-        ["Holdfast.Embedded"] = ["Holdfast.Sessions", "Holdfast.Sealing"],
+        ["Holdfast.Embedded"] = ["Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Sealing"],
         ["Holdfast.Postgres"] = ["Holdfast.Sessions", "Holdfast.Sealing"],
-        ["Holdfast.Cql"] = [],
+        ["Holdfast.Cql"] = ["Holdfast.Systems"],
         ["Holdfast.Cassandra"] = ["Holdfast.Sessions", "Holdfast.Cql"],
-        ["Holdfast"] = ["Holdfast.Sessions", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql", "Holdfast.Cassandra"],
+        ["Holdfast"] = ["Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql", "Holdfast.Cassandra"],
     };
 
     [Fact]

@@ -1,0 +1,88 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Microsoft.Win32.SafeHandles;
+
+namespace Holdfast.Systems;
+
+/// <summary>The system for production.</summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed partial class LinuxPlatform : UnixPlatform
+{
+    private const int WouldBlock = 11; // EWOULDBLOCK
+    private const int NoSpace = 28; // ENOSPC
+    private const int QuotaExceeded = 122; // EDQUOT
+
+    // tcp(7), TCP_USER_TIMEOUT
+    private const int TcpLevel = 6;
+    private const int TcpUserTimeout = 18;
+
+    public override StringComparison PathComparison => StringComparison.Ordinal;
+
+    /// <summary>.NET has raised the soft limit to the hard one by now.</summary>
+    public override int? ReadOpenFileLimit()
+    {
+        const string Limits = "/proc/self/limits";
+        const string Name = "Max open files";
+        if (!File.Exists(Limits))
+        {
+            return null;
+        }
+
+        string? line = File.ReadLines(Limits).FirstOrDefault(line => line.StartsWith(Name, StringComparison.Ordinal));
+        string? soft = line?[Name.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0];
+        return int.TryParse(soft, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : null;
+    }
+
+    public override Guid ReadBootId()
+    {
+        try
+        {
+            return Guid.TryParse(File.ReadAllText("/proc/sys/kernel/random/boot_id"), out Guid id) ? id : Guid.Empty;
+        }
+        catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
+        {
+            return Guid.Empty;
+        }
+    }
+
+    public override void SyncFolder(string path)
+    {
+        using SafeFileHandle folder = OpenFolder(path);
+        if (Sync(folder) != 0)
+        {
+            throw new IOException($"{path}: fsync failed (errno {Marshal.GetLastPInvokeError()}).");
+        }
+    }
+
+    public override HeldFolder HoldFolder(string path)
+    {
+        SafeFileHandle folder = OpenFolder(path);
+        return new HeldFolder(folder, $"/proc/self/fd/{folder.DangerousGetHandle()}");
+    }
+
+    public override void Allocate(string path, long bytes)
+    {
+        using SafeFileHandle file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write);
+        int error = AllocateRange(file, 0, bytes);
+        if (error is not (0 or NoSpace or QuotaExceeded))
+        {
+            throw new IOException($"{path}: no space can be reserved (errno {error}).");
+        }
+    }
+
+    public override bool IsLockedByOther(IOException failure) => failure.HResult == WouldBlock;
+
+    public override IReadOnlyList<string> DefaultSocketPaths(int port) =>
+        [SocketIn("/run/holdfast", port), SocketIn(UserSocketFolder, port)];
+
+    public override void LimitUnacknowledgedTime(Socket socket, TimeSpan limit) =>
+        socket.SetRawSocketOption(TcpLevel, TcpUserTimeout, BitConverter.GetBytes((int)limit.TotalMilliseconds));
+
+    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static partial int Sync(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "posix_fallocate")]
+    private static partial int AllocateRange(SafeFileHandle file, long offset, long length);
+}

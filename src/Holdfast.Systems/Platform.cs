@@ -1,0 +1,122 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Win32.SafeHandles;
+
+namespace Holdfast.Systems;
+
+/// <summary>
+/// All that Holdfast needs of an operating system and that .NET does not do alike on each (docs/systems.md). Calls on files throw
+/// <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>. Thread-safe.
+/// </summary>
+internal abstract class Platform
+{
+    public static Platform Current { get; } = Choose();
+
+    public abstract Hints Hints { get; }
+
+    /// <summary>How the usual file systems compare names.</summary>
+    public abstract StringComparison PathComparison { get; }
+
+    /// <summary>Whether a stop or a reload can be asked for with SIGTERM and SIGHUP.</summary>
+    public abstract bool HasSignals { get; }
+
+    /// <summary>Whether a waiting receive ends when its socket is shut down for input.</summary>
+    public abstract bool ShutdownEndsReceive { get; }
+
+    /// <summary>The longest path of the admin socket.</summary>
+    public abstract int MaxSocketPathBytes { get; }
+
+    /// <summary>Call this before any file is created, and before the first output.</summary>
+    public abstract void PrepareProcess();
+
+    /// <summary>Lets a write beyond the limit for files fail, instead of ending the process. Null without such a limit.</summary>
+    public abstract PosixSignalRegistration? SurviveFileSizeLimit();
+
+    /// <summary>How many files and sockets the process may open; null if there is no limit, or it is unknown.</summary>
+    public virtual int? ReadOpenFileLimit() => null;
+
+    /// <summary>An id that changes at each boot; empty if it is unknown.</summary>
+    public virtual Guid ReadBootId() => Guid.Empty;
+
+    /// <summary>Opens a file for writing. If it is new, only its owner can open it.</summary>
+    public abstract FileStream OpenPrivateFile(string path, FileStreamOptions options);
+
+    /// <summary>Creates a folder that only its owner can open. An existing one stays as it is.</summary>
+    public abstract void CreatePrivateFolder(string path);
+
+    /// <summary>Removes the rights of other accounts from a file or folder.</summary>
+    /// <returns>True if it had such rights and they were removed.</returns>
+    public abstract bool Restrict(string path);
+
+    /// <summary>Whether every account can read one of these files of the folder.</summary>
+    public abstract bool IsAnyReadableByAll(string folder, IEnumerable<string> files);
+
+    /// <summary>Lets other accounts read a new file that has no secret.</summary>
+    public abstract void LetOthersRead(SafeFileHandle file);
+
+    /// <summary>Renames a file in one step, and replaces the target. Sync the folder afterwards.</summary>
+    public virtual void Rename(string from, string to) => File.Move(from, to, overwrite: true);
+
+    /// <summary>Syncs the list of names in a folder to disk.</summary>
+    public abstract void SyncFolder(string path);
+
+    /// <summary>Opens a folder, so that files can be written to it even if somebody puts a link in its place.</summary>
+    public abstract HeldFolder HoldFolder(string path);
+
+    /// <summary>Makes a file this long, with space on the disk for all of it. On a full disk, the file may stay shorter.</summary>
+    public virtual void Allocate(string path, long bytes)
+    {
+        // .NET allocates only for a file that it creates or empties.
+        using SafeFileHandle file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, preallocationSize: bytes);
+        RandomAccess.SetLength(file, bytes);
+    }
+
+    /// <summary>Whether opening with <see cref="FileShare.None"/> failed because another process has the file.</summary>
+    public abstract bool IsLockedByOther(IOException failure);
+
+    /// <summary>The one name of a file or folder: absolute, and without links. One that is absent keeps its absolute path.</summary>
+    public string RealPath(string path)
+    {
+        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        return Resolve(full) ?? full;
+    }
+
+    /// <summary>Whether a path is a folder or lies below it. Both must be absolute. Links are not followed.</summary>
+    public bool IsWithin(string path, string folder) => WithSeparator(path).StartsWith(WithSeparator(folder), PathComparison);
+
+    /// <summary>Where the admin socket of the server on this port may be, in the order of the search.</summary>
+    public abstract IReadOnlyList<string> DefaultSocketPaths(int port);
+
+    /// <summary>Where the admin socket is that <c>admin.socket</c> names.</summary>
+    public abstract string SocketPathOf(string setting);
+
+    /// <summary>Whether a process answers at an admin socket.</summary>
+    public abstract SocketError ProbeSocket(string path);
+
+    public abstract ValueTask<Stream> ConnectSocketAsync(string path, CancellationToken cancellationToken);
+
+    /// <summary>Ends a TCP connection whose sent bytes stay unacknowledged for so long, if the system can.</summary>
+    public virtual void LimitUnacknowledgedTime(Socket socket, TimeSpan limit) { }
+
+    /// <summary>Reads a certificate with its key from PEM files, for TLS.</summary>
+    /// <param name="keyPath">Null if the key is in the certificate's file.</param>
+    public virtual X509Certificate2 ReadCertificate(string path, string? keyPath) =>
+        X509Certificate2.CreateFromPemFile(path, keyPath);
+
+    /// <summary>Returns null if the system cannot follow the path.</summary>
+    protected abstract string? Resolve(string fullPath);
+
+    private static string WithSeparator(string path) =>
+        Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
+
+    private static Platform Choose()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return new WindowsPlatform();
+        }
+
+        return OperatingSystem.IsMacOS() ? new MacPlatform() : new LinuxPlatform();
+    }
+}

@@ -1,0 +1,145 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace Holdfast.Systems;
+
+/// <summary>What Linux and macOS have in common.</summary>
+[UnsupportedOSPlatform("windows")]
+internal abstract partial class UnixPlatform : Platform
+{
+    private const UnixFileMode OwnerFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode OwnerOnly = OwnerFile | UnixFileMode.UserExecute;
+    private const PosixSignal FileTooLarge = (PosixSignal)25; // SIGXFSZ, which has no name in .NET
+    private const int MaxPathBytes = 4096; // PATH_MAX of Linux; macOS has 1,024
+
+    public override Hints Hints { get; } =
+        new()
+        {
+            Curl = "curl",
+            Quote = '\'',
+            ListPorts = "ss -ltnp",
+            ForbiddenPort = "ports below 1024 need the capability CAP_NET_BIND_SERVICE",
+            Reload = "'systemctl reload holdfast'",
+            RandomFile = "head -c 32 /dev/urandom > FILE",
+            SocketPermission = "run the command as root or as the user of the server.",
+            CloseFolder = path => $"Run as root: chown -R {Environment.UserName} {path} && chmod -R go= {path}",
+        };
+
+    public override bool HasSignals => true;
+
+    public override bool ShutdownEndsReceive => true;
+
+    public override int MaxSocketPathBytes => 107;
+
+    /// <summary>The folder for admin sockets in the user's home.</summary>
+    protected static string UserSocketFolder =>
+        Path.Combine(
+            Environment.GetFolderPath(
+                Environment.SpecialFolder.LocalApplicationData,
+                Environment.SpecialFolderOption.DoNotVerify
+            ),
+            "holdfast"
+        );
+
+    public override void PrepareProcess() => _ = SetMask(0b000_111_111);
+
+    public override PosixSignalRegistration SurviveFileSizeLimit() =>
+        PosixSignalRegistration.Create(FileTooLarge, context => context.Cancel = true);
+
+    public override FileStream OpenPrivateFile(string path, FileStreamOptions options)
+    {
+        options.UnixCreateMode = OwnerFile;
+        return new FileStream(path, options);
+    }
+
+    public override void CreatePrivateFolder(string path) => Directory.CreateDirectory(path, OwnerOnly);
+
+    public override bool Restrict(string path)
+    {
+        if (!Allows(path, ~OwnerOnly))
+        {
+            return false;
+        }
+
+        try
+        {
+            File.SetUnixFileMode(path, File.GetUnixFileMode(path) & OwnerOnly);
+            return !Allows(path, ~OwnerOnly); // some file systems accept the call and change nothing
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false; // it belongs to another user
+        }
+    }
+
+    public override bool IsAnyReadableByAll(string folder, IEnumerable<string> files)
+    {
+        for (string? above = RealPath(folder); above is not null; above = Path.GetDirectoryName(above))
+        {
+            if (!Allows(above, UnixFileMode.OtherExecute))
+            {
+                return false;
+            }
+        }
+
+        return files.Any(file => Allows(file, UnixFileMode.OtherRead));
+    }
+
+    public override void LetOthersRead(SafeFileHandle file) =>
+        File.SetUnixFileMode(file, OwnerFile | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+
+    public override string SocketPathOf(string setting) => Path.GetFullPath(setting);
+
+    public override SocketError ProbeSocket(string path)
+    {
+        using Socket probe = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            probe.Connect(new UnixDomainSocketEndPoint(path));
+            return SocketError.Success;
+        }
+        catch (SocketException failure)
+        {
+            return failure.SocketErrorCode;
+        }
+    }
+
+    public override async ValueTask<Stream> ConnectSocketAsync(string path, CancellationToken cancellationToken)
+    {
+        Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
+        return new NetworkStream(socket, ownsSocket: true);
+    }
+
+    protected static string SocketIn(string folder, int port) => Path.GetFullPath($"{folder}/{port}.sock");
+
+    /// <summary>Opens a folder, for which .NET has no method.</summary>
+    protected static SafeFileHandle OpenFolder(string path)
+    {
+        int descriptor = Open(path, 0);
+        return descriptor >= 0
+            ? new SafeFileHandle(descriptor, ownsHandle: true)
+            : throw new IOException($"{path}: the folder cannot be opened (errno {Marshal.GetLastPInvokeError()}).");
+    }
+
+    protected override string? Resolve(string fullPath)
+    {
+        byte[] resolved = new byte[MaxPathBytes];
+        return ResolvePath(fullPath, resolved) == 0 ? null : Encoding.UTF8.GetString(resolved, 0, resolved.IndexOf((byte)0));
+    }
+
+    private static bool Allows(string path, UnixFileMode rights) => (File.GetUnixFileMode(path) & rights) != 0;
+
+    // Add no third argument: it is variadic, and Apple's arm64 expects those on the stack, where .NET does not put them.
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "realpath", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint ResolvePath(string path, Span<byte> resolved);
+
+    [LibraryImport("libc", EntryPoint = "umask")]
+    private static partial uint SetMask(uint mask);
+}
