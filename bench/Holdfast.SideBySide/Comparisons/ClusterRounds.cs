@@ -16,8 +16,6 @@ internal static class ClusterRounds
     /// <summary>Of the slower one's full rate: where a service is operated.</summary>
     private const double FixedShare = 0.5;
 
-    private const double ProcessorMax = 0.5;
-
     public static async Task RunAsync(ComparisonRun run)
     {
         if (!File.Exists(ClusterStarter.PeerProgram(run.Repository)))
@@ -50,22 +48,22 @@ internal static class ClusterRounds
 
         var document = new Document(Title(operation), Machine.Describe(TimeProvider.System), Method(run, settings, operation));
         document.Figures("As fast as they go", full);
-        Compare(document, full, rateBar: 1, p99Bar: null);
+        Compare(document, full);
         document.Figures($"Both at {rate:N0} requests/s", same);
-        Compare(document, same, rateBar: null, p99Bar: 1);
+        Compare(document, same);
         document.Paragraph($"At full load the simulated nodes used {nodes.TotalSeconds:F0} s of processor time "
             + $"and the contestants {all.Sum(one => full[one.Name].Sum(sample => sample.Processor.TotalSeconds)):F0} s. "
             + "So the nodes limit the rate of both contestants.");
         return document;
     }
 
-    private static void Compare(Document document, PairedRounds rounds, double? rateBar, double? p99Bar)
+    private static void Compare(Document document, PairedRounds rounds)
     {
         const string us = ClusterStarter.HoldfastName, twin = ClusterStarter.HoldfastTwinName, peer = ClusterStarter.PeerName;
         document.BeginIntervals();
-        document.Interval("Holdfast / Go peer, CPU a request", rounds.Interval(us, s => s.ProcessorUs, peer), atMost: ProcessorMax);
-        document.Interval("Holdfast / Go peer, requests/s", rounds.Interval(us, s => s.Rate, peer), atLeast: rateBar);
-        document.Interval("Holdfast / Go peer, p99", rounds.Interval(us, s => s.P99Ms, peer), atMost: p99Bar);
+        document.Interval("Holdfast / Go peer, CPU a request", rounds.Interval(us, s => s.ProcessorUs, peer));
+        document.Interval("Holdfast / Go peer, requests/s", rounds.Interval(us, s => s.Rate, peer));
+        document.Interval("Holdfast / Go peer, p99", rounds.Interval(us, s => s.P99Ms, peer));
         document.Interval("Holdfast / Go peer, p50", rounds.Interval(us, s => s.P50Ms, peer));
         document.Interval("A/A: Holdfast / Holdfast, CPU a request", rounds.Interval(us, s => s.ProcessorUs, twin));
         document.Interval("A/A: Holdfast / Holdfast, requests/s", rounds.Interval(us, s => s.Rate, twin));

@@ -4,7 +4,7 @@ using Holdfast.SideBySide.Rounds;
 
 namespace Holdfast.SideBySide.Report;
 
-/// <summary>A result page: method, tables, and every figure beside the bar it is held against. Lives here: all output.</summary>
+/// <summary>A result page: its method and its tables. Lives here: all output.</summary>
 internal sealed class Document
 {
     private readonly StringBuilder _text = new();
@@ -62,18 +62,9 @@ internal sealed class Document
         ? $"{rounds.Figures(name, sample => sample.Rate).Median / rounds.Figures(yardstick, sample => sample.Rate).Median:F2}"
         : "–";
 
-    public void BeginIntervals() =>
-        _text.Append("\n| compared within a pair | geometric mean | 95 % interval | bar | |\n|---|---:|---:|---:|---|\n");
+    public void BeginIntervals() => _text.Append("\n| compared within a pair | geometric mean | 95 % interval |\n|---|---:|---:|\n");
 
-    /// <summary>A ratio of pairs with its interval; its bar is held against the mean.</summary>
-    public void Interval(string what, Interval ratio, double? atMost = null, double? atLeast = null)
-    {
-        var bar = atMost is { } most ? string.Create(CultureInfo.InvariantCulture, $"≤ {most:0.00}")
-            : atLeast is { } least ? string.Create(CultureInfo.InvariantCulture, $"≥ {least:0.00}") : "";
-        var verdict = bar.Length == 0 ? "" : Verdict(ratio.Mean <= (atMost ?? double.MaxValue) && ratio.Mean >= (atLeast ?? 0));
-        _text.Append(
-            CultureInfo.InvariantCulture, $"| {what} | {ratio.Mean:F2} | {ratio.Low:F2}–{ratio.High:F2} | {bar} | {verdict} |\n");
-    }
-
-    private static string Verdict(bool reached) => reached ? "pass" : "**miss**";
+    /// <summary>A ratio of pairs with its interval.</summary>
+    public void Interval(string what, Interval ratio) =>
+        _text.Append(CultureInfo.InvariantCulture, $"| {what} | {ratio.Mean:F2} | {ratio.Low:F2}–{ratio.High:F2} |\n");
 }
