@@ -24,7 +24,7 @@ internal sealed class StoreMetrics
         _commit = meter.CreateHistogram(
             "holdfast_embedded_commit_duration_seconds", "s", "Time to write a batch to the log and, when durable, to sync it", advice: disk);
         _sync = meter.CreateHistogram(
-            "holdfast_embedded_sync_duration_seconds", "s", "Time to put the log on disk beside the writes, which durability relaxed does", advice: disk);
+            "holdfast_embedded_sync_duration_seconds", "s", "Duration of a background sync of the log, with durability relaxed", advice: disk);
         _batch = meter.CreateHistogram(
             "holdfast_embedded_batch_size", "{write}", "Writes committed together",
             advice: new InstrumentAdvice<int> { HistogramBucketBoundaries = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024] });

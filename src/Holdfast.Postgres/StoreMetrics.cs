@@ -18,7 +18,7 @@ internal sealed class StoreMetrics
     {
         Meter meter = meters?.Create(MeterName) ?? new Meter(MeterName);
         _statements = Counter("statements", "Statements for reads or writes. Each one carries all requests that were waiting");
-        _requests = Counter("requests", "Reads or writes in these statements");
+        _requests = Counter("requests", "Reads or writes that were sent to PostgreSQL");
         _retries = Counter("retries", "Attempts that failed, and were repeated if time was left");
         _removed = Counter("removed_entries", "Expired entries that this instance has removed");
         meter.CreateObservableCounter(

@@ -24,14 +24,14 @@ internal static class ClusterMeter
     {
         _ = meter.CreateObservableGauge("holdfast_coordinator_state", () => EachState(core), null, "1 for the state a coordinator is in");
         Each(meter, core, "holdfast_coordinator_weight", "1", "Share of traffic that a coordinator should get", c => c.Weight);
-        Each(meter, core, "holdfast_coordinator_latency_seconds", "s", "Latency as the choice of a coordinator sees it", c => c.PeakEwma.TotalSeconds);
+        Each(meter, core, "holdfast_coordinator_latency_seconds", "s", "The latency that load balancing compares", c => c.PeakEwma.TotalSeconds);
         Each(meter, core, "holdfast_coordinator_in_flight", "{request}", "Requests that a coordinator has not answered", c => c.Connection?.InFlight ?? 0);
-        Each(meter, core, "holdfast_coordinator_orphans", "{request}", "Answers that a coordinator owes to requests given up", c => c.Connection?.Orphans ?? 0);
+        Each(meter, core, "holdfast_coordinator_orphans", "{request}", "Abandoned requests that a coordinator has not answered yet", c => c.Connection?.Orphans ?? 0);
         Each(meter, core, "holdfast_coordinator_connections", "{connection}", "Connections ready for requests", c => c.HasRoom ? 1 : 0);
         _ = meter.CreateObservableCounter("holdfast_coordinator_attempts", () => EachAttempt(core), "{attempt}", "Attempts by outcome");
         _ = meter.CreateObservableCounter(
             "holdfast_coordinator_last_resort_attempts", () => Read(core, () => core.DataCenters.Coordinators.SelectMany(EachLastResort)),
-            "{attempt}", "Attempts sent to a coordinator out of service, because nobody in service had served the request");
+            "{attempt}", "Attempts sent to a coordinator out of service, because no coordinator in service had served the request");
         _ = meter.CreateObservableCounter(
             "holdfast_coordinator_transitions", () => Read(core, () => core.Telemetry.Transitions.Select(pair => new Measurement<long>(
                 pair.Value, Tag("coordinator", pair.Key.Host), Tag("from", pair.Key.From), Tag("to", pair.Key.To),
@@ -68,12 +68,12 @@ internal static class ClusterMeter
         _ = meter.CreateObservableCounter("holdfast_cql_retries", () => Read(core, () => core.Telemetry.Retries), "{attempt}", "Attempts after the first");
         _ = meter.CreateObservableCounter("holdfast_cql_speculative_attempts", () => Read(core, () => core.Telemetry.SpeculativeAttempts), "{attempt}", "Second attempts beside a slow first one");
         _ = meter.CreateObservableCounter(
-            "holdfast_cql_retry_budget_refusals", () => Read(core, () => core.Telemetry.BudgetRefusals), "{attempt}", "Retries that the budget put off");
+            "holdfast_cql_retry_budget_refusals", () => Read(core, () => core.Telemetry.BudgetRefusals), "{attempt}", "Retries that had to wait for the retry budget");
         _ = meter.CreateObservableGauge(
             "holdfast_cql_retry_budget", () => Read(core, () => core.Executor.RetriesLeft), "{attempt}", "Retries that the budget allows now");
         _ = meter.CreateObservableGauge("holdfast_cql_requests", () => Read(core, () => core.Executor.Requests), "{request}", "Requests under way");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_waiting", () => Read(core, () => core.Executor.Waiting.Count), "{request}", "Requests that wait because nobody serves their range");
+            "holdfast_cql_waiting", () => Read(core, () => core.Executor.Waiting.Count), "{request}", "Requests that wait because no coordinator serves their range");
         _ = meter.CreateObservableCounter(
             "holdfast_cql_write_times_ignored", () => core.Timestamps.Ignored, "{session}",
             "Sessions that were read and whose write time is more than 10 s ahead of this process's clock");

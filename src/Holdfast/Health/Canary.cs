@@ -37,7 +37,7 @@ internal sealed class Canary
             "holdfast_canary_age_seconds",
             () => _time.GetElapsedTime(Volatile.Read(ref _roundEnded)).TotalSeconds,
             "s",
-            "How long ago the last round of canaries ended, whatever came of it"
+            "How long ago the last round of canaries ended, with any result"
         );
         _ = meter.CreateObservableGauge(
             "holdfast_canary_interval_seconds",

@@ -1,0 +1,76 @@
+using System.Text.RegularExpressions;
+using Xunit;
+
+namespace Holdfast.Tests.Architecture;
+
+/// <summary>Links between the pages, and from a page to a file. Addresses on the web are not fetched.</summary>
+public sealed partial class LinkTests
+{
+    [Fact]
+    public void Each_link_leads_to_a_file_and_a_heading_that_exist()
+    {
+        var links = SourceTree
+            .Files("", "*.md")
+            .SelectMany(page => Links(SourceTree.Read(page)), (page, link) => (page, link))
+            .ToList();
+
+        Assert.NotEmpty(links);
+        string[] broken = [.. links.Where(one => !Exists(one.page, one.link)).Select(one => $"{one.page}: {one.link}")];
+        Assert.True(broken.Length == 0, string.Join('\n', broken));
+    }
+
+    [Theory]
+    [InlineData("../CONTRIBUTING.md#add-an-engine", true)]
+    [InlineData("#on-cassandra", true)]
+    [InlineData("internals/decisions", true)]
+    [InlineData("../CONTRIBUTING.md#add-a-motor", false)]
+    [InlineData("#add-an-engine", false)]
+    [InlineData("CONTRIBUTING.md", false)]
+    public void A_link_starts_at_its_page(string link, bool exists) => Assert.Equal(exists, Exists("docs/redis.md", link));
+
+    [Fact]
+    public void Code_has_no_links_and_no_headings()
+    {
+        const string Page =
+            "# Kask's `ok-to-stop`, again\n[a\nb](one.md) `[c](no)` [`d`](#two) [e](https://example.org)\n```sh\n# [f](no)\n```\n";
+
+        Assert.Equal(["one.md", "#two"], Links(Page));
+        Assert.Equal(["kasks-ok-to-stop-again"], Anchors(Page));
+    }
+
+    private static IEnumerable<string> Links(string page) =>
+        Link().Matches(CodeSpan().Replace(CodeBlock().Replace(page, ""), "")).Select(link => link.Groups[1].Value);
+
+    /// <summary>As GitHub makes them.</summary>
+    private static IEnumerable<string> Anchors(string page) =>
+        Heading()
+            .Matches(CodeBlock().Replace(page, ""))
+            .Select(heading => Punctuation().Replace(heading.Groups[1].Value, "").Replace(' ', '-').ToLowerInvariant());
+
+    private static bool Exists(string page, string link)
+    {
+        string[] parts = link.Split('#', 2);
+        string target = RepositoryRoot.Combine(parts[0].Length == 0 ? page : Path.Join(Path.GetDirectoryName(page), parts[0]));
+        if (parts.Length == 1)
+        {
+            return Path.Exists(target);
+        }
+
+        return File.Exists(target) && Anchors(File.ReadAllText(target)).Contains(parts[1]);
+    }
+
+    [GeneratedRegex(@"^ *```.*?^ *```", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex CodeBlock();
+
+    [GeneratedRegex(@"`[^`]*`")]
+    private static partial Regex CodeSpan();
+
+    [GeneratedRegex(@"\]\((?!\w+:)([^)\s]+)\)")]
+    private static partial Regex Link();
+
+    [GeneratedRegex(@"^#+ (.+)$", RegexOptions.Multiline)]
+    private static partial Regex Heading();
+
+    [GeneratedRegex(@"[^\w\- ]")]
+    private static partial Regex Punctuation();
+}
