@@ -26,6 +26,9 @@ internal sealed class Application : IDisposable
 
     public Uri Address { get; } = new($"http://127.0.0.1:{Ports.Free()}");
 
+    /// <summary>The variable SETUP, by which an application chooses between its configurations.</summary>
+    public string Setup { get; set; } = "";
+
     public static async Task<Application> PhpRedisAsync(Uri store)
     {
         await ForeignProgram.RequireAsync("php", "--ri", "redis");
@@ -37,6 +40,19 @@ internal sealed class Application : IDisposable
         await ForeignProgram.RequireAsync("php", "--ri", "redis");
         await ForeignProgram.RequireAsync("php", "-r", "require 'Illuminate/autoload.php';");
         return Php(store, "laravel.php");
+    }
+
+    public static async Task<Application> SymfonyAsync(Uri store)
+    {
+        await ForeignProgram.RequireAsync("php", "--ri", "redis");
+        await ForeignProgram.RequireAsync("php", "-r", "require 'Symfony/Bundle/FrameworkBundle/autoload.php';");
+        return Php(store, "symfony.php");
+    }
+
+    public static async Task<Application> RailsAsync(Uri store)
+    {
+        await ForeignProgram.RequireAsync("ruby", "-e", "%w[railties redis webrick].each { |name| gem name }");
+        return new(store, "ruby", address => [Source("rails.rb"), address]);
     }
 
     public static async Task<Application> DjangoAsync(Uri store)
@@ -108,6 +124,7 @@ internal sealed class Application : IDisposable
             _program,
             _arguments,
             ("STORE", _store.Authority),
+            ("SETUP", Setup),
             ("HOME", _folder.Combine($"home-{++_starts}")), // no file of an earlier process can stand in for the store
             ("PHP_CLI_SERVER_WORKERS", "4")
         );
