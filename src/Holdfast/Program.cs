@@ -21,6 +21,7 @@ RootCommand root = new($"Holdfast is a server that keeps web sessions.{Environme
     TokenCommand.Create(terminal),
     SchemaCommand.Create(terminal),
     StatusCommand.Create(terminal),
+    HealthcheckCommand.Create(terminal),
     SessionsCommand.Create(terminal),
     MoveCommand.Create(terminal),
     OkToStopCommand.Create(terminal),

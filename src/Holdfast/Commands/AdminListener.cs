@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Net.Sockets;
 using Holdfast.Configuration;
 using Holdfast.Engines;
@@ -126,11 +127,17 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
         }
 
         var sockets = AdminSocket.Paths(options);
-        var port = changes || options.Admin.ListenPort == 0 ? null : new UriBuilder("http", options.Admin.ListenAddress, options.Admin.ListenPort).Uri;
+        var port = changes || options.Admin.ListenPort == 0 ? null : UrlOf(options.Admin);
         return port is null && sockets.Count == 0
             ? throw new AdminRequestException("listen_port is 0, any free port: set admin.socket, so that commands find the server.")
             : named with { Port = port, Sockets = sockets };
     }
+
+    /// <summary>A server that listens on all addresses is asked on loopback.</summary>
+    private static Uri UrlOf(AdminOptions admin) =>
+        IPAddress.TryParse(admin.ListenAddress, out var address)
+            ? ListenAddress.ToUri(new(address, admin.ListenPort), secure: false)
+            : new UriBuilder("http", admin.ListenAddress, admin.ListenPort).Uri;
 
     /// <summary>Whether the user has named the port. <c>--data</c> overrides the port of a file or a variable, as options do.</summary>
     private static bool NamesPort(ParseResult parsed, LoadedConfiguration configuration, bool hasData)

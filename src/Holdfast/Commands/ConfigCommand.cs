@@ -17,6 +17,11 @@ internal static class ConfigCommand
         HelpName = "FILE",
     };
 
+    private static readonly Option<bool> s_container = new("--container")
+    {
+        Description = "Uses defaults for a container: all addresses, Redis clients on port 6379, and the embedded store in /data.",
+    };
+
     private static readonly Argument<string?> s_fileArgument = new("FILE")
     {
         Description = "The configuration file.",
@@ -42,6 +47,13 @@ internal static class ConfigCommand
         return command;
     }
 
+    /// <summary>Gives a command all options of <c>serve</c>.</summary>
+    public static Command AddServeOptions(Command command)
+    {
+        AddOptions(command, SettingOption.All).Add(s_container);
+        return command;
+    }
+
     /// <summary>The configuration file of a command line; null for the built-in configuration.</summary>
     public static string? FileOf(ParseResult parsed) => parsed.GetValue(s_fileArgument) ?? parsed.GetValue(s_file);
 
@@ -55,7 +67,8 @@ internal static class ConfigCommand
     public static LoadedConfiguration? Load(
         Terminal terminal, ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null)
     {
-        var configuration = ConfigurationLoader.Load(FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? []], needsSecrets);
+        var configuration = ConfigurationLoader.Load(
+            FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? []], needsSecrets, parsed.GetValue(s_container));
         var isValid = configuration.Errors.Count == 0;
         Print(terminal, isValid ? FindWarnings(configuration).Select(warning => $"warning: {warning}") : configuration.Errors);
         return isValid ? configuration : null;
@@ -110,7 +123,7 @@ internal static class ConfigCommand
     private static Command Check(Terminal terminal)
     {
         Command check = new("check", "Lists all errors in the settings and in the files that they name.") { s_fileArgument };
-        AddOptions(check, SettingOption.All);
+        AddServeOptions(check);
         check.SetAction(parsed =>
         {
             if (Load(terminal, parsed, needsSecrets: false) is not { } configuration)
@@ -138,7 +151,7 @@ internal static class ConfigCommand
     private static Command Show(Terminal terminal)
     {
         Command show = new("show", "Shows every setting in force and where it comes from; secrets are masked.") { s_fileArgument };
-        AddOptions(show, SettingOption.All);
+        AddServeOptions(show);
         show.SetAction(parsed =>
         {
             if (Load(terminal, parsed, needsSecrets: false) is not { } configuration)

@@ -17,7 +17,7 @@ internal static class ServeCommand
     {
         Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C). With --port 0, it takes any free port.");
         serve.SetAction((parsed, cancellation) => RunAsync(terminal, parsed, cancellation));
-        return ConfigCommand.AddOptions(serve, SettingOption.All);
+        return ConfigCommand.AddServeOptions(serve);
     }
 
     private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, CancellationToken cancellation)

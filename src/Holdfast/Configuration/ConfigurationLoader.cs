@@ -79,14 +79,18 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
     /// <summary>Loads a file, or the built-in configuration if there is none, with this process's environment.</summary>
     /// <param name="arguments">Settings from the command line, which have priority: the name of the option, the setting's path and the text.</param>
     /// <param name="needsSecrets">False if a secret may be in a credential of systemd that this process cannot see.</param>
+    /// <param name="isContainer">Whether <see cref="ContainerDefaults"/> hold.</param>
     public static LoadedConfiguration Load(
-        string? path, IReadOnlyList<(string Option, string Path, string Text)>? arguments = null, bool needsSecrets = true)
+        string? path,
+        IReadOnlyList<(string Option, string Path, string Text)>? arguments = null,
+        bool needsSecrets = true,
+        bool isContainer = false)
     {
         var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
         return path is null
-            ? Load("built-in", OpenBuiltIn, environment, arguments, needsSecrets)
-            : Load(SettingFormat.Abbreviate(path), () => File.OpenRead(path), environment, arguments, needsSecrets);
+            ? Load("built-in", isContainer ? ContainerDefaults.OpenBuiltIn : OpenBuiltIn, environment, arguments, needsSecrets, isContainer)
+            : Load(SettingFormat.Abbreviate(path), () => File.OpenRead(path), environment, arguments, needsSecrets, isContainer);
 
         static Stream OpenBuiltIn() => typeof(ConfigurationLoader).Assembly.GetManifestResourceStream(QuickstartResource)!;
     }
@@ -98,7 +102,8 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         Func<Stream> open,
         IReadOnlyDictionary<string, string> environment,
         IReadOnlyList<(string Option, string Path, string Text)>? arguments = null,
-        bool needsSecrets = true)
+        bool needsSecrets = true,
+        bool isContainer = false)
     {
         ConfigurationLoader loader = new(file, environment, needsSecrets);
         loader.ApplyFile(open);
@@ -107,6 +112,11 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         {
             SettingSource source = new(option, int.MaxValue, IsExplicit: true);
             loader.TryApply(Settings.ByPath[setting], new SettingEntry(setting, source.Line, EntryKind.Variable, text), source);
+        }
+
+        if (isContainer)
+        {
+            ContainerDefaults.Apply(loader._options, loader._sources);
         }
 
         ConfigurationRules.ApplyDefaults(loader._options, loader._sources);
@@ -204,7 +214,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
     {
         foreach (var (name, text) in environment.OrderBy(variable => variable.Key, StringComparer.Ordinal))
         {
-            if (!SettingSuggestions.IsMeantAsSetting(name))
+            if (!SettingSuggestions.IsMeantAsSetting(name) || ServiceLinks.Contains(name, environment))
             {
                 continue;
             }

@@ -58,8 +58,8 @@ internal sealed class ServiceOptions
     public int ListenPort = 8080;
 
     /// <summary>
-    /// Whether a request is answered 403 if its <c>Host</c> is not loopback. Not a setting: true while the service listens on loopback
-    /// without a configuration file.
+    /// Whether a request is answered 403 if its <c>Host</c> does not name this machine. Not a setting: true while the service listens on
+    /// loopback without a configuration file.
     /// </summary>
     public bool OnlyLoopbackHosts;
 

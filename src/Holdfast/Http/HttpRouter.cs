@@ -127,4 +127,13 @@ internal static class CrossSiteGuard
         return host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
             || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
     }
+
+    /// <summary>
+    /// Also true for the names by which Docker and Podman let a container reach its host. The public DNS has no names below
+    /// <c>.internal</c>, so no site on the internet can have them.
+    /// </summary>
+    public static bool NamesThisMachine(HttpRequest request) =>
+        NamesLoopback(request)
+        || request.Host.Host.Equals("host.docker.internal", StringComparison.OrdinalIgnoreCase)
+        || request.Host.Host.Equals("host.containers.internal", StringComparison.OrdinalIgnoreCase);
 }

@@ -32,7 +32,7 @@ internal sealed class RequestChecks(
 
     /// <summary>True for a request that a web page may have sent. The listener for sessions refuses such requests.</summary>
     public bool IsWebPage(HttpRequest request) =>
-        CrossSiteGuard.HasOrigin(request) || (options.OnlyLoopbackHosts && !CrossSiteGuard.NamesLoopback(request));
+        CrossSiteGuard.HasOrigin(request) || (options.OnlyLoopbackHosts && !CrossSiteGuard.NamesThisMachine(request));
 
     /// <summary>Checks the caller, and then in Kask's order: query, number of segments, empty key, method.</summary>
     /// <param name="life">What the header Holdfast-TTL asks for.</param>

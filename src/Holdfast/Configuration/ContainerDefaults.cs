@@ -1,0 +1,41 @@
+namespace Holdfast.Configuration;
+
+/// <summary>
+/// The defaults of <c>--container</c>. An image cannot set them with options or variables, because those would override the
+/// settings of its user.
+/// </summary>
+internal static class ContainerDefaults
+{
+    private const string AllAddresses = "0.0.0.0";
+
+    private static readonly SettingSource s_source = SettingSource.Default with { Place = "default of --container" };
+
+    /// <summary>Replaces the built-in file, which names loopback.</summary>
+    public static Stream OpenBuiltIn() => new MemoryStream("service_name: holdfast\n"u8.ToArray());
+
+    /// <summary>Sets what has no source yet.</summary>
+    public static void Apply(HoldfastOptions options, Dictionary<string, SettingSource> sources)
+    {
+        if (sources.TryAdd("listen_address", s_source))
+        {
+            options.Service.ListenAddress = AllAddresses;
+        }
+
+        if (sources.TryAdd("storage.embedded.path", s_source))
+        {
+            options.Storage.Embedded.Path = "/data";
+        }
+
+        if (sources.TryAdd("redis.listen_port", s_source))
+        {
+            options.Redis.ListenPort = 6379;
+        }
+
+        // Whoever keeps HTTP on loopback must not find the same sessions open to Redis clients.
+        if (sources.TryAdd("redis.listen_address", SettingSource.Follows("listen_address")))
+        {
+            var address = options.Service.ListenAddress;
+            options.Redis.ListenAddress = address.Length == 0 ? AllAddresses : address;
+        }
+    }
+}
