@@ -1,0 +1,56 @@
+# Two instances of Holdfast on one PostgreSQL. See docs/containers.md.
+#   (umask 077; echo "POSTGRES_PASSWORD=$(openssl rand -hex 24)" > .env)
+#   docker compose up --build --detach
+# No client needs a token: every program on this machine, and every container on this network, can use all sessions.
+
+x-password: &password ${POSTGRES_PASSWORD:?write a line POSTGRES_PASSWORD=... into the file .env}
+
+x-holdfast: &holdfast
+  build:
+    context: .
+    dockerfile: ops/Containerfile
+  environment:
+    HOLDFAST__POSTGRES__URL: postgres://holdfast@postgres/sessions
+    HOLDFAST__POSTGRES__PASSWORD: *password
+    HOLDFAST__ADMIN__LISTEN_ADDRESS: 0.0.0.0
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  restart: unless-stopped
+  # Longer than shutdown.drain and shutdown.timeout together.
+  stop_grace_period: 20s
+  depends_on:
+    postgres:
+      condition: service_healthy
+  networks:
+    default:
+      aliases: [holdfast]
+
+services:
+  # The ports are for HTTP, Redis clients and the status page. The status page answers only to loopback and to the host name.
+  holdfast-1:
+    <<: *holdfast
+    hostname: holdfast-1
+    ports: ["127.0.0.1:8080:8080", "127.0.0.1:6379:6379", "127.0.0.1:8089:8089"]
+
+  holdfast-2:
+    <<: *holdfast
+    hostname: holdfast-2
+    ports: ["127.0.0.1:8081:8080", "127.0.0.1:6380:6379", "127.0.0.1:8090:8089"]
+
+  postgres:
+    image: docker.io/library/postgres:15
+    environment:
+      POSTGRES_USER: holdfast
+      POSTGRES_PASSWORD: *password
+      POSTGRES_DB: sessions
+    volumes: ["postgres:/var/lib/postgresql/data"]
+    restart: unless-stopped
+    healthcheck:
+      # Over TCP, because the server that creates the database listens only on its Unix socket.
+      test: [CMD, pg_isready, --host=127.0.0.1, --username=holdfast, --dbname=sessions]
+      interval: 2s
+      retries: 60
+
+volumes:
+  postgres: {}

@@ -1,0 +1,53 @@
+{{/* Refuses values that would lose or expose sessions. Holdfast checks the settings themselves when it starts. */}}
+{{- define "holdfast.check" -}}
+{{- $engine := .Values.engine -}}
+{{- $given := include "holdfast.flatten" .Values.settings | fromJson -}}
+{{- $settings := include "holdfast.settings" . | fromJson -}}
+
+{{- if not .Values.image -}}
+  {{- fail "image is not set: build ops/Containerfile, push the image to your registry, and name it with its tag." -}}
+{{- end -}}
+
+{{- if and (eq $engine "embedded") (gt (int (include "holdfast.replicas" .)) 1) -}}
+  {{- fail "the embedded store belongs to one pod: set replicas to 1, or engine to postgres or cassandra." -}}
+{{- end -}}
+{{- if and (eq $engine "postgres") (not (or (get $settings "postgres.url") (get $settings "postgres.url_file"))) -}}
+  {{- fail "engine postgres needs a URL: set settings.postgres.url or secrets.postgres.url_file." -}}
+{{- end -}}
+{{- if and (eq $engine "cassandra") (not (get $settings "cassandra.hosts")) -}}
+  {{- fail "engine cassandra needs hosts: set settings.cassandra.hosts." -}}
+{{- end -}}
+{{- range $path, $_ := $settings -}}
+  {{- $section := splitList "." $path | first -}}
+  {{- if and (has $section (list "postgres" "cassandra")) (ne $section $engine) -}}
+    {{- fail (printf "%s has no effect, because engine is %s: set engine to %s, or remove it." $path $engine $section) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- range $path := include "holdfast.fixedSettings" . | fromJson | keys | concat (list "storage.embedded.path") -}}
+  {{- if hasKey $given $path -}}
+    {{- fail (printf "the chart sets %s itself: remove it from settings. The values engine and shutdown can be changed." $path) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- range $path, $value := $given -}}
+  {{- $isUrlWithPassword := and (has $path (list "postgres.url" "move.from")) (regexMatch "(?i)://[^/@]*:[^/@]*@|(password|pwd) *=" $value) -}}
+  {{- if or $isUrlWithPassword (hasSuffix ".password" $path) (eq $path "telemetry.otlp_headers") -}}
+    {{- fail (printf "settings.%s would show a secret in the Deployment: put it into a Secret, and set secrets.%s_file." $path $path) -}}
+  {{- end -}}
+{{- end -}}
+{{- range $name, $source := include "holdfast.files" . | fromJson -}}
+  {{- if not (regexMatch "^[a-z0-9.-]+/[A-Za-z0-9._-]+$" $source) -}}
+    {{- fail (printf "%s must name a key of a Secret, as SECRET/KEY." $name) -}}
+  {{- end -}}
+{{- end -}}
+{{- range $path, $_ := include "holdfast.flatten" .Values.secrets | fromJson -}}
+  {{- if not (regexMatch `(_file|\.(file|cert|key|ca|client_ca))$` $path) -}}
+    {{- fail (printf "secrets.%s is no setting that names a file: use one such as postgres.password_file." $path) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- if and (include "holdfast.isOpen" .) (not .Values.openToEveryPod) -}}
+  {{- fail "every pod of the cluster could read, change and delete all sessions: set secrets.access.file or secrets.tls.client_ca, or accept that with openToEveryPod=true." -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,77 @@
+{{- define "holdfast.name" -}}
+{{- $name := contains "holdfast" .Release.Name | ternary .Release.Name (printf "%s-holdfast" .Release.Name) -}}
+{{- $name | trunc 63 | trimSuffix "-" -}}
+{{- end -}}
+
+{{- define "holdfast.selector" -}}
+app.kubernetes.io/name: holdfast
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "holdfast.metadata" -}}
+name: {{ include "holdfast.name" . }}
+namespace: {{ .Release.Namespace | quote }}
+labels:
+  {{- include "holdfast.selector" . | nindent 2 }}
+  app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end -}}
+
+{{- define "holdfast.replicas" -}}
+{{- if kindIs "invalid" .Values.replicas -}}
+{{- eq .Values.engine "embedded" | ternary 1 2 -}}
+{{- else -}}
+{{- int .Values.replicas -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A nested map as JSON with dotted keys and text values. Keys without a value are left out. */}}
+{{- define "holdfast.flatten" -}}
+{{- $flat := dict -}}
+{{- range $key, $value := . -}}
+  {{- if kindIs "map" $value -}}
+    {{- range $inner, $text := include "holdfast.flatten" $value | fromJson -}}
+      {{- $_ := set $flat (printf "%s.%s" $key $inner) $text -}}
+    {{- end -}}
+  {{- else if kindIs "slice" $value -}}
+    {{- $_ := set $flat $key (join "," $value) -}}
+  {{- else if kindIs "string" $value -}}
+    {{- $_ := set $flat $key $value -}}
+  {{- else if not (kindIs "invalid" $value) -}}
+    {{- /* toString would write 1048576 as 1.048576e+06. */ -}}
+    {{- $_ := set $flat $key (toJson $value) -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $flat -}}
+{{- end -}}
+
+{{/* The settings on which the other parts of the chart rely, as JSON. */}}
+{{- define "holdfast.fixedSettings" -}}
+{{- dict
+  "storage.engine" .Values.engine
+  "listen_port" "8080"
+  "redis.listen_port" "6379"
+  "admin.listen_port" "8089"
+  "shutdown.drain" (printf "%ds" (int .Values.shutdown.drainSeconds))
+  "shutdown.timeout" (printf "%ds" (int .Values.shutdown.timeoutSeconds))
+  | toJson -}}
+{{- end -}}
+
+{{/* All settings of the pod, as JSON. The probes and Prometheus need the admin port on the address of the pod. */}}
+{{- define "holdfast.settings" -}}
+{{- $settings := include "holdfast.flatten" .Values.settings | fromJson -}}
+{{- range $path, $_ := include "holdfast.flatten" .Values.secrets | fromJson -}}
+  {{- $_ := set $settings $path (printf "/etc/holdfast/%s" $path) -}}
+{{- end -}}
+{{- merge $settings (include "holdfast.fixedSettings" . | fromJson) (dict "admin.listen_address" "0.0.0.0") | toJson -}}
+{{- end -}}
+
+{{/* The files in /etc/holdfast, each with its SECRET/KEY, as JSON. */}}
+{{- define "holdfast.files" -}}
+{{- merge (include "holdfast.flatten" .Values.secrets | fromJson) (include "holdfast.flatten" .Values.files | fromJson) | toJson -}}
+{{- end -}}
+
+{{/* Not empty if clients need neither a token nor a certificate. */}}
+{{- define "holdfast.isOpen" -}}
+{{- $settings := include "holdfast.settings" . | fromJson -}}
+{{- if not (or (get $settings "access.file") (get $settings "tls.client_ca")) -}}open{{- end -}}
+{{- end -}}

@@ -1,0 +1,16 @@
+{{- if eq .Values.engine "embedded" -}}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  {{- include "holdfast.metadata" . | nindent 2 }}
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  accessModes: [ReadWriteOnce]
+  {{- with .Values.volume.storageClass }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+  resources:
+    requests:
+      storage: {{ .Values.volume.size | quote }}
+{{- end }}

@@ -1,0 +1,68 @@
+# docs/containers.md has an example for each engine.
+
+# Required: the image that you built from ops/Containerfile, with its tag.
+image: ""
+imagePullSecrets: []
+
+# embedded: one pod with a volume. postgres or cassandra: any number of pods.
+engine: embedded
+# Without a value: 1 on the embedded store, otherwise 2.
+replicas:
+
+# Any setting of docs/configuration.md, nested as in a configuration file. Each becomes an environment variable.
+settings: {}
+
+# Settings that name a file, nested in the same way. Each value is SECRET/KEY: a key of an existing Secret.
+#   access: {file: holdfast/access}
+#   postgres: {password_file: database/password}
+#   tls: {cert: holdfast-tls/tls.crt, key: holdfast-tls/tls.key}
+secrets: {}
+
+# Further files from Secrets, as NAME: SECRET/KEY. They appear as /etc/holdfast/NAME, for example for sslrootcert in postgres.url.
+files: {}
+
+# WARNING: without secrets.access.file or secrets.tls.client_ca, EVERY POD OF THE CLUSTER CAN READ, CHANGE AND DELETE ALL SESSIONS.
+# The chart refuses that unless this is true.
+openToEveryPod: false
+
+# For the embedded store and its backups. 'helm uninstall' keeps the volume.
+volume:
+  size: 10Gi
+  storageClass: ""
+
+# They set shutdown.drain and shutdown.timeout. The grace period of a pod is five seconds longer than both together.
+shutdown:
+  drainSeconds: 5
+  timeoutSeconds: 10
+
+# A PodMonitor and a PrometheusRule, which need the Prometheus Operator.
+monitoring:
+  enabled: false
+  # The labels by which your Prometheus selects both.
+  labels: {}
+  # Alerts add up the instances of one job, so a second release needs another name.
+  job: holdfast
+  # Alerts link to these.
+  docsUrl: https://holdfast.example/docs
+  grafanaUrl: https://grafana.example
+
+resources:
+  requests:
+    cpu: 100m
+    memory: 512Mi
+
+# On a cluster that assigns users, such as OpenShift, set the three numbers to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1654
+  runAsGroup: 1654
+  fsGroup: 1654
+  # Otherwise each start would open the files of the store to the group again.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+podLabels: {}
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
