@@ -16,6 +16,7 @@ public sealed class LayoutTests
         ["Holdfast.Postgres"] = ["Holdfast.Sessions", "Holdfast.Sealing"],
         ["Holdfast.Cql"] = ["Holdfast.Systems"],
         ["Holdfast.Cassandra"] = ["Holdfast.Sessions", "Holdfast.Cql"],
+        ["Holdfast.Aspire"] = [],
         ["Holdfast"] = ["Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql", "Holdfast.Cassandra"],
     };
 
