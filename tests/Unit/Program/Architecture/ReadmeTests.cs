@@ -6,6 +6,9 @@ namespace Holdfast.Tests.Architecture;
 /// <summary>README quotes the applications in examples/, which other tests run.</summary>
 public sealed partial class ReadmeTests
 {
+    /// <summary>The folders of examples/ that show no framework, and so need no block.</summary>
+    private static readonly string[] s_notFrameworks = ["aspire", "testing"];
+
     /// <summary>A block names its file in a comment on its first line: <c>// examples/express/app.js</c>.</summary>
     [Fact]
     public void Each_block_under_Your_framework_is_part_of_the_file_that_it_names()
@@ -23,10 +26,15 @@ public sealed partial class ReadmeTests
         if (section.Length > 0)
         {
             Assert.All(
-                Directory.GetDirectories(RepositoryRoot.Combine("examples")).Select(Path.GetFileName),
+                Directory.GetDirectories(RepositoryRoot.Combine("examples")).Select(Path.GetFileName).Except(s_notFrameworks),
                 framework => Assert.Contains(files, file => file.StartsWith($"examples/{framework}/", StringComparison.Ordinal)));
         }
     }
+
+    [Fact]
+    public void Each_other_example_is_linked_from_the_page_of_the_examples() => Assert.All(
+        s_notFrameworks,
+        folder => Assert.Matches($@"\]\({folder}[/)]", SourceTree.Read("examples/README.md")));
 
     [GeneratedRegex(@"^## Your framework\n.*?(?=^## |\z)", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Section();

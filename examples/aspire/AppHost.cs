@@ -1,0 +1,9 @@
+using Holdfast.Aspire;
+
+var builder = DistributedApplication.CreateBuilder(args);
+
+// Sessions in Holdfast
+var sessions = builder.AddHoldfast("sessions");
+builder.AddProject<Projects.aspnetcore>("web").WithHttpEndpoint(port: 5080).WithReference(sessions).WaitFor(sessions);
+
+builder.Build().Run();
