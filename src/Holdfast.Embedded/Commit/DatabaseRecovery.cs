@@ -304,9 +304,9 @@ internal sealed class LogCopies(string folder)
         {
             // RocksDB may have the log open for writing, and Windows then refuses a reader that does not allow this.
             using FileStream file = new(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            byte[] bytes = new byte[file.Length];
-            file.ReadExactly(bytes);
-            return bytes;
+            using MemoryStream bytes = new((int)file.Length);
+            file.CopyTo(bytes);
+            return bytes.Length == bytes.Capacity ? bytes.GetBuffer() : bytes.ToArray();
         }
         catch (IOException)
         {
