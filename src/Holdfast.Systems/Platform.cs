@@ -96,6 +96,10 @@ internal abstract class Platform
 
     public abstract ValueTask<Stream> ConnectSocketAsync(string path, CancellationToken cancellationToken);
 
+    /// <summary>Ends a TCP connection after so many unanswered keep-alive probes, if the system can.</summary>
+    public virtual void LimitKeepAliveProbes(Socket socket, int count) =>
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, count);
+
     /// <summary>Ends a TCP connection whose sent bytes stay unacknowledged for so long, if the system can.</summary>
     public virtual void LimitUnacknowledgedTime(Socket socket, TimeSpan limit) { }
 

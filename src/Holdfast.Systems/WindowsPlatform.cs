@@ -188,6 +188,9 @@ internal sealed class WindowsPlatform : Platform
         return pipe;
     }
 
+    /// <summary>Keeps the default, because Wine and older versions of Windows refuse the option.</summary>
+    public override void LimitKeepAliveProbes(Socket socket, int count) { }
+
     /// <summary>The TLS of Windows cannot use a key that is only in memory. A key from PKCS #12 is in the user's key store.</summary>
     public override X509Certificate2 ReadCertificate(string path, string? keyPath)
     {

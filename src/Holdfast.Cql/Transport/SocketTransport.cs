@@ -128,7 +128,7 @@ internal sealed class SocketConnection(IPEndPoint endpoint, ITransportHandler ha
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 15);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 5);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
+        Platform.Current.LimitKeepAliveProbes(socket, 3);
         Platform.Current.LimitUnacknowledgedTime(socket, UnacknowledgedLimit);
         return socket;
     }

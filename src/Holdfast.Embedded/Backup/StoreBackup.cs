@@ -38,7 +38,7 @@ public static class StoreBackup
         }
 
         RemoveLeftovers(storeFolder);
-        string staging = Path.Combine(storeFolder, StagingName);
+        string staging = FreeStagingPath(storeFolder);
         try
         {
             Link(current, storeFolder, staging);
@@ -102,14 +102,22 @@ public static class StoreBackup
     /// </summary>
     internal static void RemoveLeftovers(string storeFolder)
     {
-        foreach (string name in new[] { StagingName, StagingName + ".tmp" })
+        foreach (string folder in Directory.GetDirectories(storeFolder, StagingName + "*"))
         {
-            string folder = Path.Combine(storeFolder, name);
-            if (Directory.Exists(folder))
-            {
-                Directory.Delete(folder, recursive: true);
-            }
+            Directory.Delete(folder, recursive: true);
         }
+    }
+
+    /// <summary>On Windows, a deleted link can keep its name for as long as RocksDB has the file open.</summary>
+    private static string FreeStagingPath(string storeFolder)
+    {
+        string path = Path.Combine(storeFolder, StagingName);
+        for (int number = 2; Path.Exists(path); number++)
+        {
+            path = Path.Combine(storeFolder, $"{StagingName}-{number}");
+        }
+
+        return path;
     }
 
     private static void Link(CurrentDatabase current, string storeFolder, string staging)

@@ -352,7 +352,8 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         FileStream? held = null;
         try
         {
-            held = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            held = Platform.Current.OpenPrivateFile(
+                file, new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.None });
             check(path);
             return new DataDirectory(path, held, time, logger);
         }
