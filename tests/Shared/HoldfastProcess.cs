@@ -49,9 +49,14 @@ internal sealed class HoldfastProcess : IAsyncDisposable
 
     /// <summary>Starts it through a program that changes what it may do, such as setpriv.</summary>
     public static HoldfastProcess StartThrough(
-        string[] runner, string folder, string[] arguments, params (string Name, string Value)[] environment)
+        string[] runner, string folder, string[] arguments, params (string Name, string Value)[] environment) =>
+        StartLine(
+            [.. runner, Path.Combine(AppContext.BaseDirectory, "holdfast"), .. arguments], folder,
+            [("HOLDFAST__ADMIN__SOCKET", "admin.sock"), .. environment]); // commands in the same folder find the server
+
+    /// <summary>Starts any build of it by a whole command line.</summary>
+    public static HoldfastProcess StartLine(string[] line, string folder, params (string Name, string Value)[] environment)
     {
-        string[] line = [.. runner, Path.Combine(AppContext.BaseDirectory, "holdfast"), .. arguments];
         ProcessStartInfo start = new(line[0], line[1..])
         {
             WorkingDirectory = folder,
@@ -64,7 +69,6 @@ internal sealed class HoldfastProcess : IAsyncDisposable
             start.Environment.Remove(name);
         }
 
-        start.Environment["HOLDFAST__ADMIN__SOCKET"] = "admin.sock"; // commands in the same folder find the server
         foreach (var (name, value) in environment)
         {
             start.Environment[name] = value;

@@ -62,19 +62,23 @@ public sealed partial class FirstStepsTests : IDisposable
 
     /// <summary>The first screen of README.md: store a value, kill the server, start it again, read the value.</summary>
     [Fact]
-    public async Task The_first_screen_of_the_readme_keeps_its_promise()
+    public Task The_first_screen_of_the_readme_keeps_its_promise() =>
+        FollowReadmeAsync(() => Testing.HoldfastProcess.Start(_folder.FullName, s_serve, ("HOLDFAST__ADMIN__LISTEN_PORT", "0")));
+
+    /// <param name="serve">Starts the server, each time in the same folder.</param>
+    internal static async Task FollowReadmeAsync(Func<Testing.HoldfastProcess> serve)
     {
         ForeignProgram.Require(File.Exists("/usr/bin/curl"), "needs curl");
         string readme = await File.ReadAllTextAsync(RepositoryRoot.Combine("README.md"));
         string[] curls = [.. Curl().Matches(readme[..readme.IndexOf("\n## ", StringComparison.Ordinal)]).Select(match => match.Value)];
         Assert.Equal(2, curls.Length);
 
-        await using (var first = Testing.HoldfastProcess.Start(_folder.FullName, s_serve, ("HOLDFAST__ADMIN__LISTEN_PORT", "0")))
+        await using (var first = serve())
         {
             Assert.Equal("", await RunAsync(curls[0], first));
         } // kills the server
 
-        await using var second = Testing.HoldfastProcess.Start(_folder.FullName, s_serve, ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));
+        await using var second = serve();
         Assert.Equal(curls[1].Split('#')[1].Trim(), await RunAsync(curls[1], second));
     }
 
