@@ -21,6 +21,7 @@ public sealed partial class PlatformTests : IDisposable
         var knowing = SourceTree
             .Files("src", "*.cs")
             .Where(file => !file.StartsWith("src/Holdfast.Systems/", StringComparison.Ordinal))
+            .Where(file => !file.StartsWith("src/Holdfast.Aspire/", StringComparison.Ordinal)) // runs in the user's program
             .Where(file => SystemDependence().IsMatch(SourceTree.Read(file)));
 
         // The seam does not know Kestrel, which listens either on a socket or on a pipe.
