@@ -33,16 +33,11 @@ internal sealed class GoPeer : IDisposable
         """));
 
     /// <param name="cassandra">The section <c>cassandra</c> of its configuration.</param>
-    public static async Task<GoPeer> StartAsync(string cassandra)
+    /// <param name="program">Kask itself; null for the peer.</param>
+    public static async Task<GoPeer> StartAsync(string cassandra, string? program = null)
     {
         string folder = Directory.CreateTempSubdirectory("holdfast-peer-").FullName;
-        string program = Path.Combine(folder, "gocql-http");
-        string cache = Environment.GetEnvironmentVariable("GOCACHE") ?? Path.Combine(Path.GetTempPath(), "holdfast-go-cache");
-        using CancellationTokenSource patience = Eventually.CancelAtLimit();
-        var build = await ForeignProgram.RunAsync(
-            RepositoryRoot.Combine("bench", "peers", "gocql-http"), "/usr/bin/go", ["build", "-o", program, "."], patience.Token,
-            ("GO111MODULE", "off"), ("GOPATH", "/usr/share/gocode"), ("GOFLAGS", ""), ("GOCACHE", cache));
-        Assert.True(build is { Succeeded: true }, build?.Printed);
+        program ??= await BuildAsync(folder);
         int port = Ports.Free();
         string config = Path.Combine(folder, "kask.yaml");
         await File.WriteAllTextAsync(config, string.Create(CultureInfo.InvariantCulture, $"""
@@ -63,6 +58,18 @@ internal sealed class GoPeer : IDisposable
     {
         _process.Dispose();
         Directory.Delete(_folder, recursive: true);
+    }
+
+    private static async Task<string> BuildAsync(string folder)
+    {
+        string program = Path.Combine(folder, "gocql-http");
+        string cache = Environment.GetEnvironmentVariable("GOCACHE") ?? Path.Combine(Path.GetTempPath(), "holdfast-go-cache");
+        using CancellationTokenSource patience = Eventually.CancelAtLimit();
+        var build = await ForeignProgram.RunAsync(
+            RepositoryRoot.Combine("bench", "peers", "gocql-http"), "/usr/bin/go", ["build", "-o", program, "."], patience.Token,
+            ("GO111MODULE", "off"), ("GOPATH", "/usr/share/gocode"), ("GOFLAGS", ""), ("GOCACHE", cache));
+        Assert.True(build is { Succeeded: true }, build?.Printed);
+        return program;
     }
 
     private static async Task<bool> IsServingAsync(HttpClient http, Uri sessions)

@@ -10,7 +10,7 @@ internal sealed class RealSite(RunOptions options, RealCluster cluster, RunRepor
 
     private readonly List<HoldfastProcess> _instances = [];
     private readonly List<ILoad> _loads = [];
-    private readonly SessionLoad _goLoad = new("the Go service", "go-", []);
+    private readonly SessionLoad _goLoad = new(options.Kask is null ? "the Go service" : "Kask", "go-", []);
     private GoPeer? _go;
 
     public async Task StartAsync()
@@ -112,7 +112,7 @@ internal sealed class RealSite(RunOptions options, RealCluster cluster, RunRepor
     {
         _go?.Dispose();
         _go = null;
-        _go = await GoPeer.StartAsync(cluster.Settings);
+        _go = await GoPeer.StartAsync(cluster.Settings, options.Kask);
         _goLoad.Visitors.Instances = [_go.Sessions];
     }
 

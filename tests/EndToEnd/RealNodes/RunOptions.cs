@@ -14,6 +14,9 @@ internal sealed record RunOptions(string Home, string Work)
 
     public bool HasAtomicKeys { get; init; }
 
+    /// <summary>A build of Kask, which takes the place of the Go service; null for none.</summary>
+    public string? Kask { get; init; }
+
     /// <summary>The names of scenes, and <c>contract</c>.</summary>
     public IReadOnlyList<string> Steps { get; init; } = [];
 
@@ -31,6 +34,7 @@ internal sealed record RunOptions(string Home, string Work)
             IsSecure = Read("SECURE") == "yes",
             HasPlainKeys = Read("KEYS") != "atomic",
             HasAtomicKeys = Read("KEYS") != "plain",
+            Kask = Read("KASK") is { Length: > 0 } program ? program : null,
             Steps = Read("SCENES").Split(','),
         };
     }
