@@ -79,7 +79,7 @@ public sealed partial class FirstStepsTests : IDisposable
         } // kills the server
 
         await using var second = serve();
-        Assert.Equal(curls[1].Split('#')[1].Trim(), await RunAsync(curls[1], second));
+        Assert.Equal(curls[0].Split("--data-binary ")[1].Split(' ')[0], await RunAsync(curls[1], second));
     }
 
     private static async Task<string> RunAsync(string command, Testing.HoldfastProcess server)
