@@ -95,7 +95,9 @@ internal static partial class SessionsEndpoints
     {
         if (request.Database > 0)
         {
-            return AdminError.BadRequest("This storage has only database 0. No session was ended.");
+            return AdminError.BadRequest(
+                "This storage cannot end a single database with this command. For 1 to 15, send FLUSHDB there. No session was ended."
+            );
         }
 
         if (service.Store.GetFeature<ITruncation>() is not { } truncation)

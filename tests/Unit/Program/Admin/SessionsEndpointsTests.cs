@@ -13,7 +13,7 @@ public sealed class SessionsEndpointsTests
     [Theory]
     [InlineData(false, -1, 400, "from 0 to 15")]
     [InlineData(false, 16, 400, "from 0 to 15")]
-    [InlineData(true, 1, 400, "only database 0")]
+    [InlineData(true, 1, 400, "send FLUSHDB")]
     [InlineData(true, null, 409, "cannot end all sessions now")]
     public async Task What_cannot_be_ended_is_refused(bool isPlain, int? database, int status, string reason)
     {
