@@ -11,6 +11,7 @@ namespace Holdfast.Systems;
 internal sealed partial class LinuxPlatform : UnixPlatform
 {
     private const int WouldBlock = 11; // EWOULDBLOCK
+    private const int CannotSync = 22; // EINVAL, as from a pipe
     private const int NoSpace = 28; // ENOSPC
     private const int QuotaExceeded = 122; // EDQUOT
 
@@ -44,6 +45,16 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
         {
             return Guid.Empty;
+        }
+    }
+
+    /// <summary>.NET 10 does not report a failed fsync.</summary>
+    public override void SyncFile(FileStream file)
+    {
+        file.Flush();
+        if (Sync(file.SafeFileHandle) != 0 && Marshal.GetLastPInvokeError() is var error and not CannotSync)
+        {
+            throw new IOException($"{file.Name}: fsync failed: {Marshal.GetPInvokeErrorMessage(error)}.", error);
         }
     }
 

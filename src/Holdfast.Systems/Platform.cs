@@ -58,6 +58,9 @@ internal abstract class Platform
     /// <summary>Renames a file in one step, and replaces the target. Sync the folder afterwards.</summary>
     public virtual void Rename(string from, string to) => File.Move(from, to, overwrite: true);
 
+    /// <summary>Puts all that was written to a file on the disk.</summary>
+    public virtual void SyncFile(FileStream file) => file.Flush(flushToDisk: true);
+
     /// <summary>Syncs the list of names in a folder to disk.</summary>
     public abstract void SyncFolder(string path);
 

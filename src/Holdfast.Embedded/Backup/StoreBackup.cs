@@ -283,7 +283,7 @@ internal static class VerifiedCopy
                 copied(read);
             }
 
-            target.Flush(flushToDisk: true);
+            Platform.Current.SyncFile(target);
             return (target.Length, Convert.ToHexStringLower(hash.GetHashAndReset()));
         }
         catch

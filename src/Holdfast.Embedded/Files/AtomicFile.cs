@@ -15,7 +15,7 @@ internal static class AtomicFile
             using (FileStream stream = CreatePrivate(temporary))
             {
                 stream.Write(content);
-                stream.Flush(flushToDisk: true);
+                Platform.Current.SyncFile(stream);
             }
 
             Platform.Current.Rename(temporary, path);

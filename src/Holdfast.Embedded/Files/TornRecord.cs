@@ -1,3 +1,4 @@
+using Holdfast.Systems;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded.Files;
@@ -14,7 +15,7 @@ internal sealed record TornRecord(string Path, long At)
         using FileStream log = new(Path, FileMode.Open, FileAccess.Write);
         long bytes = log.Length - At;
         log.SetLength(At);
-        log.Flush(flushToDisk: true);
+        Platform.Current.SyncFile(log);
         Log.TornRecordDropped(logger, Path, bytes, At);
     }
 }

@@ -47,7 +47,7 @@ internal static class AccessFile
             }
 
             stream.Write(file.Encoding.GetBytes(added));
-            stream.Flush(flushToDisk: true);
+            Platform.Current.SyncFile(stream);
             return [];
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Systems;
 using Holdfast.Tests.Architecture;
+using Microsoft.Win32.SafeHandles;
 using Xunit;
 
 namespace Holdfast.Tests.Systems;
@@ -14,6 +15,18 @@ public sealed partial class PlatformTests : IDisposable
     public static TheoryData<bool> LinuxAndMac => [false, true];
 
     public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void A_failed_fsync_is_an_error()
+    {
+        const int NoDescriptor = int.MaxValue;
+        using FileStream good = File.Create(_folder.Combine("file"));
+        using SafeFileHandle handle = new(NoDescriptor, ownsHandle: false);
+        using FileStream bad = new(handle, FileAccess.Write, bufferSize: 0);
+
+        Platform.Current.SyncFile(good);
+        Assert.Contains("fsync failed", Assert.Throws<IOException>(() => Platform.Current.SyncFile(bad)).Message);
+    }
 
     [Fact]
     public void Only_the_seam_knows_the_system()
