@@ -8,14 +8,13 @@ builder.Services.AddSession();
 
 var app = builder.Build();
 app.UseSession();
-
-// The application
 app.Use(async (context, next) =>
 {
     await context.Session.LoadAsync(); // fails if the store does not answer; otherwise the user would seem to be logged out
     await next();
 });
 
+// The application
 app.MapGet("/", (HttpContext context) => Results.Content(
     context.Session.GetString("user") is { } user
         ? $"""
