@@ -71,6 +71,8 @@ public sealed class OtlpTests
         Assert.Contains(tries, span => span.Attributes["holdfast.attempt"] == "1");
         Assert.Distinct(tries.Select(span => span.Attributes["holdfast.attempt"]));
         Assert.Contains(tries, other => other.Attributes["server.address"] != failed.Attributes["server.address"]);
+        int refused = attempts.Count(span => span.Attributes.GetValueOrDefault("error.type") == "overloaded");
+        Assert.InRange(FailedAttempts(server).Count(), refused, int.MaxValue);
         Assert.All(FailedAttempts(server), line => Assert.Contains($"\"request_id\":\"{RequestId}\",\"trace_id\":\"{Trace}\"", line, StringComparison.Ordinal));
 
         Assert.Superset(
@@ -105,8 +107,10 @@ public sealed class OtlpTests
         data.Delete(recursive: true);
     }
 
+    /// <summary>Those of users. The instance also reads the patterns of atomic keys, which is nobody's request.</summary>
     private static IEnumerable<string> FailedAttempts(HoldfastProcess server) =>
-        server.Output.Split('\n').Where(line => line.Contains("failed an attempt at", StringComparison.Ordinal));
+        server.Output.Split('\n').Where(line =>
+            line.Contains("failed an attempt at", StringComparison.Ordinal) && line.Contains("_id\":", StringComparison.Ordinal));
 
     private static void NothingHolds(string marker, OtlpCollector collector, HoldfastProcess server)
     {
