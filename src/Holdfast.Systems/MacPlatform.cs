@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Systems;
 
-/// <summary>macOS, for development. No test runs on it, so this class leaves what it can to .NET.</summary>
+/// <summary>macOS, for development. No test runs on macOS, so this class prefers .NET's methods to system calls.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed partial class MacPlatform : UnixPlatform
 {

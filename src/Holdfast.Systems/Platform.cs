@@ -46,7 +46,7 @@ internal abstract class Platform
     public abstract void CreatePrivateFolder(string path);
 
     /// <summary>Removes the rights of other accounts from a file or folder.</summary>
-    /// <returns>True if it had such rights and they were removed.</returns>
+    /// <returns>True if other accounts had rights before the call, and have none now.</returns>
     public abstract bool Restrict(string path);
 
     /// <summary>Whether every account can read one of these files of the folder.</summary>

@@ -133,7 +133,7 @@ internal abstract partial class UnixPlatform : Platform
 
     private static bool Allows(string path, UnixFileMode rights) => (File.GetUnixFileMode(path) & rights) != 0;
 
-    // Add no third argument: it is variadic, and Apple's arm64 expects those on the stack, where .NET does not put them.
+    // Do not add the argument 'mode'. On Apple's arm64, open reads variadic arguments from the stack, but .NET uses registers.
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
     private static partial int Open(string path, int flags);
 

@@ -47,7 +47,7 @@ internal sealed class HoldfastProcess : IAsyncDisposable
     public static HoldfastProcess Start(string folder, string[] arguments, params (string Name, string Value)[] environment) =>
         StartThrough([], folder, arguments, environment);
 
-    /// <summary>Starts it through a program that changes what it may do, such as setpriv.</summary>
+    /// <summary>Starts Holdfast through another program, such as setpriv or Wine.</summary>
     public static HoldfastProcess StartThrough(
         string[] runner, string folder, string[] arguments, params (string Name, string Value)[] environment) =>
         StartLine(

@@ -1,8 +1,8 @@
 namespace Holdfast.Configuration;
 
 /// <summary>
-/// The defaults of <c>--container</c>. An image cannot set them with options or variables, because those would override the
-/// settings of its user.
+/// The defaults of <c>--container</c>. Options or variables in the image would override the user's configuration file.
+/// These defaults apply only to settings that the user has not given.
 /// </summary>
 internal static class ContainerDefaults
 {

@@ -4,7 +4,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Acceptance.Containers;
 
-/// <summary>What the Helm chart renders, and what it refuses.</summary>
+/// <summary>The Helm chart renders valid manifests, and refuses wrong values.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class ChartTests
 {

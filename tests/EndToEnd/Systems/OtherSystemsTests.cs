@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Systems;
 
-/// <summary>What docs/systems.md says was run: the build for Windows under Wine, and the one for macOS not at all.</summary>
+/// <summary>Builds Holdfast for Windows and macOS, and runs the Windows build under Wine (docs/systems.md).</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class OtherSystemsTests(Wine wine) : IClassFixture<Wine>, IDisposable
 {
