@@ -39,7 +39,17 @@ public sealed class ReleasedSurfaceTests : IDisposable
     [Fact]
     public void Every_public_member_is_kept()
     {
-        string[] assemblies = ["holdfast", "Holdfast.Sessions", "Holdfast.Embedded", "Holdfast.Cql", "Holdfast.Cassandra"];
+        string[] assemblies =
+        [
+            "holdfast",
+            "Holdfast.Sessions",
+            "Holdfast.Systems",
+            "Holdfast.Sealing",
+            "Holdfast.Embedded",
+            "Holdfast.Postgres",
+            "Holdfast.Cql",
+            "Holdfast.Cassandra",
+        ];
 
         ReleasedList.AssertKept("members.txt", assemblies.Select(Assembly.Load).SelectMany(PublicMembers.Of));
     }
@@ -107,8 +117,11 @@ public sealed class ReleasedSurfaceTests : IDisposable
     [Fact]
     public async Task Every_Redis_command_and_its_options_are_kept()
     {
-        string access = _folder.Write("access", AccessList.Format("user", "token"u8.ToArray(), "read,write,delete", []));
-        await using HoldfastProcess server = await StartAsync(("HOLDFAST__ACCESS__FILE", access));
+        const string Rights = "read,write,delete,list,flush";
+        await using HoldfastProcess server = await StartAsync(
+            ("HOLDFAST__ACCESS__FILE", _folder.Write("access", AccessList.Format("user", "token"u8.ToArray(), Rights, []))),
+            ("HOLDFAST__LISTING__KEY_FILE", _folder.Write("listing.key", new string('k', 32)))
+        );
         await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
         List<string> gone = [];
         foreach (string line in ReleasedList.Read("redis.txt"))
