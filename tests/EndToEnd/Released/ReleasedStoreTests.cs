@@ -150,27 +150,7 @@ public sealed class ReleasedStoreTests : IDisposable
 
     private static long NumberIn(string text) => long.Parse(Regex.Match(text, @"-?\d+").Value, CultureInfo.InvariantCulture);
 
-    private async Task InstallAsync(string store)
-    {
-        string source = RepositoryRoot.Combine("tests", "EndToEnd", "Released", "Stores", store);
-        if (File.Exists(Path.Combine(source, "BACKUP")))
-        {
-            var restore = await Testing.HoldfastProcess.RunAsync(
-                _folder.Path,
-                ["restore", source],
-                ("HOLDFAST__STORAGE__EMBEDDED__PATH", Data)
-            );
-            Assert.True(restore.ExitCode == 0, restore.Error);
-            return;
-        }
-
-        foreach (string file in Directory.GetFiles(source, "*", SearchOption.AllDirectories))
-        {
-            string copy = Path.Combine(Data, Path.GetRelativePath(source, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
-    }
+    private Task InstallAsync(string store) => StoreFiles.InstallAsync(store, Data);
 
     /// <summary>One entry was written with a life of one day, so it needs the clock of that day.</summary>
     private async Task AssertLifeIsKeptAsync()
