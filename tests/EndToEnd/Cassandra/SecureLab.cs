@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Holdfast.Cql;
 using Holdfast.Cql.Transport;
 using Holdfast.Lab.Cluster;
@@ -32,7 +30,7 @@ public sealed class SecureLab : IAsyncLifetime
         {
             Datacenters = [new("eqiad", 3), new("codfw", 3)],
             BaseAddress = baseAddress,
-            Port = FreePort(baseAddress),
+            Port = Ports.Free(baseAddress),
             Credentials = new Credentials("holdfast", Password),
         });
         _cluster.StartWarm();
@@ -73,12 +71,5 @@ public sealed class SecureLab : IAsyncLifetime
         await _transport.DisposeAsync();
         await _driver.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
-    }
-
-    private static int FreePort(string address)
-    {
-        using TcpListener listener = new(IPAddress.Parse(address), 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

@@ -18,7 +18,7 @@ public sealed class MediaWikiTests(ITestOutputHelper output)
         await Wiki.SkipUnlessInstalledAsync();
         using TemporaryFolder folder = new();
         string data = folder.Combine("data");
-        await using HoldfastProcess first = await HoldfastProcess.StartAsync(data);
+        await using HoldfastProcess first = await HoldfastProcess.StartAsync(data, port: Ports.Free());
         using Wiki wiki = await Wiki.StartAsync(first.Sessions, _accounts);
         using Editors editors = await Editors.LogInAsync(wiki, _accounts);
         RequestCounts before = await RequestCounts.ReadAsync(first.Root);

@@ -18,7 +18,7 @@ internal sealed class RealPostgres : IAsyncDisposable
     public static string Programs { get; } =
         Path.Combine((Directory.Exists(Versions) ? Directory.GetDirectories(Versions).Max() : null) ?? Versions, "bin");
 
-    public int Port { get; private set; }
+    public int Port { get; } = Ports.Free();
 
     public string Address => $"127.0.0.1:{Port}";
 
@@ -58,7 +58,7 @@ internal sealed class RealPostgres : IAsyncDisposable
             wal_retrieve_retry_interval = 100ms
             """
         );
-        await primary.StartOnFreePortAsync();
+        await primary.StartAsync();
         await CreateUserAsync(primary.Port);
         return primary;
     }
@@ -110,7 +110,7 @@ internal sealed class RealPostgres : IAsyncDisposable
     {
         RealPostgres standby = new();
         await standby.RunAsync("pg_basebackup", "-D", standby.Data, "-d", ConnectionFor(name), "-R", "-N", "-c", "fast");
-        await standby.StartOnFreePortAsync();
+        await standby.StartAsync();
         await WaitUntilAsync(
             $"SELECT EXISTS (SELECT FROM pg_stat_replication WHERE application_name = '{name}' AND state = 'streaming')"
         );
@@ -175,17 +175,6 @@ internal sealed class RealPostgres : IAsyncDisposable
 
         _server?.Dispose();
         _folder.Dispose();
-    }
-
-    /// <summary>Another test can take the port before the server does.</summary>
-    private async Task StartOnFreePortAsync()
-    {
-        Port = Ports.Free();
-        if (!await TryStartAsync())
-        {
-            Port = Ports.Free();
-            await StartAsync();
-        }
     }
 
     private async Task<bool> TryStartAsync()

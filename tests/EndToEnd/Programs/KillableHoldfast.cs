@@ -11,7 +11,7 @@ internal sealed class KillableHoldfast(Func<string, (string Name, string Value),
     private readonly List<string> _refusals = [];
     private HoldfastProcess? _process;
 
-    public Uri Address { get; private set; } = new("redis://127.0.0.1:0");
+    public Uri Address { get; } = new($"redis://127.0.0.1:{Ports.Free()}");
 
     public static KillableHoldfast OnEmbeddedStore() =>
         new((folder, port) => HoldfastProcess.StartAsync(folder, environment: [port, HoldfastProcess.LongDeadline]));
@@ -29,11 +29,7 @@ internal sealed class KillableHoldfast(Func<string, (string Name, string Value),
         );
     }
 
-    public async Task StartAsync()
-    {
-        _process = await start(_folder.Path, ("HOLDFAST__REDIS__LISTEN_PORT", $"{Address.Port}"));
-        Address = _process.Redis!;
-    }
+    public async Task StartAsync() => _process = await start(_folder.Path, ("HOLDFAST__REDIS__LISTEN_PORT", $"{Address.Port}"));
 
     public async Task KillAsync()
     {

@@ -88,7 +88,7 @@ public sealed class LabCommandLineTests
     [Fact]
     public async Task A_port_that_is_taken_is_one_line_with_the_address()
     {
-        using var taken = new TcpListener(IPAddress.Parse("127.19.7.1"), 0);
+        using var taken = new TcpListener(IPAddress.Parse("127.19.7.1"), Ports.Free("127.19.7.1"));
         taken.Start();
         var port = ((IPEndPoint)taken.LocalEndpoint).Port;
         var (code, line) = await RunAsync(["up", "--base", "127.19.7.1", "--port", $"{port}", "--control", "127.0.0.1:0"]);

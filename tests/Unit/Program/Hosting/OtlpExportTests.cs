@@ -39,7 +39,7 @@ public sealed class OtlpExportTests
     [Fact]
     public async Task A_collector_that_is_away_is_told_of_once()
     {
-        TcpListener away = new(IPAddress.Loopback, 0);
+        TcpListener away = new(IPAddress.Loopback, Ports.Free());
         away.Start();
         var options = Options(away, OtlpExportProtocol.HttpProtobuf);
         away.Dispose();

@@ -64,11 +64,7 @@ public sealed class OperatorEndpointsTests
     public async Task Two_addresses_may_share_a_port()
     {
         var options = TestServer.Options();
-        await using (var probe = await TestServer.StartAsync(options))
-        {
-            options.Service.ListenPort = options.Admin.ListenPort = probe.Address.Port;
-        }
-
+        options.Service.ListenPort = options.Admin.ListenPort = Ports.Free();
         options.Admin.ListenAddress = "127.0.0.2";
         options.Admin.Only = true;
         await using var server = await TestServer.StartAsync(options);
