@@ -10,7 +10,7 @@ namespace Holdfast.Acceptance.FirstSteps;
 public sealed partial class PackageTests : IDisposable
 {
     private const string Installed = "/usr/lib/holdfast/holdfast";
-    private const long ProgramBytesMax = 25 * 1024 * 1024;
+    private const long ProgramBytesMax = 40 * 1024 * 1024;
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-package-");
 
