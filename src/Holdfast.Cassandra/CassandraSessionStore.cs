@@ -134,15 +134,21 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
         WithOneDeadline().SetIfPresentAsync(key, value, ttl, cancellationToken);
 
     /// <inheritdoc/>
-    public async ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken)
+    public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) => DeleteAsync(key, null, cancellationToken);
+
+    /// <param name="earlier">The timestamp of an attempt that is in doubt. With it, the delete spares what was written since.</param>
+    private async ValueTask<WriteResult> DeleteAsync(SessionKey key, long? earlier, CancellationToken cancellationToken)
     {
         long began = _time.GetTimestamp();
         SessionValues values = new(key);
-        long timestamp = await NextDeleteTimestampAsync(values, cancellationToken).ConfigureAwait(false);
+        (long timestamp, bool isAfterWrite) = earlier is { } kept
+            ? (kept, true)
+            : await NextDeleteTimestampAsync(values, cancellationToken).ConfigureAwait(false);
         ValueTask<CqlResult> delete = _deleteFallback is { } fallback
             ? fallback.ExecuteAsync(values, timestamp, began, cancellationToken)
             : Cluster.ExecuteAsync(_statements.Delete, values, timestamp, _deadline - _time.GetElapsedTime(began), cancellationToken);
-        return ToWriteResult(await delete.ConfigureAwait(false), cancellationToken);
+        return ToWriteResult(await delete.ConfigureAwait(false), cancellationToken)
+            .InDoubt(later => DeleteAsync(key, isAfterWrite ? timestamp : null, later));
     }
 
     /// <inheritdoc/>
@@ -184,7 +190,7 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
         CqlResult result = await read.ConfigureAwait(false);
         if (result.Outcome != CqlOutcome.Success)
         {
-            return ReadResult.Unavailable(ReasonOf(result, cancellationToken));
+            return ReadResult.Unavailable(ReasonOf(result, cancellationToken)) with { IsPermanent = result.Outcome == CqlOutcome.Refused };
         }
 
         CqlRows rows = result.Rows!;
@@ -211,6 +217,7 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
         {
             CqlOutcome.Success => WriteResult.Ok,
             CqlOutcome.OutOfSpace => WriteResult.OutOfSpace(ReasonOf(result, cancellationToken)),
+            CqlOutcome.Refused => WriteResult.Permanent(ReasonOf(result, cancellationToken)),
             _ => WriteResult.Unavailable(ReasonOf(result, cancellationToken)),
         };
     }
@@ -233,7 +240,8 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
     {
         _watch.LongestTtl.Note(ttl);
         SessionValues values = new(key, value, ttl);
-        return ToWriteResult(await Cluster.ExecuteAsync(_statements.Set, values, timestamp, cancellationToken).ConfigureAwait(false), cancellationToken);
+        CqlResult result = await Cluster.ExecuteAsync(_statements.Set, values, timestamp, cancellationToken).ConfigureAwait(false);
+        return RepeatableWrite.ResultOf(Cluster, _statements.Set, values, timestamp, ToWriteResult(result, cancellationToken));
     }
 
     private ConditionalWrites WithOneDeadline()
@@ -254,12 +262,12 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
     /// The timestamp of a delete must be later than the write. Another instance with a fast clock may have written. So a delete reads the write time
     /// first. If that read fails, the time of this instance is used.
     /// </summary>
-    private async ValueTask<long> NextDeleteTimestampAsync(SessionValues key, CancellationToken cancellationToken)
+    private async ValueTask<(long Timestamp, bool IsAfterWrite)> NextDeleteTimestampAsync(SessionValues key, CancellationToken cancellationToken)
     {
         CqlResult read = await Cluster.ExecuteAsync(_statements.GetWriteTime, key, null, _deadline / 8, cancellationToken).ConfigureAwait(false);
         using CqlRows? row = read.Rows;
         long written = row is not null && row.Read() ? SessionRow.WriteTime(row, column: 0) ?? 0 : 0;
         await Cluster.ObserveTimestampAsync(written).ConfigureAwait(false); // the next write of this instance must win
-        return Math.Max(Cluster.NextTimestamp(), written + TimestampGenerator.AfterRead);
+        return (Math.Max(Cluster.NextTimestamp(), written + TimestampGenerator.AfterRead), read.Outcome == CqlOutcome.Success);
     }
 }

@@ -71,9 +71,7 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
             await cluster.ObserveTimestampAsync(SessionRow.WriteTime(row) ?? 0).ConfigureAwait(false);
         }
 
-        return CassandraSessionStore.ToWriteResult(
-            await execute(statements.Set, new SessionValues(key, value, ttl), cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false),
-            cancellationToken);
+        return await SetAsync(new SessionValues(key, value, ttl), cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<WriteResult> SetIfAbsentAsync(
@@ -93,8 +91,13 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
             }
         }
 
-        return CassandraSessionStore.ToWriteResult(
-            await execute(statements.Set, new SessionValues(key, value, ttl), cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false),
-            cancellationToken);
+        return await SetAsync(new SessionValues(key, value, ttl), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<WriteResult> SetAsync(SessionValues values, CancellationToken cancellationToken)
+    {
+        long timestamp = cluster.NextTimestamp();
+        CqlResult result = await execute(statements.Set, values, timestamp, cancellationToken).ConfigureAwait(false);
+        return RepeatableWrite.ResultOf(cluster, statements.Set, values, timestamp, CassandraSessionStore.ToWriteResult(result, cancellationToken));
     }
 }

@@ -113,9 +113,8 @@ internal sealed class EntryReader(
         }
         catch (RocksDbException error)
         {
-            string reason = error.SafeMessage;
-            Log.ReadFailed(logger, reason);
-            return new EntryResult(StoreStatus.Unavailable, Reason: reason);
+            Log.ReadFailed(logger, error.SafeMessage);
+            return EntryResult.Failed(error.ToResult());
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
 using Holdfast.Postgres.Requests;
@@ -80,13 +81,24 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     internal Sweeper Sweeper { get; }
 
     /// <inheritdoc/>
-    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        SendAsync(
-            _reads,
-            new Read(key, WaitingFor(_options.Timeout)),
-            static reason => new EntryResult(StoreStatus.Unavailable, Reason: reason),
-            cancellationToken
-        );
+    public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        Read read = new(key, WaitingFor(_options.Timeout));
+        if (await EnqueueAsync(_reads, read, cancellationToken).ConfigureAwait(false) is { } obstacle)
+        {
+            return new EntryResult(StoreStatus.Unavailable, Reason: obstacle);
+        }
+
+        await WaitAsync(read.Task, read.Waiting, cancellationToken);
+
+        // A request that is complete is not sent any more.
+        if (!read.Task.IsCompleted && read.TrySetResult(new(StoreStatus.Unavailable, Reason: ExplainWait(isWrite: false))))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return await read.Task.ConfigureAwait(false);
+    }
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
@@ -213,7 +225,7 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     private ValueTask<WriteResult> CommitAsync(RowChange[] rows, CancellationToken cancellationToken)
     {
         TimeSpan patience = rows is [{ Kind: ChangeKind.Flush }, ..] ? s_flushPatience : _options.Timeout;
-        return SendAsync(_commits, new Commit(rows, WaitingFor(patience)), WriteResult.Unavailable, cancellationToken);
+        return SendAsync(new Commit(rows, WaitingFor(patience)), cancellationToken);
     }
 
     private Waiting WaitingFor(TimeSpan patience) => new(Hosts.Now, patience, _options.CompletesInline);
@@ -224,10 +236,47 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
         await Sweeper.RunAsync().ConfigureAwait(false);
     }
 
-    private async ValueTask<TResult> SendAsync<TRequest, TResult>(
+    private async ValueTask<WriteResult> SendAsync(Commit commit, CancellationToken cancellationToken)
+    {
+        if (await EnqueueAsync(_commits, commit, cancellationToken).ConfigureAwait(false) is { } obstacle)
+        {
+            return WriteResult.Unavailable(obstacle);
+        }
+
+        await WaitAsync(commit.Task, commit.Waiting, cancellationToken);
+        if (!commit.Task.IsCompleted)
+        {
+            commit.Withdraw();
+            if (commit.Sent is not null)
+            {
+                // PostgreSQL can apply it until its deadline. After an earlier error, it could undo the logout that follows.
+                await WaitAsync(commit.Task, commit.Waiting, CancellationToken.None);
+            }
+
+            if (commit.TrySetResult(WriteResult.Unavailable(ExplainWait(isWrite: true))))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+        }
+
+        WriteResult result = await commit.Task.ConfigureAwait(false);
+        return result.IsOutage() && commit.Sent is var (batch, place) ? ResultOf(batch, place, result) : result;
+    }
+
+    /// <summary>The result of a commit that was sent: what its receipt says, or else a doubt.</summary>
+    private WriteResult ResultOf(SentBatch batch, int place, WriteResult failure) =>
+        batch.IsResolved
+            ? batch.ResultAt(place)
+            : failure.InDoubt(async cancellationToken =>
+            {
+                Commit question = new([], WaitingFor(_options.Timeout)) { Resolves = batch };
+                return ResultOf(batch, place, await SendAsync(question, cancellationToken).ConfigureAwait(false));
+            });
+
+    /// <summary>Returns why the request is not in the queue, or null.</summary>
+    private async ValueTask<string?> EnqueueAsync<TRequest, TResult>(
         Gatherer<TRequest, TResult> queue,
         TRequest request,
-        Func<string, TResult> unavailable,
         CancellationToken cancellationToken
     )
         where TRequest : Request<TResult>
@@ -235,26 +284,19 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
         cancellationToken.ThrowIfCancellationRequested();
         if (!_opening.IsDone && await _opening.AdmitEarlyAsync(cancellationToken).ConfigureAwait(false) is { } obstacle)
         {
-            return unavailable(obstacle);
+            return obstacle;
         }
 
-        if (!queue.TryAdd(request))
-        {
-            return unavailable($"too many requests wait: {ExplainWait(request is Commit)}");
-        }
+        return queue.TryAdd(request) ? null : $"too many requests wait: {ExplainWait(request is Commit)}";
+    }
 
-        TimeSpan left = request.Waiting.Deadline - Hosts.Now;
-        await (
-            (Task)request.Task.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _time, cancellationToken)
-        ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        // A request that is complete is not sent any more.
-        if (!request.Task.IsCompleted && request.TrySetResult(unavailable(ExplainWait(request is Commit))))
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-        }
-
-        return await request.Task.ConfigureAwait(false);
+    /// <summary>Ends with the request, at its deadline, or when the caller gives up. It throws nothing.</summary>
+    private ConfiguredTaskAwaitable WaitAsync(Task request, Waiting waiting, CancellationToken cancellationToken)
+    {
+        TimeSpan left = waiting.Deadline - Hosts.Now;
+        return request
+            .WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private string ExplainWait(bool isWrite) =>

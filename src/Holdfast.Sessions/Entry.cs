@@ -27,4 +27,15 @@ public readonly record struct Entry(EntryKind Kind, SessionValue Value, long End
 /// <param name="Status">How the read ended.</param>
 /// <param name="Entry">Present exactly when <paramref name="Status"/> is <see cref="StoreStatus.Ok"/>.</param>
 /// <param name="Reason">For a person: why the storage could not serve. Never holds a key or a value.</param>
-public readonly record struct EntryResult(StoreStatus Status, Entry? Entry = null, string? Reason = null);
+public readonly record struct EntryResult(StoreStatus Status, Entry? Entry = null, string? Reason = null)
+{
+    /// <inheritdoc cref="WriteResult.IsPermanent"/>
+    internal bool IsPermanent { get; init; }
+
+    /// <summary>The result without its entry.</summary>
+    internal WriteResult Result => new(Status, Reason) { IsPermanent = IsPermanent };
+
+    /// <summary>A read that has failed.</summary>
+    internal static EntryResult Failed(WriteResult failure) =>
+        new(failure.Status, Reason: failure.Reason) { IsPermanent = failure.IsPermanent };
+}

@@ -34,29 +34,7 @@ public static class OneByOne
             }
         }
 
-        WriteResult first = WriteResult.Ok;
-        foreach ((int index, Change change) in writes.Index())
-        {
-            bool keepsCondition = index == 0 || change.Kind == ChangeKind.Renew;
-            WriteResult result = await apply(
-                    keepsCondition ? change : change with { Condition = Condition.Always },
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
-
-            // A delete that fails does not stop the others, so that as many logouts as possible hold.
-            if (
-                result.Status is StoreStatus.Exists or StoreStatus.NotFound
-                || (result.Status != StoreStatus.Ok && change.Kind != ChangeKind.Delete)
-            )
-            {
-                return result;
-            }
-
-            first = first.Status == StoreStatus.Ok ? result : first;
-        }
-
-        return first;
+        return await new Progress(writes, apply).ContinueAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads whether the condition of a change holds now. Returns what a commit would return.</summary>
@@ -76,8 +54,51 @@ public static class OneByOne
 
         EntryResult read = await store.ReadAsync(change.Key, cancellationToken).ConfigureAwait(false);
         read.Entry?.Value.Dispose();
-        return read.Status is StoreStatus.Ok or StoreStatus.NotFound
-            ? change.Judge(read.Entry)
-            : new WriteResult(read.Status, read.Reason);
+        return read.Status is StoreStatus.Ok or StoreStatus.NotFound ? change.Judge(read.Entry) : read.Result;
+    }
+
+    /// <summary>Remembers which writes are applied, so that a commit can go on where an outage stopped it.</summary>
+    private sealed class Progress(Change[] writes, Func<Change, CancellationToken, ValueTask<WriteResult>> apply)
+    {
+        private readonly WriteResult?[] _results = new WriteResult?[writes.Length];
+
+        private bool HasApplied => Array.Exists(_results, result => result?.Status == StoreStatus.Ok);
+
+        public async ValueTask<WriteResult> ContinueAsync(CancellationToken cancellationToken)
+        {
+            WriteResult failure = WriteResult.Ok;
+            for (int index = 0; index < writes.Length; index++)
+            {
+                WriteResult result = await StepAsync(index, cancellationToken).ConfigureAwait(false);
+                _results[index] = result;
+
+                // A delete that fails does not stop the others, so that as many logouts as possible hold.
+                if (
+                    result.Status is StoreStatus.Exists or StoreStatus.NotFound
+                    || (result.Status != StoreStatus.Ok && writes[index].Kind != ChangeKind.Delete)
+                )
+                {
+                    failure = result;
+                    break;
+                }
+
+                failure = failure.Status == StoreStatus.Ok ? result : failure;
+            }
+
+            bool hasBegun = Array.Exists(_results, result => result is { Status: StoreStatus.Ok } or { Resolve: not null });
+            return hasBegun ? failure.InDoubt(ContinueAsync) : failure;
+        }
+
+        private ValueTask<WriteResult> StepAsync(int index, CancellationToken cancellationToken)
+        {
+            Change change = writes[index];
+            bool keepsCondition = (index == 0 && !HasApplied) || change.Kind == ChangeKind.Renew;
+            return _results[index] switch
+            {
+                { Status: StoreStatus.Ok } => new(WriteResult.Ok),
+                { Resolve: { } resolve } => resolve(cancellationToken),
+                _ => apply(keepsCondition ? change : change with { Condition = Condition.Always }, cancellationToken),
+            };
+        }
     }
 }

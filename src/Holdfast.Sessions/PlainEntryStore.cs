@@ -31,7 +31,7 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
                 StoreStatus.Ok,
                 new Entry(EntryKind.Bytes, value, new SessionTtl(value.TtlSecondsLeft).EndFrom(nowMs), Version: 0)
             )
-            : new(read.Status, Reason: read.Reason);
+            : new(read.Status, Reason: read.Reason) { IsPermanent = read.IsPermanent };
     }
 
     /// <inheritdoc/>

@@ -16,6 +16,9 @@ public readonly record struct ReadResult(StoreStatus Status, SessionValue? Value
 
     /// <summary>The storage cannot serve right now.</summary>
     public static ReadResult Unavailable(string reason) => new(StoreStatus.Unavailable, null, reason);
+
+    /// <inheritdoc cref="WriteResult.IsPermanent"/>
+    internal bool IsPermanent { get; init; }
 }
 
 /// <summary>How a write or a delete ended.</summary>
@@ -37,6 +40,24 @@ public readonly record struct WriteResult(StoreStatus Status, string? Reason = n
 
     /// <summary>The storage has no room for more.</summary>
     public static WriteResult OutOfSpace(string reason) => new(StoreStatus.OutOfSpace, reason);
+
+    /// <summary>True for a failure that is no outage, such as a damaged entry or a missing right. Waiting would not help.</summary>
+    internal bool IsPermanent { get; init; }
+
+    /// <summary>
+    /// Set if a failed commit is in doubt: it may have taken effect, in whole or in part. A commit that is
+    /// <see cref="StoreStatus.Unavailable"/> and has none has changed nothing that a repeat would change again.
+    /// </summary>
+    internal Resolver? Resolve { get; init; }
+
+    /// <summary>Compares the status and the reason.</summary>
+    public bool Equals(WriteResult other) => (Status, Reason) == (other.Status, other.Reason);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Status, Reason);
+
+    /// <inheritdoc cref="IsPermanent"/>
+    internal static WriteResult Permanent(string reason) => Unavailable(reason) with { IsPermanent = true };
 }
 
 /// <summary>How an operation on a session store ended.</summary>

@@ -3,7 +3,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Cassandra.Atomic;
 
-/// <summary>Reads and changes entries by lightweight transactions. Each failure is a <see cref="ClusterFailedException"/>.</summary>
+/// <summary>Reads and changes entries by lightweight transactions. A failure is a <see cref="ClusterFailedException"/>, or a doubt.</summary>
 /// <remarks>docs/internals/decisions/atomic-keys.md has the reasons.</remarks>
 /// <param name="plain">Kask's table, which may still have a key from the time before its pattern.</param>
 internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore plain, TimeProvider time)
@@ -13,6 +13,7 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
 
     private readonly long _writer = DrawNumber();
     private readonly KeyQueues _queues = new();
+    private readonly WritesInDoubt _inDoubt = new();
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -57,9 +58,9 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
                     next = next with { HidesUntilMs = 0 };
                 }
 
-                if (await TryWriteAsync(change.Key, row, next, began, cancellationToken))
+                if (await WriteOnceAsync(change.Key, row, Sign(next), began, cancellationToken) is { } result)
                 {
-                    return WriteResult.Ok;
+                    return result;
                 }
             }
         });
@@ -135,8 +136,48 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
         };
     }
 
+    /// <summary>As <see cref="TrySwapAsync"/>, but a failure is a doubt. Returns null if another write came first.</summary>
+    private async ValueTask<WriteResult?> WriteOnceAsync(
+        SessionKey key,
+        AtomicRow row,
+        AtomicRow signed,
+        long began,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await TrySwapAsync(key, row, signed, began, cancellationToken) ? WriteResult.Ok : null;
+        }
+        catch (ClusterFailedException failure)
+        {
+            _inDoubt.Add(signed.Version!.Value, NowMs);
+            return failure.Result.InDoubt(async later =>
+                await _queues.RunAsync(key, () => WriteOnceAsync(key, row, signed, time.GetTimestamp(), later))
+                ?? WriteResult.Unavailable("another write of the key came first, while the cluster did not answer")
+            );
+        }
+    }
+
+    /// <summary>Gives a row a new version, with this instance's receipt for it.</summary>
+    private AtomicRow Sign(AtomicRow next)
+    {
+        long version = DrawNumber();
+        _inDoubt.Note(Receipts.Find(next.Receipts, _writer));
+        return next with { Version = version, Receipts = Receipts.Add(next.Receipts, _writer, version, NowMs) };
+    }
+
+    /// <inheritdoc cref="TrySwapAsync"/>
+    private ValueTask<bool> TryWriteAsync(
+        SessionKey key,
+        AtomicRow row,
+        AtomicRow next,
+        long began,
+        CancellationToken cancellationToken
+    ) => TrySwapAsync(key, row, Sign(next), began, cancellationToken);
+
     /// <summary>Returns false if another write came first. This one can then never be applied, because no version comes back.</summary>
-    private async ValueTask<bool> TryWriteAsync(
+    private async ValueTask<bool> TrySwapAsync(
         SessionKey key,
         AtomicRow row,
         AtomicRow next,
@@ -144,14 +185,13 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
         CancellationToken cancellationToken
     )
     {
-        long version = DrawNumber();
-        next = next with { Version = version, Receipts = Receipts.Add(next.Receipts, _writer, version, NowMs) };
+        long version = next.Version!.Value;
         while (!await table.SwapAsync(key, row.Version, next, began, cancellationToken))
         {
             AtomicRow found = await table.ReadAsync(key, began, cancellationToken);
             if (found.Version != row.Version)
             {
-                bool isApplied = Receipts.Has(found.Receipts, _writer, version);
+                bool isApplied = Receipts.Has(found.Receipts, _writer, version) || _inDoubt.IsApplied(version);
                 if (isApplied && next.EndsAtMs == AtomicRow.Ended)
                 {
                     await table.ConfirmDeleteAsync(key, began, cancellationToken);

@@ -6,7 +6,8 @@ namespace Holdfast.Cassandra.Atomic;
 /// <summary>Ends an operation of several statements when one of them fails. The store turns it into a result.</summary>
 internal sealed class ClusterFailedException(WriteResult result) : Exception(result.Reason)
 {
-    public WriteResult Result => result;
+    /// <summary>The doubt of a single statement says nothing about the whole operation, so it is left out.</summary>
+    public WriteResult Result => result with { Resolve = null };
 
     /// <summary>Returns the rows, which the caller disposes of; null for a statement that has none.</summary>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>

@@ -12,10 +12,13 @@ internal static class Receipts
     private const int Bytes = 3 * sizeof(long);
 
     /// <summary>Far beyond the deadline of a write, and beyond a difference of the clocks.</summary>
-    private const long KeepMs = 5 * TimeSpan.MillisecondsPerMinute;
+    public const long KeepMs = 5 * TimeSpan.MillisecondsPerMinute;
 
-    public static bool Has(byte[] receipts, long writer, long version) =>
-        receipts.Chunk(Bytes).Any(receipt => NumberOf(receipt, 0) == writer && NumberOf(receipt, 1) == version);
+    public static bool Has(byte[] receipts, long writer, long version) => Find(receipts, writer) == version;
+
+    /// <summary>The last version that a writer has given the row; null if it has no receipt.</summary>
+    public static long? Find(byte[] receipts, long writer) =>
+        receipts.Chunk(Bytes).FirstOrDefault(receipt => NumberOf(receipt, 0) == writer) is { } own ? NumberOf(own, 1) : null;
 
     /// <summary>Replaces the writer's receipt, and drops old ones.</summary>
     public static byte[] Add(byte[] receipts, long writer, long version, long nowMs)

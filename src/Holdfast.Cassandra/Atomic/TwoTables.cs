@@ -11,7 +11,7 @@ internal sealed class TwoTables(
     PatternWatch patterns
 ) : IEntryStore, IBackdatedWrites
 {
-    private static readonly WriteResult s_notAtomic = WriteResult.Unavailable(
+    private static readonly WriteResult s_notAtomic = WriteResult.Permanent(
         "Kask's table cannot hold this entry: run 'holdfast schema apply', and add the key's pattern to cassandra.atomic_keys"
     );
 
@@ -88,12 +88,12 @@ internal sealed class TwoTables(
                 default:
                     return FitsPlain(key)
                         ? await plain.ReadAsync(key, cancellationToken)
-                        : new(s_notAtomic.Status, Reason: s_notAtomic.Reason);
+                        : EntryResult.Failed(s_notAtomic);
             }
         }
         catch (ClusterFailedException failure)
         {
-            return new EntryResult(failure.Result.Status, Reason: failure.Result.Reason);
+            return EntryResult.Failed(failure.Result);
         }
 
         static EntryResult ResultOf(Entry? entry) => new(entry is null ? StoreStatus.NotFound : StoreStatus.Ok, entry);
@@ -144,11 +144,19 @@ internal sealed class TwoTables(
             result.Status == StoreStatus.Ok
                 ? await ApplyPlainAsync(change with { Condition = Condition.Always }, cancellationToken)
                 : result;
-        if (result.Status == StoreStatus.Ok)
-        {
-            await atomic.GiveWayAsync(change.Key, cancellationToken);
-        }
+        return await result.ThenAsync(token => GiveWayAsync(change.Key, token), cancellationToken);
+    }
 
-        return result;
+    private async ValueTask<WriteResult> GiveWayAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await atomic.GiveWayAsync(key, cancellationToken);
+            return WriteResult.Ok;
+        }
+        catch (ClusterFailedException failure)
+        {
+            return failure.Result;
+        }
     }
 }

@@ -47,7 +47,7 @@ internal sealed class CommitBatch(
         }
         catch (RocksDbException error)
         {
-            return WriteResult.Unavailable(error.SafeMessage);
+            return error.ToResult();
         }
 
         foreach (ref readonly Change change in request.Changes)
@@ -90,6 +90,17 @@ internal sealed class CommitBatch(
 
         renewal.SetFrozen(true);
         _replaced.Add(renewal);
+    }
+
+    /// <summary>Notes how to recognise this batch in the database. Call this before <see cref="Finish"/>.</summary>
+    public FailedBatch ToFailed()
+    {
+        return new([.. _changed.Select(key => (key.Utf8.ToArray(), WriteIdOf(key)))], _flushed.Count > 0);
+
+        long? WriteIdOf(SessionKey key) =>
+            _entries.TryGetValue(key, out (EntryState State, ReadOnlySequence<byte>? Value) last) && last.State != EntryState.Absent
+                ? last.State.WriteId
+                : null;
     }
 
     /// <summary>Ends the batch, before any of its requests is answered.</summary>

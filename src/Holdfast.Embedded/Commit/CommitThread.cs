@@ -41,6 +41,7 @@ internal sealed class CommitThread(
     private readonly List<WriteRequest> _taken = new(BatchMax);
     private readonly List<WriteRequest> _decided = new(BatchMax);
     private Thread? _thread;
+    private FailedBatch? _inDoubt;
 
     /// <summary>True while the log cannot be written.</summary>
     public bool IsFailing => recovery.IsBroken;
@@ -176,6 +177,7 @@ internal sealed class CommitThread(
         {
             recovery.Failed(error, Now);
             failure = recovery.Fault;
+            _inDoubt = batch.ToFailed();
         }
 
         batch.Finish(failure is null ? database : null);
@@ -190,6 +192,12 @@ internal sealed class CommitThread(
             _decided.RemoveAll(request => request.OnlyDeletes);
         }
 
+        if (failure is { } failed && _inDoubt is { } doubt)
+        {
+            _decided.ForEach(request => request.Outcome = doubt.ResultOf(request.Outcome, failed));
+            failure = null;
+        }
+
         Complete(_decided, failure);
         _decided.Clear();
         if (_taken.Count > 0)
@@ -201,6 +209,13 @@ internal sealed class CommitThread(
     private void Reopen()
     {
         recovery.TryReopen(current, Now);
+        if (recovery.Fault is null && _inDoubt is { } doubt)
+        {
+            using RocksDatabase reopened = current.TryAcquire()!;
+            doubt.Resolve(reopened);
+            _inDoubt = null;
+        }
+
         CheckSpace(); // the reserve may have been released for it, and no value may take that space
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Sessions;
 using static Holdfast.Embedded.RocksDb.NativeMethods;
 
 namespace Holdfast.Embedded.RocksDb;
@@ -319,6 +320,11 @@ internal sealed class RocksDbException(string message) : Exception(message)
 
     /// <summary>True when data did not reach the disk. Linux may have dropped the data.</summary>
     public bool IsSyncFailure => SyncCalls.Any(call => Message.Contains(call, StringComparison.Ordinal));
+
+    /// <summary>The result of a request that has met this error. Damage does not pass, unlike an error of the disk.</summary>
+    public WriteResult ToResult() => Message == EntryKey.Damaged || Message.StartsWith("Corruption", StringComparison.Ordinal)
+        ? WriteResult.Permanent(SafeMessage)
+        : WriteResult.Unavailable(SafeMessage);
 
     /// <summary>
     /// The message without keys, for logs. A few of RocksDB's messages about corruption contain a key, which is a credential. Of these

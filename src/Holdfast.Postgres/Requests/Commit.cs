@@ -6,10 +6,38 @@ namespace Holdfast.Postgres.Requests;
 internal sealed class Commit(RowChange[] changes, Waiting waiting)
     : Request<WriteResult>(waiting, changes.Length, changes.Sum(change => (long)change.Key.Length + change.Entry.Length))
 {
+    private readonly Lock _lock = new();
+    private bool _isWithdrawn;
+
     public RowChange[] Changes => changes;
+
+    /// <summary>Set for a request without changes, which only asks what became of an earlier batch.</summary>
+    public SentBatch? Resolves { get; init; }
+
+    /// <summary>Null as long as PostgreSQL cannot have got it. After <see cref="Withdraw"/>, it does not change.</summary>
+    public (SentBatch Batch, int Place)? Sent { get; private set; }
 
     public bool Flushes => changes is [{ Kind: ChangeKind.Flush }, ..];
 
     /// <summary>True if it needs no new space.</summary>
     public bool OnlyDeletes => Array.TrueForAll(changes, change => change.Kind is not (ChangeKind.Put or ChangeKind.Renew));
+
+    /// <summary>Call this before each attempt. Returns false if the attempt must not apply the commit.</summary>
+    public bool TrySend(SentBatch batch, int place)
+    {
+        lock (_lock)
+        {
+            Sent = _isWithdrawn ? Sent : (batch, place);
+            return !_isWithdrawn;
+        }
+    }
+
+    /// <summary>Keeps all later attempts from applying the commit.</summary>
+    public void Withdraw()
+    {
+        lock (_lock)
+        {
+            _isWithdrawn = true;
+        }
+    }
 }

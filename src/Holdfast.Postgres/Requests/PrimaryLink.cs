@@ -54,7 +54,7 @@ internal sealed class PrimaryLink(HostWatch hosts, StoreMetrics metrics, TimePro
                 {
                     return Failures.IsDiskFull(failure)
                         ? WriteResult.OutOfSpace(LastFailure)
-                        : WriteResult.Unavailable(LastFailure);
+                        : WriteResult.Permanent(LastFailure);
                 }
             }
 

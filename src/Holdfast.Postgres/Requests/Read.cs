@@ -27,6 +27,6 @@ internal sealed class Read : Request<EntryResult>
             }
         }
 
-        return new EntryResult(StoreStatus.Unavailable, Reason: "an entry in PostgreSQL is damaged");
+        return EntryResult.Failed(WriteResult.Permanent("an entry in PostgreSQL is damaged"));
     }
 }

@@ -23,7 +23,9 @@ internal sealed class Reader(PrimaryLink link, HostWatch hosts, StoreMetrics met
 
         // Only a statement that has ended well shows that the other keys are missing.
         EntryResult rest =
-            sent.Status == StoreStatus.Ok ? new(StoreStatus.NotFound) : new(StoreStatus.Unavailable, Reason: sent.Reason);
+            sent.Status == StoreStatus.Ok
+                ? new(StoreStatus.NotFound)
+                : EntryResult.Failed(sent with { Status = StoreStatus.Unavailable });
         batch.ForEach(read => read.TrySetResult(rest));
     }
 

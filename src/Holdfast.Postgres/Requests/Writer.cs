@@ -12,7 +12,7 @@ namespace Holdfast.Postgres.Requests;
 /// <summary>Sends batches of commits on one connection. <c>holdfast_commit</c> in schema.sql is the other half.</summary>
 /// <remarks>
 /// Each batch has a number, and leaves a receipt in its own transaction. So a batch whose answer was lost is simply sent
-/// again, to whichever host is the primary then.
+/// again, to whichever host is the primary then. If its time runs out first, the receipt is read before the next batch replaces it.
 /// </remarks>
 /// <param name="nowMs">The time by which entries end.</param>
 internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics metrics, WriteHealth health, Func<long> nowMs)
@@ -29,10 +29,19 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
 
     private long _id = DrawId();
     private long _batch;
+    private SentBatch? _inDoubt;
 
     /// <summary>A flush can take minutes, so it comes last and alone.</summary>
     public async Task SendAsync(List<Commit> batch)
     {
+        if (batch.Exists(commit => commit.Resolves is not null))
+        {
+            List<Commit> questions = batch.FindAll(commit => commit.Resolves is not null);
+            WriteResult resolved = await ResolveAsync(questions.Select(question => question.Resolves!), questions).ConfigureAwait(false);
+            questions.ForEach(question => question.TrySetResult(resolved));
+            batch = batch.FindAll(commit => commit.Resolves is null);
+        }
+
         if (batch.FindAll(commit => !commit.Flushes) is [_, ..] quick)
         {
             await SendTogetherAsync(quick).ConfigureAwait(false);
@@ -44,17 +53,54 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         }
     }
 
+    /// <summary>
+    /// Sends the batches in doubt again, without their changes. One that was applied returns its receipt. Any other leaves a
+    /// receipt now, so that it can no longer be applied.
+    /// </summary>
+    private async Task<WriteResult> ResolveAsync(IEnumerable<SentBatch> doubts, List<Commit> waiting)
+    {
+        foreach (SentBatch doubt in doubts)
+        {
+            WriteResult sent = doubt.IsResolved
+                ? WriteResult.Ok
+                : await RunAsync(doubt, [], waiting).ConfigureAwait(false);
+            if (sent.Status != StoreStatus.Ok)
+            {
+                health.Note(sent, hasValues: false);
+                return sent with { Reason = health.FindProblem() ?? sent.Reason };
+            }
+        }
+
+        return WriteResult.Ok;
+    }
+
+    /// <param name="commits">Empty to apply nothing.</param>
+    /// <param name="waiting">The requests whose time it may take.</param>
+    private Task<WriteResult> RunAsync(SentBatch batch, List<Commit> commits, List<Commit> waiting) =>
+        link.RunAsync(
+            async (connection, primary) =>
+                batch.Resolve(await CommitAsync(connection, primary, batch, commits).ConfigureAwait(false)),
+            waiting.Max(commit => commit.Waiting.Deadline),
+            waiting.Max(commit => commit.Waiting.Patience)
+        );
+
     private async Task SendTogetherAsync(List<Commit> batch)
     {
+        if (_inDoubt is not null && await ResolveAsync([_inDoubt], batch).ConfigureAwait(false) is { Status: not StoreStatus.Ok } obstacle)
+        {
+            batch.ForEach(commit => commit.TrySetResult(obstacle));
+            return;
+        }
+
         metrics.CountBatch("write", batch.Count);
-        short[] outcomes = [];
-        _batch++;
-        WriteResult sent = await link.RunAsync(
-                async (connection, primary) => outcomes = await CommitAsync(connection, primary, batch).ConfigureAwait(false),
-                batch.Max(commit => commit.Waiting.Deadline),
-                batch.Max(commit => commit.Waiting.Patience)
-            )
-            .ConfigureAwait(false);
+        SentBatch numbered = new(_id, ++_batch, batch.Count);
+        WriteResult sent = await RunAsync(numbered, batch, batch).ConfigureAwait(false);
+        if (!link.HasRepeated || batch.TrueForAll(commit => commit.Sent is null))
+        {
+            numbered.ResolveAsSkipped(); // changes nothing after a success
+        }
+
+        _inDoubt = numbered.IsResolved ? null : numbered;
         if (sent.Status == StoreStatus.Ok && _batch >= BatchesPerId)
         {
             (_id, _batch) = (DrawId(), 0);
@@ -72,7 +118,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
                 batch[index]
                     .TrySetResult(
                         sent.Status == StoreStatus.Ok
-                            ? ResultOf(outcomes[index])
+                            ? numbered.ResultAt(index)
                             : sent with
                             {
                                 Reason = health.FindProblem() ?? sent.Reason,
@@ -89,19 +135,10 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
 
     private static long DrawId() => BinaryPrimitives.ReadInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(long)));
 
-    private static WriteResult ResultOf(short outcome) =>
-        outcome switch
-        {
-            0 => WriteResult.Ok,
-            1 => WriteResult.Exists,
-            2 => WriteResult.NotFound,
-            _ => WriteResult.Unavailable("the write reached PostgreSQL after its deadline"),
-        };
-
     private static NpgsqlParameter Column<TRow, T>(IEnumerable<TRow> rows, Func<TRow, T> cell) =>
         Value(rows.Select(cell).ToArray());
 
-    private async Task<short[]> CommitAsync(NpgsqlConnection connection, Primary primary, List<Commit> batch)
+    private async Task<short[]> CommitAsync(NpgsqlConnection connection, Primary primary, SentBatch batch, List<Commit> commits)
     {
         bool isUnconfirmed = false;
         void NoteCancelledWait(object sender, NpgsqlNoticeEventArgs notice) =>
@@ -111,7 +148,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         connection.Notice += NoteCancelledWait;
         try
         {
-            await using NpgsqlBatch transaction = connection.Transaction(Statement(Sql, ArgumentsOf(batch, primary)));
+            await using NpgsqlBatch transaction = connection.Transaction(Statement(Sql, ArgumentsOf(batch, commits, primary)));
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
             await row.ReadAsync().ConfigureAwait(false);
             outcomes = row.GetFieldValue<short[]>(0);
@@ -126,23 +163,32 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
     }
 
     /// <summary>In the order of the parameters of <c>holdfast_commit</c>.</summary>
-    private NpgsqlParameter[] ArgumentsOf(List<Commit> batch, Primary primary)
+    private NpgsqlParameter[] ArgumentsOf(SentBatch batch, List<Commit> commits, Primary primary)
     {
-        List<RowChange> changes = [.. batch.SelectMany(commit => commit.Changes)];
-        bool locksDatabases = changes.Count > KeyLocksMax || batch.Exists(commit => commit.Flushes);
+        List<RowChange> changes = [.. commits.SelectMany(commit => commit.Changes)];
+        bool locksDatabases = changes.Count > KeyLocksMax || commits.Exists(commit => commit.Flushes);
         long clockAtZeroMs = hosts.NowMs - (long)hosts.Now.TotalMilliseconds;
-        int lastChange = 0;
+
+        // The function skips a commit whose deadline stays 0.
+        (int[] lastChanges, long[] deadlinesMs) = (new int[batch.Commits], new long[batch.Commits]);
+        for (int place = 0, lastChange = 0; place < commits.Count; place++)
+        {
+            Commit commit = commits[place];
+            lastChanges[place] = lastChange += commit.Changes.Length;
+            deadlinesMs[place] = commit.TrySend(batch, place) ? clockAtZeroMs + (long)commit.Waiting.Deadline.TotalMilliseconds : 0;
+        }
+
         return
         [
-            Value(_id),
-            Value(_batch),
+            Value(batch.Writer),
+            Value(batch.Number),
             Value(primary.Timeline),
             Value(nowMs()),
             Value(changes.Select(change => (int)change.Key[0]).Distinct().Order().ToArray()),
             Value(locksDatabases),
             Value(locksDatabases ? [] : changes.Select(change => RowKeys.LockOf(change.Key)).Order().ToArray()),
-            Column(batch, commit => lastChange += commit.Changes.Length),
-            Column(batch, commit => clockAtZeroMs + (long)commit.Waiting.Deadline.TotalMilliseconds),
+            Value(lastChanges),
+            Value(deadlinesMs),
             Column(changes, change => (short)change.Kind),
             Column(changes, change => (short)change.Condition),
             Column(changes, change => change.Key),

@@ -32,9 +32,8 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
                     content.Version
                 )
             ),
-            var entry => new(
-                StoreStatus.Unavailable,
-                Reason: $"the old store has the key, but {intake.FindObstacle(key, entry)}"
+            var entry => EntryResult.Failed(
+                WriteResult.Permanent($"the old store has the key, but {intake.FindObstacle(key, entry)}")
             ),
         };
     }
@@ -45,8 +44,7 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
     /// </summary>
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {
-        var byOwner = changes.ToLookup(MovingStore.IsOwn);
-        foreach (var change in byOwner[true])
+        foreach (var change in changes.Where(MovingStore.IsOwn))
         {
             if (await store.CheckAsync(change, cancellationToken) is { Status: not StoreStatus.Ok } obstacle)
             {
@@ -54,25 +52,14 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             }
         }
 
-        if (await old.CommitAsync([.. byOwner[false]]) is not { } result)
-        {
-            return await (await changeOver()).CommitAsync(changes, cancellationToken);
-        }
-
-        Change[] own =
-        [
-            .. byOwner[true]
-                .Where(change => change.Kind != ChangeKind.Check)
-                .Select(change => change with { Condition = Condition.Always }),
-        ];
-        return result.Status == StoreStatus.Ok && own.Length > 0 ? await store.CommitAsync(own, cancellationToken) : result;
+        return await ForwardAsync(changes, isRepeat: false, cancellationToken);
     }
 
     public async ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken)
     {
         if ((await old.DescribeAsync()).IsPlain)
         {
-            return new(WriteResult.Unavailable($"the old store {old.Url} cannot count its sessions"));
+            return new(WriteResult.Permanent($"the old store {old.Url} cannot count its sessions"));
         }
 
         var (_, keys, expiring) = (await old.CountAsync()).Find(count => count.Database == database);
@@ -88,6 +75,50 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             where listed.Kind is not null
             select (Databases.KeyOf(database, listed.Name), listed.Kind!.Value);
         return new(WriteResult.Ok, [.. keys], page.Cursor == 0 ? 0 : page.Cursor | IRoute.OldCursor, page.IsComplete ? 0 : 1);
+    }
+
+    /// <summary>
+    /// The old store keeps no receipts, so a commit that is in doubt is sent again. If its condition then fails, its own first
+    /// attempt may be the cause. A write that depends on what it has read, such as a counter, then fails rather than count twice.
+    /// </summary>
+    private async ValueTask<WriteResult> ForwardAsync(Change[] changes, bool isRepeat, CancellationToken cancellationToken)
+    {
+        Change[] forwarded = [.. changes.Where(change => !MovingStore.IsOwn(change))];
+        var isInDoubt = isRepeat;
+        WriteResult result;
+        try
+        {
+            await old.WaitUntilConnectedAsync(cancellationToken);
+            isInDoubt = true;
+            result = await old.CommitAsync(forwarded) is { } answer
+                ? await answer.ThenAsync(token => CommitOwnAsync(changes, token), cancellationToken)
+                : await (await changeOver()).CommitAsync(changes, cancellationToken);
+            isInDoubt = isRepeat;
+        }
+        catch (StoreFailedException failure)
+        {
+            result = failure.Result;
+        }
+
+        if (isRepeat && result.Status is StoreStatus.Exists or StoreStatus.NotFound && Array.Exists(forwarded, IsPut))
+        {
+            return WriteResult.Permanent("the old store did not answer a write, and cannot tell whether it took effect");
+        }
+
+        return isInDoubt && result.Resolve is null ? result.InDoubt(later => ForwardAsync(changes, isRepeat: true, later)) : result;
+
+        static bool IsPut(Change change) => change.Kind == ChangeKind.Put;
+    }
+
+    private ValueTask<WriteResult> CommitOwnAsync(Change[] changes, CancellationToken cancellationToken)
+    {
+        Change[] own =
+        [
+            .. changes
+                .Where(change => MovingStore.IsOwn(change) && change.Kind != ChangeKind.Check)
+                .Select(change => change with { Condition = Condition.Always }),
+        ];
+        return own.Length > 0 ? store.CommitAsync(own, cancellationToken) : new(WriteResult.Ok);
     }
 
     private sealed class Fetched(ReadOnlyMemory<byte> bytes, int secondsLeft) : SessionValue

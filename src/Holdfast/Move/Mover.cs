@@ -289,7 +289,7 @@ internal sealed class Mover : IAsyncDisposable
         {
             if (_routed is null)
             {
-                _moving.Route = _old is null ? new DirectRoute(_store) : new RefusingRoute(reason);
+                _moving.Route = _old is null ? new DirectRoute(_store) : new RefusingRoute(reason, isPermanent: false);
             }
         }
     }

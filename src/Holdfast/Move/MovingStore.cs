@@ -71,10 +71,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     }
 
     private ValueTask<EntryResult> ReadOnRouteAsync(SessionKey key, CancellationToken cancellationToken) =>
-        RunAsync(
-            route => route.ReadAsync(key, cancellationToken),
-            failure => new EntryResult(failure.Status, Reason: failure.Reason)
-        );
+        RunAsync(route => route.ReadAsync(key, cancellationToken), EntryResult.Failed);
 
     private ValueTask<WriteResult> CommitOnRouteAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {

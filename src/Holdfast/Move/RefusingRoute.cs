@@ -4,19 +4,22 @@ using Holdfast.Sessions;
 namespace Holdfast.Move;
 
 /// <summary>Fails each request, because this instance cannot know where the sessions are. To answer "missing" would log users out.</summary>
-internal sealed class RefusingRoute(string reason) : IRoute
+/// <param name="isPermanent">False while the stores only do not answer.</param>
+internal sealed class RefusingRoute(string reason, bool isPermanent = true) : IRoute
 {
     public string Reason => reason;
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        throw new StoreFailedException(reason);
+        throw Refuse();
 
     public ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken) =>
-        throw new StoreFailedException(reason);
+        throw Refuse();
 
     public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) =>
-        throw new StoreFailedException(reason);
+        throw Refuse();
 
     public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
-        throw new StoreFailedException(reason);
+        throw Refuse();
+
+    private StoreFailedException Refuse() => new(reason) { IsPermanent = isPermanent };
 }

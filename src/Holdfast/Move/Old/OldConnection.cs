@@ -55,6 +55,18 @@ internal sealed class OldConnection : IAsyncDisposable
     public Task<RedisResult> EvaluateAsync(string script, RedisKey[] keys, RedisValue[] arguments) =>
         RunAsync("EVAL", redis => redis.GetDatabase(0).ScriptEvaluateAsync(script, keys, arguments));
 
+    /// <summary>
+    /// Call this before a write. The library would keep a command until it has a connection, even if the caller has given up by then.
+    /// </summary>
+    public async Task WaitUntilConnectedAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_connecting is not { IsCompletedSuccessfully: true } connected || !(await connected).IsConnected)
+        {
+            await ExecuteAsync(0, "EXISTS", "holdfast:connected").WaitAsync(cancellationToken);
+        }
+    }
+
     /// <summary>Whether database 0 has a key.</summary>
     public async Task<bool> ExistsAsync(string key) => (long)await ExecuteAsync(0, "EXISTS", key) == 1;
 

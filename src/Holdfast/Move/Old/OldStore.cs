@@ -80,6 +80,13 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     public async Task<WriteResult?> CommitAsync(IReadOnlyList<Change> changes) =>
         await (await IntroduceAsync()).Entries.CommitAsync(Fence, changes);
 
+    /// <inheritdoc cref="OldConnection.WaitUntilConnectedAsync"/>
+    public async Task WaitUntilConnectedAsync(CancellationToken cancellationToken)
+    {
+        await IntroduceAsync();
+        await _connection.WaitUntilConnectedAsync(cancellationToken);
+    }
+
     public async Task<bool> IsFencedAsync()
     {
         await IntroduceAsync();

@@ -5,7 +5,10 @@ namespace Holdfast.Move.Old;
 /// <summary>The old or the new store could not serve a step of a move. The message is for an operator, and has no key and no value.</summary>
 internal sealed class StoreFailedException(string reason, StoreStatus status = StoreStatus.Unavailable) : Exception(reason)
 {
-    public WriteResult Result => new(status, Message);
+    /// <inheritdoc cref="WriteResult.IsPermanent"/>
+    public bool IsPermanent { get; init; }
+
+    public WriteResult Result => new(status, Message) { IsPermanent = IsPermanent };
 
     /// <summary>Returns true for success, and false for a missing entry or a condition that does not hold.</summary>
     /// <exception cref="StoreFailedException">The status is a failure.</exception>

@@ -1,0 +1,26 @@
+using Holdfast.Cql;
+using Holdfast.Sessions;
+
+namespace Holdfast.Cassandra;
+
+/// <summary>
+/// A write to Kask's table that is in doubt. It is sent again with its first timestamp, so it takes effect once, and every later
+/// write or logout wins over it.
+/// </summary>
+internal sealed class RepeatableWrite(CqlCluster cluster, CqlStatement statement, SessionValues values, long timestamp)
+{
+    /// <summary>Returns the result of an attempt, as a doubt if the cluster was away.</summary>
+    public static WriteResult ResultOf(
+        CqlCluster cluster,
+        CqlStatement statement,
+        SessionValues values,
+        long timestamp,
+        WriteResult attempt
+    ) => attempt.IsOutage() ? attempt.InDoubt(new RepeatableWrite(cluster, statement, values, timestamp).RepeatAsync) : attempt;
+
+    private async ValueTask<WriteResult> RepeatAsync(CancellationToken cancellationToken)
+    {
+        CqlResult result = await cluster.ExecuteAsync(statement, values, timestamp, cancellationToken).ConfigureAwait(false);
+        return CassandraSessionStore.ToWriteResult(result, cancellationToken).InDoubt(RepeatAsync);
+    }
+}

@@ -1,0 +1,38 @@
+namespace Holdfast.Sessions;
+
+/// <summary>
+/// Finds out what became of a commit that is in doubt, or completes it, and never applies it twice. Returns what the commit would
+/// have returned, which can be a doubt again. The keys and values of the commit must still be valid.
+/// </summary>
+internal delegate ValueTask<WriteResult> Resolver(CancellationToken cancellationToken);
+
+/// <summary>Builds the results of commits that are in doubt (docs/internals/decisions/waiting.md).</summary>
+internal static class Doubts
+{
+    /// <summary>Whether the storage was away, so that a later attempt may succeed.</summary>
+    public static bool IsOutage(this in WriteResult result) => result is { Status: StoreStatus.Unavailable, IsPermanent: false };
+
+    /// <summary>Marks an outage as a doubt. Every other result stays as it is.</summary>
+    public static WriteResult InDoubt(this in WriteResult result, Resolver resolve) =>
+        result.IsOutage() ? result with { Resolve = resolve } : result;
+
+    /// <summary>Runs the second step of a commit once the first has succeeded, now or when its doubt is resolved.</summary>
+    /// <param name="second">Must be safe to repeat.</param>
+    public static async ValueTask<WriteResult> ThenAsync(
+        this WriteResult first,
+        Resolver second,
+        CancellationToken cancellationToken
+    )
+    {
+        if (first.Resolve is { } resolve)
+        {
+            return first.InDoubt(async later =>
+                await (await resolve(later).ConfigureAwait(false)).ThenAsync(second, later).ConfigureAwait(false)
+            );
+        }
+
+        return first.Status == StoreStatus.Ok
+            ? (await second(cancellationToken).ConfigureAwait(false)).InDoubt(later => first.ThenAsync(second, later))
+            : first;
+    }
+}
