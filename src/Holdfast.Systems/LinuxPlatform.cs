@@ -19,6 +19,10 @@ internal sealed partial class LinuxPlatform : UnixPlatform
     private const int TcpLevel = 6;
     private const int TcpUserTimeout = 18;
 
+    // The first byte of TCP_INFO is the state of the connection.
+    private const int TcpInfo = 11;
+    private const byte TcpEstablished = 1;
+
     public override StringComparison PathComparison => StringComparison.Ordinal;
 
     /// <summary>.NET has raised the soft limit to the hard one by now.</summary>
@@ -90,6 +94,13 @@ internal sealed partial class LinuxPlatform : UnixPlatform
 
     public override void LimitUnacknowledgedTime(Socket socket, TimeSpan limit) =>
         socket.SetRawSocketOption(TcpLevel, TcpUserTimeout, BitConverter.GetBytes((int)limit.TotalMilliseconds));
+
+    public override bool HasPeerClosed(Socket socket)
+    {
+        Span<byte> state = stackalloc byte[1];
+        socket.GetRawSocketOption(TcpLevel, TcpInfo, state);
+        return state[0] != TcpEstablished;
+    }
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int Sync(SafeFileHandle file);

@@ -106,6 +106,10 @@ internal abstract class Platform
     /// <summary>Ends a TCP connection whose sent bytes stay unacknowledged for so long, if the system can.</summary>
     public virtual void LimitUnacknowledgedTime(Socket socket, TimeSpan limit) { }
 
+    /// <summary>Whether the peer has closed its side of a TCP connection. Not every system can see that behind unread bytes.</summary>
+    /// <exception cref="SocketException">The connection is broken.</exception>
+    public virtual bool HasPeerClosed(Socket socket) => socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0;
+
     /// <summary>Reads a certificate with its key from PEM files, for TLS.</summary>
     /// <param name="keyPath">Null if the key is in the certificate's file.</param>
     public virtual X509Certificate2 ReadCertificate(string path, string? keyPath) =>

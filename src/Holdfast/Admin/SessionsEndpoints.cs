@@ -68,27 +68,16 @@ internal static partial class SessionsEndpoints
     private static async Task<AdminError?> FlushAsync(SessionService service, EndAllRequest request)
     {
         var databases = request.Database is { } one ? [one] : Enumerable.Range(0, Databases.Count);
-        using Transaction transaction = new(service, borrowedBytes: 0);
-        try
+        var outcome = await service.CommitAsync([
+            .. databases.Select(database => new Change(ChangeKind.Flush, Databases.KeyOf(database, default))),
+        ]);
+        if (outcome == Outcome.Done)
         {
-            return await transaction.RunAsync(databases, Flush);
-        }
-        catch (OperationException failure)
-        {
-            return StorageFailed(
-                $"The storage did not confirm it ({failure.Message}), so the sessions may be left. The log has the cause."
-            );
+            return null;
         }
 
-        ValueTask<AdminError?> Flush(IEnumerable<int> all)
-        {
-            foreach (var database in all)
-            {
-                transaction.Flush(database);
-            }
-
-            return default;
-        }
+        var failure = OperationException.StorageFailed(outcome).Message;
+        return StorageFailed($"The storage did not confirm it ({failure}), so the sessions may be left. The log has the cause.");
     }
 
     private static async Task<AdminError?> TruncateAsync(SessionService service, EndAllRequest request)

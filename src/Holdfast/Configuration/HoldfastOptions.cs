@@ -151,6 +151,8 @@ internal sealed class RedisOptions
     /// <summary>The life of a string that is written without a time. Null to let the store decide.</summary>
     public SessionTtl? DefaultTtl;
 
+    public TimeSpan StorageWait = TimeSpan.FromSeconds(30);
+
     /// <summary>Not a setting: <c>limits.max_value_bytes</c> if that is set.</summary>
     public int MaxValueBytes = 8 * 1024 * 1024;
 

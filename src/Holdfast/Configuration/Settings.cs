@@ -172,6 +172,8 @@ internal static class Settings
             "The address for Redis clients. Without `access.file`, everybody who can reach it can read and change all sessions."),
         Create("redis.default_ttl", OptionalSeconds("never expires"), o => ref o.Redis.DefaultTtl,
             "The life of a string that a Redis client writes without a time. When it is not set: `default_ttl` if that is set, on Cassandra, and on a store that version 0.2 or older has made; otherwise never ([lives](redis.md#lives))."),
+        Create("redis.storage_wait", Duration(TimeSpan.Zero, TimeSpan.FromMinutes(3)), o => ref o.Redis.StorageWait,
+            "How long a Redis command [waits](redis.md#while-the-storage-is-away) while the storage is away. Its first attempt always gets the engine's own timeout."),
         Create("sessions.final_logout", Duration(TimeSpan.Zero, TimeSpan.FromHours(1)), o => ref o.FinalLogout.Time,
             "For this long after the delete of a session, a write to its key is [acknowledged and dropped](logout.md); `0s` for off."),
         Create("sessions.final_logout_prefixes",

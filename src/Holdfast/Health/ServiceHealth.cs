@@ -17,6 +17,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     private volatile ServicePhase _phase = ServicePhase.Starting;
     private volatile bool _isStorageReady;
     private volatile string _problem = "the store is being opened";
+    private volatile bool _hasAnswered;
     private ISessionStore? _store;
 
     /// <summary>It only moves forward.</summary>
@@ -52,6 +53,15 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
             ? (false, "storage unavailable")
             : (phase == ServicePhase.Ready, phase.ToString().ToLowerInvariant());
     }
+
+    /// <summary>Asks the storage now whether it can read.</summary>
+    public async ValueTask<bool> CanReadAsync() => _store is { } store && (await CheckStorageAsync(store, CancellationToken.None)).CanRead;
+
+    /// <summary>Whether the storage has answered since the start. Until then, each call asks it.</summary>
+    public ValueTask<bool> HasAnsweredAsync() => _hasAnswered ? new(true) : CanReadAsync();
+
+    /// <summary>Call this before the first request. <see cref="WatchAsync"/> does it too.</summary>
+    public void Use(ISessionStore store) => _store = store;
 
     /// <summary>Checks the storage until the service stops. Its first answer makes the service ready.</summary>
     public async Task WatchAsync(ISessionStore store, CancellationToken stopping)
@@ -108,6 +118,11 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
 
         _problem = answer.Reason ?? "it did not say why";
         _isStorageReady = answer.IsHealthy;
+        if (answer.CanRead)
+        {
+            _hasAnswered = true;
+        }
+
         return answer;
     }
 }

@@ -32,9 +32,10 @@ internal sealed class Doors
         SessionService service = new(options, store, meters, time, logger);
         Sessions = service;
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
-        RedisServer redis = new(service, new CommandMetrics(meters));
+        RedisServer redis = new(service, health, new CommandMetrics(meters));
         CommandRunner commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
-        Redis = connection => RedisConnection.ServeAsync(commands, access, time, connection);
+        var open = RedisConnections = new OpenConnections(health, time);
+        Redis = connection => RedisConnection.ServeAsync(commands, access, open, time, connection);
     }
 
     public RequestMetrics Metrics { get; }
@@ -44,4 +45,6 @@ internal sealed class Doors
     public SessionEndpoint Http { get; }
 
     public ConnectionDelegate Redis { get; }
+
+    public OpenConnections RedisConnections { get; }
 }

@@ -110,6 +110,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         var entries = _engine.GetFeature<IEntryStore>() ?? _store as IEntryStore ?? new PlainEntryStore(_store, _time);
         var mover = _mover = new Mover(_options, entries, _time, _logger);
         _health.ReadMove = () => mover.Health;
+        _health.Use(_store);
         Doors doors = new(_options, mover.Store, _access, _health, meters, _time, _logger);
         var hosts = _engine.GetFeature<IHosts>();
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
@@ -128,6 +129,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             ("readiness", stopping => _health.WatchAsync(_store, stopping)),
             ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),
+            ("connections", doors.RedisConnections.WatchAsync),
             .. StoreChecks(_store, meters),
             .. BackupLoop(),
         ];

@@ -73,9 +73,9 @@ internal sealed class FinalLogouts
 
     /// <summary>As <see cref="IEntryStore.CommitAsync"/>, with the marks of <see cref="Plan"/>.</summary>
     /// <param name="changes">After a success, each dropped write in it has become a check.</param>
-    public async ValueTask<WriteResult> CommitAsync(Change[] changes, List<Mark> marks)
+    public async ValueTask<WriteResult> CommitAsync(StoreCalls calls, Change[] changes, List<Mark> marks)
     {
-        MarkedCommit commit = new(_store, changes, marks, _store.NowMs + (long)_life.TotalMilliseconds);
+        MarkedCommit commit = new(calls, changes, marks, _store.NowMs + (long)_life.TotalMilliseconds);
         var result = _store.IsPlain ? await commit.RunInStepsAsync() : await commit.RunAtOnceAsync();
         if (result.Status != StoreStatus.Ok)
         {

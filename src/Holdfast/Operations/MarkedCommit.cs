@@ -1,16 +1,20 @@
 using System.Buffers;
 using Holdfast.Sessions;
+using Holdfast.Telemetry;
 
 namespace Holdfast.Operations;
 
 /// <summary>One commit together with the marks of its keys. Afterwards, <see cref="Mark.Drops"/> tells which writes were dropped.</summary>
 /// <param name="endsAtMs">The end of the marks that it sets.</param>
-internal sealed class MarkedCommit(IEntryStore store, Change[] changes, List<Mark> marks, long endsAtMs)
+internal sealed class MarkedCommit(StoreCalls calls, Change[] changes, List<Mark> marks, long endsAtMs)
 {
     /// <summary>Each further attempt needs a mark that has come or gone since the one before.</summary>
     private const int Attempts = 16;
 
     private static readonly ReadOnlySequence<byte> s_value = new("1"u8.ToArray());
+
+    /// <summary>Once the first of several steps has begun, the transaction must not run again. So each step waits for the storage itself.</summary>
+    private bool _isInSteps;
 
     /// <summary>True if the storage had no room for marks. A logout must work on a full disk, so it goes on without them.</summary>
     public bool HasLeftOutMarks { get; private set; }
@@ -62,6 +66,7 @@ internal sealed class MarkedCommit(IEntryStore store, Change[] changes, List<Mar
             return obstacle;
         }
 
+        _isInSteps = true;
         var removed = await CommitAsync([
             .. ofWrites.Where(mark => mark.IsPresent && mark.Use == MarkUse.Remove).Select(Removal),
         ]);
@@ -175,11 +180,29 @@ internal sealed class MarkedCommit(IEntryStore store, Change[] changes, List<Mar
 
     private async ValueTask<WriteResult> FindAsync(SessionKey key)
     {
-        var read = await store.ReadAsync(key, CancellationToken.None);
-        read.Entry?.Value.Dispose();
-        return new WriteResult(read.Status, read.Reason);
+        EntryResult read;
+        do
+        {
+            read = await calls.ReadAsync(key, CancellationToken.None);
+            read.Entry?.Value.Dispose();
+        } while (_isInSteps && await calls.TryAgainAsync(StoreOperation.Read, read.Result, key));
+
+        return read.Result;
     }
 
-    private ValueTask<WriteResult> CommitAsync(Change[] part) =>
-        part.Length == 0 ? new ValueTask<WriteResult>(WriteResult.Ok) : store.CommitAsync(part, CancellationToken.None);
+    private async ValueTask<WriteResult> CommitAsync(Change[] part)
+    {
+        if (part.Length == 0)
+        {
+            return WriteResult.Ok;
+        }
+
+        WriteResult result;
+        do
+        {
+            result = await calls.CommitAsync(part);
+        } while (_isInSteps && await calls.TryAgainAsync(StoreCalls.OperationOf(part), result, part[0].Key));
+
+        return result;
+    }
 }

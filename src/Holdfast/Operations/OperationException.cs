@@ -9,8 +9,14 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
     /// <summary>What the operator is told; null for a failure that has been logged.</summary>
     public Refusal? Refusal => refusal;
 
-    /// <summary>The first word of its error on Redis.</summary>
-    public string Code { get; init; } = "ERR";
+    /// <summary>The first word of its error on Redis. phpredis takes ERR for "missing", so no failure of Holdfast has it.</summary>
+    public string Code { get; init; } =
+        outcome switch
+        {
+            Outcome.Busy or Outcome.Unavailable or Outcome.Fault => "LOADING",
+            Outcome.OutOfSpace => "OOM",
+            _ => "ERR",
+        };
 
     public static OperationException TooLong(string what, Limit limit, Outcome outcome = Outcome.Invalid) =>
         new($"the {what} is longer than {limit.Setting} ({limit.Most})", outcome, limit.Refusal);

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Holdfast.Access;
 using Holdfast.Configuration;
+using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -10,8 +11,8 @@ namespace Holdfast.Operations;
 
 /// <summary>The one way from both doors to the store, with the rules that hold for both. What needs more than one step is a <see cref="Transaction"/>.</summary>
 /// <remarks>
-/// A failure of the store is an outcome, and has been logged and counted. Writes and deletes cannot be cancelled: a logout must take effect
-/// even if its client is gone. The methods pool their state, because nearly every request waits in one of them.
+/// A failure of the store is an outcome, and has been logged and counted. A client that disconnects cancels a write only while that
+/// waits for the storage: a logout must take effect even if its client is gone. The methods pool their state, because nearly every request waits in one of them.
 /// </remarks>
 /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
 internal sealed class SessionService(
@@ -31,6 +32,8 @@ internal sealed class SessionService(
     public ILogger Logger => logger;
 
     public Limits Limits { get; } = new(options.Limits, options.Redis, meters);
+
+    public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
 
     public StorageFailures Failures { get; } = new(meters, logger);
 
@@ -71,19 +74,28 @@ internal sealed class SessionService(
     public static Rights FindMissingRights(Caller caller, Operation operation) =>
         operation == Operation.Flush ? FindMissingRights(caller, operation, []) : RightsFor(operation) & ~caller.Rights;
 
+    /// <inheritdoc cref="ReadAsync(SessionKey, StorageWait?, CancellationToken)"/>
+    public ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+        ReadAsync(key, wait: null, cancellationToken);
+
     /// <returns>An entry exactly if the outcome is <see cref="Outcome.Done"/>. Dispose of its value.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    public async ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(
+        SessionKey key,
+        StorageWait? wait,
+        CancellationToken cancellationToken
+    )
     {
+        StoreCalls calls = new(this, wait);
         try
         {
-            var read = await store.ReadAsync(key, cancellationToken);
-            return (Failures.Judge(StoreOperation.Read, read.Status, read.Reason, key), read.Entry);
+            var read = await calls.ReadAsync(key, cancellationToken);
+            return (calls.Judge(StoreOperation.Read, read.Result, key), read.Entry);
         }
         catch (Exception fault) when (fault is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            return (Failures.Faulted(StoreOperation.Read, fault, key.RequestId), null);
+            return (calls.Judge(StoreOperation.Read, fault, key), null);
         }
     }
 
@@ -134,26 +146,24 @@ internal sealed class SessionService(
     /// <param name="marks">What <see cref="FinalLogouts.Plan"/> has made of the changes.</param>
     /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if a condition does not hold.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Outcome> CommitAsync(Change[] changes, List<Mark>? marks = null)
+    public async ValueTask<Outcome> CommitAsync(Change[] changes, List<Mark>? marks = null, StorageWait? wait = null)
     {
-        var writes = Array.Exists(changes, change => change.Kind is ChangeKind.Put or ChangeKind.Renew);
-        var operation = writes ? StoreOperation.Write : StoreOperation.Delete;
+        StoreCalls calls = new(this, wait);
+        var operation = StoreCalls.OperationOf(changes);
         try
         {
-            var committed = await (
-                marks is null ? store.CommitAsync(changes, CancellationToken.None) : Logouts.CommitAsync(changes, marks)
-            );
+            var committed = await (marks is null ? calls.CommitAsync(changes) : Logouts.CommitAsync(calls, changes, marks));
             if (committed.Status == StoreStatus.Ok)
             {
                 Watches.NoteWritten(changes);
                 Interlocked.Increment(ref _commits);
             }
 
-            return Failures.Judge(operation, committed.Status, committed.Reason, changes[0].Key);
+            return calls.Judge(operation, committed, changes[0].Key);
         }
-        catch (Exception fault)
+        catch (Exception fault) when (fault is not OperationException)
         {
-            return Failures.Faulted(operation, fault, changes[0].Key.RequestId);
+            return calls.Judge(operation, fault, changes[0].Key);
         }
     }
 

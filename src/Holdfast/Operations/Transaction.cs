@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -10,10 +11,11 @@ namespace Holdfast.Operations;
 /// </summary>
 /// <remarks>
 /// The first attempt takes no lock, so a plain read or write is one call of the store. After a conflict, the transaction takes turns with the
-/// others of this instance. Limits and failures of the storage end it with an <see cref="OperationException"/>.
+/// others of this instance. While the storage is away, it waits and runs again. Limits and all other failures of the storage end it with an
+/// <see cref="OperationException"/>.
 /// </remarks>
 /// <param name="borrowedBytes">The size of the request, which the budget has counted already.</param>
-internal sealed class Transaction(SessionService service, long borrowedBytes) : IDisposable
+internal sealed class Transaction(SessionService service, long borrowedBytes, StorageWait wait) : IDisposable
 {
     /// <summary>
     /// It gives up only when both are used up, so that a machine that has stood still tries again. On Cassandra an attempt is slow, so
@@ -35,6 +37,10 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
 
     public SessionService Service => service;
 
+    public StorageWait Wait => wait;
+
+    public StoreCalls Calls => new(service, wait);
+
     /// <summary>The one time of all commands of an attempt.</summary>
     public long NowMs { get; private set; }
 
@@ -51,36 +57,47 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<TResult> RunAsync<TState, TResult>(TState state, Func<TState, ValueTask<TResult>> work)
     {
-        IDisposable? turn = null;
-        long firstConflict = 0;
+        (int Count, long Since) conflicts = default;
+        var isServed = false;
         try
         {
-            for (var attempt = 1; ; attempt++)
+            while (true)
             {
                 Clear();
                 NowMs = service.Store.NowMs;
-                var result = await work(state);
-                if (!_isStale && await TryCommitAsync(hasTurn: turn is not null))
+                try
                 {
-                    return result;
+                    var result = await work(state);
+                    if (!_isStale && await TryCommitAsync())
+                    {
+                        isServed = true;
+                        return result;
+                    }
+                }
+                catch (OperationException failure) when (failure.Outcome == Outcome.Unavailable)
+                {
+                    if (!await WaitForStorageAsync())
+                    {
+                        throw;
+                    }
+
+                    conflicts = default;
+                    continue;
                 }
 
-                firstConflict = attempt == 1 ? service.Time.GetTimestamp() : firstConflict;
-                if (attempt >= Attempts && service.Time.GetElapsedTime(firstConflict) > s_patience)
-                {
-                    const string Reason = "other writers keep changing the keys of a transaction";
-                    throw OperationException.StorageFailed(
-                        service.Failures.Judge(StoreOperation.Write, StoreStatus.Unavailable, Reason, default)
-                    );
-                }
-
-                turn?.Dispose();
-                turn = await service.Turns.TakeAsync(_slots.Keys);
+                conflicts = (conflicts.Count + 1, conflicts.Count == 0 ? service.Time.GetTimestamp() : conflicts.Since);
+                await TakeTurnAsync(conflicts);
             }
+        }
+        catch (Exception failure) when (failure is not OperationException)
+        {
+            isServed = true; // with an error of the command, such as a wrong type
+            throw;
         }
         finally
         {
-            turn?.Dispose();
+            wait.EndTurn();
+            wait.End(isServed);
         }
     }
 
@@ -181,7 +198,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
             return false;
         }
 
-        var mark = Found(await service.ReadAsync(FinalLogouts.MarkOf(key), CancellationToken.None));
+        var mark = Found(await service.ReadAsync(FinalLogouts.MarkOf(key), wait, CancellationToken.None));
         mark?.Value.Dispose();
         return mark is not null;
     }
@@ -240,6 +257,31 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
         service.Limits.Buffers.Release(TakeReservation());
     }
 
+    /// <summary>Nothing of the attempt is in doubt, unless the wait is over. So it keeps neither its turn nor what it has read.</summary>
+    private ValueTask<bool> WaitForStorageAsync()
+    {
+        var done = Done;
+        Clear();
+        Done = done;
+        Cover(0);
+        wait.EndTurn();
+        return wait.TryAgainAsync(done);
+    }
+
+    private async Task TakeTurnAsync((int Count, long Since) conflicts)
+    {
+        if (conflicts.Count >= Attempts && service.Time.GetElapsedTime(conflicts.Since) > s_patience)
+        {
+            const string Reason = "other writers keep changing the keys of a transaction";
+            throw OperationException.StorageFailed(
+                service.Failures.Judge(StoreOperation.Write, StoreStatus.Unavailable, Reason, default)
+            );
+        }
+
+        wait.EndTurn();
+        wait.Turn = await service.Turns.TakeAsync(_slots.Keys);
+    }
+
     private bool IsOver(long endsAtMs) => endsAtMs != 0 && endsAtMs <= NowMs;
 
     private bool IsTooLong(SessionKey key) => Databases.NameOf(key).Length > service.Limits.KeyBytes.Most;
@@ -281,7 +323,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
             return slot.Current;
         }
 
-        var entry = Found(await service.ReadAsync(key, CancellationToken.None));
+        var entry = Found(await service.ReadAsync(key, wait, CancellationToken.None));
         _isStale |= slot.IsRead && !slot.IsSameAs(entry) && !service.Store.IsPlainKey(key);
         (slot.IsRead, slot.Basis, slot.HoldsValue, slot.Current) = (true, entry, entry is not null, null);
         if (entry is { } found)
@@ -304,7 +346,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
 
     /// <summary>Returns false after a conflict.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<bool> TryCommitAsync(bool hasTurn)
+    private async ValueTask<bool> TryCommitAsync()
     {
         if ((Done & ~Operation.Read) == Operation.None && !_needsCommit)
         {
@@ -331,17 +373,19 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
         {
             // A plain key has no condition. Only a turn gives its creation one winner within this instance.
             var isPlain = service.Store.IsPlainKey(slot.Key);
-            if (!hasTurn && (service.Turns.IsTaken(slot.Key) || (isPlain && (slot.Intent & Intent.Create) != 0)))
+            var isLock = isPlain && (slot.Intent & Intent.Create) != 0;
+            if (wait.Turn is null && (isLock || service.Turns.IsTaken(slot.Key)))
             {
                 return false;
             }
 
+            wait.KeepsTurn |= isLock;
             changes[count] = slot.ToChange(isPlain);
             service.Logouts.Plan(changes[count], count, slot.Intent, ref marks);
             count++;
         }
 
-        var outcome = await service.CommitAsync(changes, marks);
+        var outcome = await service.CommitAsync(changes, marks, _needsCommit ? wait : null);
         if (outcome is Outcome.Missing or Outcome.Exists)
         {
             return false;
@@ -355,7 +399,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes) : 
     {
         foreach (var slot in _slots.Values.Where(slot => !service.Store.IsPlainKey(slot.Key)))
         {
-            var entry = Found(await service.ReadAsync(slot.Key, CancellationToken.None));
+            var entry = Found(await service.ReadAsync(slot.Key, wait, CancellationToken.None));
             entry?.Value.Dispose();
             if (!slot.IsSameAs(entry))
             {

@@ -11,14 +11,15 @@ internal static class TransactionListing
     {
         var service = transaction.Service;
         var isFlushed = transaction.IsFlushed(database);
-        var count = isFlushed ? default : await ListingOf(service).CountAsync(database, CancellationToken.None);
-        ThrowIfFailed(service, count.Result);
+        var count = isFlushed
+            ? default
+            : await transaction.Calls.AskAsync(token => ListingOf(service).CountAsync(database, token), count => count.Result);
         var keys = count.Keys;
         foreach (var slot in ChangedIn(transaction, database))
         {
             var (outcome, stored) = isFlushed
                 ? (Outcome.Missing, null)
-                : await service.ReadAsync(slot.Key, CancellationToken.None);
+                : await service.ReadAsync(slot.Key, transaction.Wait, CancellationToken.None);
             stored?.Value.Dispose();
             keys += outcome is Outcome.Done or Outcome.Missing
                 ? (slot.Current is null ? 0 : 1) - (stored is null ? 0 : 1)
@@ -34,8 +35,10 @@ internal static class TransactionListing
         var service = transaction.Service;
         var page = transaction.IsFlushed(database)
             ? new KeyPage(WriteResult.Ok, [])
-            : await ListingOf(service).ListAsync(database, cursor, count, CancellationToken.None);
-        ThrowIfFailed(service, page.Result);
+            : await transaction.Calls.AskAsync(
+                token => ListingOf(service).ListAsync(database, cursor, count, token),
+                page => page.Result
+            );
         if (page.Unlisted > 0 && service.UnlistedWarning.TryTake())
         {
             service.Logger.KeysUnlisted();
@@ -50,14 +53,4 @@ internal static class TransactionListing
         transaction.SlotsIn(database).Where(slot => slot.Change != ChangeKind.Check);
 
     private static IKeyListing ListingOf(SessionService service) => service.Listing!;
-
-    private static void ThrowIfFailed(SessionService service, WriteResult result)
-    {
-        if (
-            service.Failures.Judge(StoreOperation.Read, result.Status, result.Reason, default) is var outcome and not Outcome.Done
-        )
-        {
-            throw OperationException.StorageFailed(outcome);
-        }
-    }
 }

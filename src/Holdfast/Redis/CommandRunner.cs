@@ -17,8 +17,10 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
 
     public RedisServer Server => server;
 
+    public IRequestCounter Requests => requests;
+
     /// <summary>No exception leaves this method, because other commands may still use the same input.</summary>
-    /// <remarks>Nothing is cancelled when the connection closes: a client that has closed only its sending side still waits for its replies.</remarks>
+    /// <remarks>While the storage answers, nothing is cancelled: a client that has closed only its sending side still gets its replies.</remarks>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Reply> RunAsync(Call call)
     {
@@ -71,7 +73,8 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
             call.Command,
             done == Operation.None || operation == Operation.None ? done : operation,
             outcome,
-            time.GetElapsedTime(started)
+            time.GetElapsedTime(started),
+            call.Transaction.Wait.HasBegun
         );
         CommandTracing.End(span, outcome);
         return reply;
@@ -164,10 +167,11 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
         return (outcome, Reply.Error(message));
     }
 
-    private void Count(Command? command, Operation operation, Outcome outcome, TimeSpan duration)
+    /// <param name="hasWaited">Such a command was counted as a request when it began to wait.</param>
+    private void Count(Command? command, Operation operation, Outcome outcome, TimeSpan duration, bool hasWaited = false)
     {
         metrics.Count(command, outcome, duration);
-        if (operation != Operation.None || outcome != Outcome.Done) // a PING is no request for a session
+        if (!hasWaited && (operation != Operation.None || outcome != Outcome.Done)) // a PING is no request for a session
         {
             requests.Count(operation, outcome, duration);
         }

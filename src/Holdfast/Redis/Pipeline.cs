@@ -9,9 +9,9 @@ namespace Holdfast.Redis;
 /// <summary>The commands of one connection that have started, in the order of their replies.</summary>
 /// <remarks>
 /// Commands for different keys do not wait for each other, so that their writes share an fsync. A command that has not exactly one key runs
-/// alone.
+/// alone, and none starts behind one that waits for the storage.
 /// </remarks>
-internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWriter<byte> output)
+internal sealed class Pipeline(CommandRunner runner, Client client, PendingReplies pending, IBufferWriter<byte> output)
 {
     private const int MaxStarted = 128;
 
@@ -30,9 +30,9 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
     /// <summary>Whether the commands that have started must finish before this one.</summary>
     public bool MustWait(Call call)
     {
-        if (IsIdle)
+        if (IsIdle || client.Waiting.IsWaiting)
         {
-            return false;
+            return !IsIdle;
         }
 
         if (_started.Count == MaxStarted || _reads == MaxReads || RunsAlone(call) || RunsAlone(_started[^1].Call))
@@ -69,11 +69,18 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
     /// <summary>Waits for all commands, and writes their replies.</summary>
     public async ValueTask FinishAsync()
     {
+        if (IsIdle)
+        {
+            return;
+        }
+
+        pending.Begin();
         foreach (var (call, running) in _started)
         {
             Answer(call, await running);
         }
 
+        await pending.EndAsync();
         _started.Clear();
         _reads = 0;
     }
@@ -100,5 +107,6 @@ internal sealed class Pipeline(CommandRunner runner, Client client, IBufferWrite
         using var transaction = call.Transaction;
         Reserved += transaction.TakeReservation();
         Write(reply);
+        client.Waiting.NoteAnswered();
     }
 }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Access;
 using Holdfast.Operations;
+using Holdfast.Operations.Waiting;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
@@ -32,11 +33,13 @@ internal sealed class RedisConnection : IDisposable
     private readonly Limits _limits;
     private readonly TimeProvider _time;
     private readonly ConnectionContext _connection;
+    private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly OutputBuffer _output = new();
     private readonly InputBuffer _received = new();
     private readonly RespReader _reader;
     private readonly Client _client;
+    private readonly PendingReplies _pending;
     private readonly Pipeline _pipeline;
     private long _reservedForInput;
     private ITimer? _slowInput;
@@ -47,19 +50,26 @@ internal sealed class RedisConnection : IDisposable
         _limits = runner.Server.Sessions.Limits;
         _time = time;
         _connection = connection;
+        _socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
         _stream = connection.Features.GetRequiredFeature<Stream>();
         _reader = new RespReader(_limits.CommandValueBytes.Most);
         var certificate = AccessList.CredentialOf((_stream as SslStream)?.RemoteCertificate as X509Certificate2);
         var remote = connection.RemoteEndPoint as IPEndPoint;
-        _client = new Client(runner.Server.Clients, remote, new Login(access, certificate), runner.Server.Sessions);
-        _pipeline = new Pipeline(runner, _client, _output);
+        WaitingClient waiting = new(runner.Server.Sessions.Waits, _limits, runner.Requests, () => HasClosed(_socket));
+        _client = new Client(runner.Server.Clients, remote, new Login(access, certificate), runner.Server.Sessions, waiting);
+        _pending = new PendingReplies(_client, _stream);
+        _pipeline = new Pipeline(runner, _client, _pending, _output);
     }
 
+    public WaitingClient Waiting => _client.Waiting;
+
     /// <param name="access">Null to let everybody do everything.</param>
-    public static async Task ServeAsync(CommandRunner runner, AccessControl? access, TimeProvider time, ConnectionContext connection)
+    public static async Task ServeAsync(
+        CommandRunner runner, AccessControl? access, OpenConnections open, TimeProvider time, ConnectionContext connection)
     {
-        var socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
         using RedisConnection served = new(runner, access, time, connection);
+        var socket = served._socket;
+        open.Add(served);
         try
         {
             // Clients keep connections open for days. TCP finds out which clients are gone.
@@ -76,7 +86,27 @@ internal sealed class RedisConnection : IDisposable
         {
             // The client disconnected, or was.
         }
+        finally
+        {
+            open.Remove(served);
+        }
     }
+
+    /// <summary>Whether the client has closed its side, or the connection has ended.</summary>
+    public static bool HasClosed(Socket socket)
+    {
+        try
+        {
+            return Platform.Current.HasPeerClosed(socket);
+        }
+        catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
+        {
+            return true;
+        }
+    }
+
+    /// <inheritdoc cref="PendingReplies.Tick"/>
+    public bool Tick() => _pending.Tick();
 
     public void Dispose()
     {
@@ -122,6 +152,7 @@ internal sealed class RedisConnection : IDisposable
             }
 
             _received.Advance(count);
+            Waiting.NoteReceive();
             var unread = _received.Bytes;
             var result = RespResult.Command;
             while (!_client.HasQuit && result is not (RespResult.Incomplete or RespResult.Malformed))
@@ -134,6 +165,7 @@ internal sealed class RedisConnection : IDisposable
                 result = _reader.Read(ref unread, out var arguments);
                 if (result == RespResult.Command)
                 {
+                    StopSlowInputTimer(); // the command is complete, and may wait for the storage
                     Call call = new(arguments, _client, _runner.Server);
                     if (_pipeline.MustWait(call))
                     {
@@ -212,8 +244,7 @@ internal sealed class RedisConnection : IDisposable
 
         if (_reservedForInput == 0)
         {
-            _slowInput?.Dispose();
-            _slowInput = null;
+            StopSlowInputTimer();
         }
         else
         {
@@ -221,6 +252,12 @@ internal sealed class RedisConnection : IDisposable
         }
 
         return true;
+    }
+
+    private void StopSlowInputTimer()
+    {
+        _slowInput?.Dispose();
+        _slowInput = null;
     }
 
     /// <summary>Ends the connection after the time that the slowest client may take for the largest value.</summary>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Text;
+using Holdfast.Acceptance.Redis;
 using Xunit;
 
 namespace Holdfast.Acceptance.Crash;
@@ -62,6 +63,23 @@ public sealed class FailingLogTests : IDisposable
 
         await using HoldfastProcess later = await HoldfastProcess.StartAsync(data, durability);
         await AssertAllThereAsync(http, later, acknowledged);
+    }
+
+    [Fact]
+    public async Task A_Redis_command_waits_until_the_log_works_again_and_takes_effect_once()
+    {
+        ForeignProgram.Require(File.Exists("/usr/bin/prlimit"), "needs prlimit");
+        await using HoldfastProcess server = await HoldfastProcess.StartAsync(
+            Path.Combine(_folder.FullName, "data"), environment: [("HOLDFAST__REDIS__LISTEN_PORT", "0"), Waits.Longest]);
+        await using RedisSocket client = await RedisSocket.ConnectAsync(server.Redis!);
+        await LimitAsync(server, "8192");
+
+        Task<string> length = client.AskAsync("RPUSH", "list", new string('x', 10_000));
+        await server.UntilWaitingAsync(1);
+        await LimitAsync(server, "unlimited");
+
+        Assert.Equal(":1\r\n", await length);
+        Assert.Equal(":1\r\n", await client.AskAsync("LLEN", "list"));
     }
 
     private static async Task AssertAllThereAsync(HttpClient http, HoldfastProcess server, IEnumerable<string> keys)

@@ -105,7 +105,7 @@ public sealed class HostileRedisClientTests
         string?[] replies = await Task.WhenAll(clients.Select(FinishAsync));
 
         // Null is for a value that this test was too slow to complete.
-        const string Refused = "-ERR limits.max_buffered_bytes is used up, try again\r\n";
+        const string Refused = "-LOADING limits.max_buffered_bytes is used up, try again\r\n";
         Assert.All(replies, reply => Assert.Contains(reply, new[] { "+OK\r\n", Refused, null }));
         Assert.Contains(Refused, replies);
         await Eventually.TrueAsync(async () => await honest.AskAsync("SET", "half", new string('x', Mebibyte)) == "+OK\r\n", "room for a large value");

@@ -14,7 +14,7 @@ internal static class ConnectionCommands
         new("HELLO", -1, Keys.None, Operation.None, Hello, Handshake),
         new("QUIT", -1, Keys.None, Operation.None, Quit, Handshake | Traits.NeverQueued),
         new("RESET", 1, Keys.None, Operation.None, Reset, Handshake | Traits.NeverQueued),
-        new("PING", -1, Keys.None, Operation.None, Ping),
+        new("PING", -1, Keys.None, Operation.None, PingAsync),
         new("ECHO", 2, Keys.None, Operation.None, Echo),
         new("CLIENT", ClientSubcommands.Table, Traits.Plain | Traits.NotInScripts),
     ];
@@ -44,7 +44,7 @@ internal static class ConnectionCommands
         }
 
         ApplyHelloOptions(call);
-        client.IsResp3 = client.Login.IsComplete ? version == 3 : throw Errors.NotLoggedIn();
+        client.HasAskedForResp3 = client.IsResp3 = client.Login.IsComplete ? version == 3 : throw Errors.NotLoggedIn();
 
         // Clients need all of these entries.
         (string Name, Reply Value)[] entries =
@@ -89,13 +89,21 @@ internal static class ConnectionCommands
         return Reply.Ok;
     }
 
-    private static Reply Ping(Call call) =>
-        call.Arguments.Count switch
+    /// <summary>As Redis while it loads. Later outages do not count: a client that checks its connections would drop them all.</summary>
+    private static async ValueTask<Reply> PingAsync(Call call)
+    {
+        if (call.Arguments.Count > 2)
         {
-            1 => s_pong,
-            2 => Echo(call),
-            _ => throw Errors.WrongArity(call.Command!),
-        };
+            throw Errors.WrongArity(call.Command!);
+        }
+
+        if (!await call.Server.Storage.HasAnsweredAsync())
+        {
+            throw Errors.Loading();
+        }
+
+        return call.Arguments.Count == 1 ? s_pong : Echo(call);
+    }
 
     private static Reply Echo(Call call) => Reply.String(call.Arguments[1]);
 
@@ -104,7 +112,7 @@ internal static class ConnectionCommands
         var client = call.Client;
         client.Pending.Clear();
         client.Login.LogOut();
-        (client.Database, client.IsResp3, client.Name) = (0, false, null);
+        (client.Database, client.IsResp3, client.HasAskedForResp3, client.Name) = (0, false, false, null);
         return Reply.Status("RESET");
     }
 

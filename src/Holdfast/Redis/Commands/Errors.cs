@@ -8,6 +8,10 @@ internal static class Errors
 {
     public const string NotAnInteger = "ERR value is not an integer or out of range";
 
+    public const string NotAnsweredYet = "LOADING the storage has not answered yet";
+
+    public static CommandException Loading() => new(NotAnsweredYet, Outcome.Unavailable);
+
     public static string OutOfRange(long least, long most) => $"ERR value is out of range, value must between {least} and {most}";
 
     public static CommandException Syntax() => new("ERR syntax error");

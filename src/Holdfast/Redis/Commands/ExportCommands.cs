@@ -2,7 +2,6 @@ using Holdfast.Access;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
-using Holdfast.Telemetry;
 using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
@@ -40,16 +39,8 @@ internal static class ExportCommands
         var (cursor, service) = (Admit(call), call.Server.Sessions);
         var export = service.Store.GetFeature<ISealedExport>()
             ?? throw Errors.NotOffered("this Holdfast has not finished its own move", "Run 'holdfast move finish' there first.");
-        var page = await export.ExportAsync(call.Client.Database, cursor, CancellationToken.None);
-        if (
-            service.Failures.Judge(StoreOperation.Read, page.Result.Status, page.Result.Reason, default)
-            is var outcome
-                and not Outcome.Done
-        )
-        {
-            throw OperationException.StorageFailed(outcome);
-        }
-
+        var database = call.Client.Database;
+        var page = await call.Transaction.Calls.AskAsync(token => export.ExportAsync(database, cursor, token), page => page.Result);
         var entries = page.Entries.Select(entry =>
             Reply.Array(Reply.String(entry.Name), Reply.Integer(entry.EndsAtMs), Reply.String(entry.Bytes))
         );

@@ -1,3 +1,4 @@
+using Holdfast.Health;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Scripting;
@@ -5,11 +6,13 @@ using Holdfast.Scripting;
 namespace Holdfast.Redis.Commands;
 
 /// <summary>What all connections share.</summary>
-internal sealed class RedisServer(SessionService sessions, CommandMetrics metrics)
+internal sealed class RedisServer(SessionService sessions, ServiceHealth storage, CommandMetrics metrics)
 {
     private readonly long _started = sessions.Time.GetTimestamp();
 
     public SessionService Sessions => sessions;
+
+    public ServiceHealth Storage => storage;
 
     public ScriptCache Scripts { get; } = new();
 

@@ -3,6 +3,7 @@ using Holdfast.Configuration;
 using Holdfast.Embedded;
 using Holdfast.Embedded.Tests;
 using Holdfast.Operations;
+using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
@@ -145,7 +146,8 @@ public sealed class MarkedCommitTests : IAsyncDisposable
     public async Task A_move_runs_again_if_its_new_key_is_deleted_before_the_commit()
     {
         var (service, _) = Instance(isPlain: false);
-        using Transaction transaction = new(service, 0);
+        WaitingClient client = new(service.Waits, service.Limits, requests: null!, hasClosed: () => false);
+        using Transaction transaction = new(service, 0, client.Start(0));
 
         var isRefused = await transaction.RunAsync(Instance(isPlain: false).Service, async other =>
         {

@@ -29,7 +29,9 @@ public sealed class CommandTableTests
     [Fact]
     public async Task Commands_are_counted_by_name_and_result()
     {
-        await using var server = await RedisCommandTests.StartAsync();
+        var options = RedisCommandTests.Options();
+        options.Redis.StorageWait = TimeSpan.Zero;
+        await using var server = await RedisCommandTests.StartAsync(options);
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
         await client.AskAsync("get", "k");
         await client.AskAsync("GET", "k");

@@ -54,15 +54,37 @@ public sealed class PlainKeyTests
     [Fact]
     public async Task A_rename_whose_write_fails_keeps_the_old_key()
     {
-        await using var server = await RedisCommandTests.StartAsync();
+        var options = RedisCommandTests.Options();
+        options.Redis.StorageWait = TimeSpan.Zero;
+        await using var server = await RedisCommandTests.StartAsync(options);
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
         await client.AskAsync("SET", "old", "v");
         var calls = 0;
         server.Store.Intercept = _ => ++calls == 2 ? new(Sessions.WriteResult.Unavailable("away")) : default; // the first is the read
 
-        Assert.StartsWith("-ERR storage unavailable", await client.AskAsync("RENAME", "old", "new"));
+        Assert.StartsWith("-LOADING storage unavailable", await client.AskAsync("RENAME", "old", "new"));
 
         server.Store.Intercept = null;
         Assert.Equal("$1\r\nv\r\n", await client.AskAsync("GET", "old"));
+    }
+
+    [Fact]
+    public async Task A_rename_whose_delete_fails_goes_on_with_the_delete()
+    {
+        await using var server = await RedisCommandTests.StartAsync();
+        await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
+        await client.AskAsync("SET", "old", "v");
+        var reads = 0;
+        var hasFailed = false;
+        server.Store.Asked = key => reads += key.Utf8.Span.SequenceEqual("old"u8) ? 1 : 0;
+        server.Store.Intercept = _ =>
+            server.Store.Count == 2 && !Interlocked.Exchange(ref hasFailed, true)
+                ? new(Sessions.WriteResult.Unavailable("away"))
+                : default;
+
+        Assert.Equal("+OK\r\n", await client.AskAsync("RENAME", "old", "new"));
+
+        Assert.Equal((true, 1), (hasFailed, reads));
+        Assert.Equal(["new"], server.Store.Keys);
     }
 }

@@ -54,6 +54,7 @@ public sealed class RedisListenerTests
     {
         var options = RedisCommandTests.Options();
         options.Service.LogLevel = LogLevel.Trace;
+        options.Redis.StorageWait = TimeSpan.Zero;
         await using var server = await RedisCommandTests.StartAsync(options);
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
         string[][] commands =
@@ -65,17 +66,17 @@ public sealed class RedisListenerTests
         server.Store.Intercept = _ => new(WriteResult.Unavailable("no quorum"));
         foreach (var command in commands)
         {
-            Assert.Equal("-ERR storage unavailable, try again\r\n", await client.AskAsync(command));
+            Assert.Equal("-LOADING storage unavailable, try again\r\n", await client.AskAsync(command));
         }
 
         server.Store.Intercept = _ => throw new InvalidOperationException("MARKER");
         foreach (var command in commands)
         {
-            Assert.Equal("-ERR internal error, see the log of Holdfast\r\n", await client.AskAsync(command));
+            Assert.Equal("-LOADING internal error, see the log of Holdfast\r\n", await client.AskAsync(command));
         }
 
         server.Store.Intercept = _ => new(WriteResult.OutOfSpace("1 MiB left"));
-        Assert.Equal("-ERR the storage has no room for more values\r\n", await client.AskAsync("SET", "MARKER", "MARKER"));
+        Assert.Equal("-OOM the storage has no room for more values\r\n", await client.AskAsync("SET", "MARKER", "MARKER"));
         await client.AskAsync("MARKER", "MARKER");
         await client.SendAsync("*MARKER\r\n");
         Assert.StartsWith("-ERR Protocol error", await client.ReadReplyAsync());
@@ -93,7 +94,7 @@ public sealed class RedisListenerTests
         Assert.Equal(Ok, await client.AskAsync("SET", "k", "value"));
         server.Store.FailsCopying = true;
 
-        Assert.Equal("-ERR internal error, see the log of Holdfast\r\n", await client.AskAsync("GET", "k"));
+        Assert.Equal("-LOADING internal error, see the log of Holdfast\r\n", await client.AskAsync("GET", "k"));
     }
 
     [Fact]

@@ -1,0 +1,62 @@
+using System.Collections.Concurrent;
+using Holdfast.Health;
+
+namespace Holdfast.Redis;
+
+/// <summary>Looks after the connections whose commands take long. One timer does that for all, so that no command needs its own.</summary>
+internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
+{
+    private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(100);
+
+    private readonly ConcurrentDictionary<RedisConnection, bool> _open = [];
+    private Task _asking = Task.CompletedTask;
+
+    public void Add(RedisConnection connection) => _open[connection] = true;
+
+    public void Remove(RedisConnection connection) => _open.TryRemove(connection, out _);
+
+    /// <summary>Runs until the service stops.</summary>
+    public async Task WatchAsync(CancellationToken stopping)
+    {
+        using PeriodicTimer timer = new(s_tick, time);
+        while (await timer.WaitForNextTickAsync(stopping))
+        {
+            Tick();
+        }
+    }
+
+    private void Tick()
+    {
+        List<RedisConnection>? closed = null;
+        foreach (var (connection, _) in _open)
+        {
+            if (!connection.Tick() || connection.Waiting.Stopped.IsCancellationRequested || !connection.Waiting.HasClosed)
+            {
+                continue;
+            }
+
+            if (connection.Waiting.IsWaiting)
+            {
+                connection.Waiting.Stop();
+            }
+            else
+            {
+                (closed ??= []).Add(connection);
+            }
+        }
+
+        if (closed is not null && _asking.IsCompleted)
+        {
+            _asking = StopIfStorageIsAwayAsync(closed);
+        }
+    }
+
+    /// <summary>Their first attempts are still in the store. If that is only slow, they go on: one of them may be a logout.</summary>
+    private async Task StopIfStorageIsAwayAsync(List<RedisConnection> closed)
+    {
+        if (!await health.CanReadAsync())
+        {
+            closed.ForEach(connection => connection.Waiting.Stop());
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using Holdfast.Redis.Clients;
+
+namespace Holdfast.Redis;
+
+/// <summary>Knows for how many ticks a connection has waited for its commands, and keeps its client from giving up. Thread-safe.</summary>
+/// <param name="stream">The connection writes nothing to it between <see cref="Begin"/> and <see cref="EndAsync"/>.</param>
+internal sealed class PendingReplies(Client client, Stream stream)
+{
+    private const int TicksPerPush = 10;
+
+    private static readonly byte[] s_push = ">1\r\n$16\r\nholdfast-waiting\r\n"u8.ToArray();
+
+    private readonly Lock _lock = new();
+    private int? _ticks;
+    private Task _pushing = Task.CompletedTask;
+
+    public void Begin()
+    {
+        lock (_lock)
+        {
+            _ticks = 0;
+        }
+    }
+
+    /// <summary>Completes when the connection may write again. It never fails.</summary>
+    public Task EndAsync()
+    {
+        lock (_lock)
+        {
+            _ticks = null;
+            return _pushing;
+        }
+    }
+
+    /// <summary>Returns whether the commands have been running for a whole tick.</summary>
+    public bool Tick()
+    {
+        lock (_lock)
+        {
+            if (++_ticks % TicksPerPush == 0 && _pushing.IsCompleted && client.SkipsPushes)
+            {
+                _pushing = PushAsync();
+            }
+
+            return _ticks > 1;
+        }
+    }
+
+    private async Task PushAsync()
+    {
+        try
+        {
+            await stream.WriteAsync(s_push);
+        }
+        catch (Exception gone) when (gone is IOException or ObjectDisposedException)
+        {
+            // The connection finds that out when it sends its replies.
+        }
+    }
+}
