@@ -4,6 +4,7 @@ using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Operations;
+using Holdfast.Peers;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;
@@ -20,14 +21,15 @@ internal static class StatusEndpoints
 
     public static IEnumerable<AdminEndpoint> Create(
         IEngine engine, Func<InstanceView> instance, StatusHistory history, RecentEvents events, Func<RequestReport> requests,
-        Depooling depooling, Func<CanaryReport> canaries, Refusals refusals, SessionCounter sessions, Mover mover,
+        Depooling depooling, Func<CanaryReport> canaries, Refusals refusals, SessionCounter sessions, Mover mover, PeerWatch? peers,
         TimeProvider time, ILogger logger) =>
     [
         new("GET", StatusPath, async context =>
         {
             var count = await sessions.ReadSoonAsync();
             var status = await ReadAsync(instance(), engine, canaries(), RefusalView.ReadRecent(refusals, time), context.RequestAborted);
-            await AdminHttp.AnswerAsync(context, MoveFindings.AddTo(status with { Sessions = count }, mover.Describe(), mover.Health), AdminJson.Default.StatusView);
+            status = MoveFindings.AddTo(status with { Sessions = count }, mover.Describe(), mover.Health);
+            await AdminHttp.AnswerAsync(context, PeerFindings.AddTo(status, peers?.Read() ?? []), AdminJson.Default.StatusView);
         }),
         new("GET", "/", async context =>
         {
@@ -88,6 +90,9 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 
     public IReadOnlyList<HostView> Hosts { get; init; } = [];
 
+    /// <summary>All instances that share the storage, this one first. The embedded store and a server of an older version send none.</summary>
+    public IReadOnlyList<PeerView> Instances { get; init => field = value ?? []; } = [];
+
     public EmbeddedView? Embedded { get; init; }
 
     /// <summary>A server of an older version sends none.</summary>
@@ -111,6 +116,12 @@ internal sealed record InstanceView(string Address, string Version, DateTimeOffs
 {
     /// <summary>The name of its machine. A server of an older version sends none.</summary>
     public string? Machine { get; init; }
+
+    /// <summary>Why it has taken itself out of the pool; null while it has not.</summary>
+    public string? LeftPool { get; init; }
+
+    /// <summary>The Redis commands that wait for the storage.</summary>
+    public int WaitingCommands { get; init; }
 }
 
 /// <param name="Depooled">The reason to take the instance out of use; null takes it back.</param>

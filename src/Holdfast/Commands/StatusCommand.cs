@@ -112,11 +112,21 @@ internal static class StatusCommand
         if (!instance.IsInUse)
         {
             console.WriteLine(
-                instance.Depooled is { } depooled
-                    ? $"OUT OF USE     since {Time(depooled.Since)}: {depooled.Reason}"
-                    : $"NOT READY      {NotReady}"
+                instance switch
+                {
+                    { Depooled: { } depooled } => $"OUT OF USE     since {Time(depooled.Since)}: {depooled.Reason}",
+                    { LeftPool: not null } => "LEFT THE POOL  it returns by itself",
+                    _ => $"NOT READY      {NotReady}",
+                }
             );
         }
+
+        if (instance.WaitingCommands > 0)
+        {
+            console.WriteLine(Invariant($"waiting        Redis commands that wait for the storage: {instance.WaitingCommands}"), new Style(Color.Yellow));
+        }
+
+        WriteInstances(console, status.Instances);
 
         if (status.Move is { } move)
         {
@@ -140,6 +150,23 @@ internal static class StatusCommand
             );
             console.WriteLine($"cause:   {refusal.Cause}");
             console.WriteLine($"remedy:  {refusal.Remedy}");
+        }
+    }
+
+    private static void WriteInstances(IAnsiConsole console, IReadOnlyList<PeerView> instances)
+    {
+        if (instances.Count == 0)
+        {
+            return;
+        }
+
+        console.WriteLine();
+        console.WriteLine("instances");
+        var (machines, addresses) = (instances.Max(one => one.Machine.Length) + 1, instances.Max(one => one.Address.Length) + 1);
+        foreach (var one in instances)
+        {
+            var place = one.Machine.PadRight(machines) + one.Address.PadRight(addresses);
+            console.WriteLine($"  {place}{one.State, -12}{one.Version.Split('+')[0]}{(one.IsThis ? " (this one)" : "")}");
         }
     }
 

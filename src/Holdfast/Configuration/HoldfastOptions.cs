@@ -16,6 +16,10 @@ internal sealed class HoldfastOptions
     public BackupOptions Backup { get; } = new();
     public LimitsOptions Limits { get; } = new();
     public bool RequireBackend;
+    public bool LeavesPool = true;
+
+    /// <summary>Null to tell the peers the addresses of the listener that has <c>/readyz</c>.</summary>
+    public Uri? AdvertisedUrl;
     public ShutdownOptions Shutdown { get; } = new();
     public HealthMode HealthMode = HealthMode.Act;
     public TimeSpan CanaryInterval = TimeSpan.FromSeconds(10);

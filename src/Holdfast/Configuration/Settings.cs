@@ -148,6 +148,10 @@ internal static class Settings
     [
         Create("readiness.require_backend", Boolean(), o => ref o.RequireBackend,
             "Whether `/readyz` returns 503 whenever the storage does not answer. If false, only until its first answer."),
+        Create("readiness.leave_pool", Boolean(), o => ref o.LeavesPool,
+            "Whether an instance that cannot read the storage [leaves the pool](deploy.md#an-instance-that-loses-its-storage) while another one can. Turn it off if its clients have no other instance."),
+        Create("readiness.advertise_url", HttpUri(), o => ref o.AdvertisedUrl,
+            "Where other instances reach this one's `/readyz`, such as `http://10.0.0.1:8080`. When it is not set: the addresses of the main listener, or with `admin.only` those of the admin port."),
         Create("shutdown.drain", Duration(TimeSpan.Zero, TimeSpan.FromHours(1)), o => ref o.Shutdown.Drain,
             "After SIGTERM, how long new requests are still served while `/readyz` returns 503."),
         Create("shutdown.timeout", Duration(TimeSpan.Zero, TimeSpan.FromHours(1)), o => ref o.Shutdown.Timeout,

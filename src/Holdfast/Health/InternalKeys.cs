@@ -22,5 +22,11 @@ internal sealed class InternalKeys(string process)
     /// <summary>The time of the last backup of the embedded store.</summary>
     public static SessionKey LastBackup => Create("backup");
 
+    /// <summary>The rows of all instances.</summary>
+    public static SessionKey Instances => Create("instances");
+
+    /// <summary>Never written. An instance reads it to find out whether it can read.</summary>
+    public static SessionKey Probe => Create("probe");
+
     private static SessionKey Create(string name) => new(Encoding.UTF8.GetBytes($"\0holdfast-{name}"));
 }

@@ -33,7 +33,14 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     public Func<StoreHealth> ReadMove { get; set; } = () => StoreHealth.Healthy;
 
     /// <summary>Whether the instance asks for requests.</summary>
-    public bool IsInUse => _phase == ServicePhase.Ready && DepoolReason is null;
+    public bool IsInUse => _phase == ServicePhase.Ready && DepoolReason is null && LeftPool is null;
+
+    /// <summary>Why the instance has taken itself out of the pool; null while it has not.</summary>
+    public string? LeftPool
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     public string? DepoolReason => depooling.Current?.Reason;
 
@@ -47,6 +54,11 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
         if (phase == ServicePhase.Ready && DepoolReason is not null)
         {
             return (false, "depooled");
+        }
+
+        if (phase == ServicePhase.Ready && LeftPool is not null)
+        {
+            return (false, "storage unavailable");
         }
 
         return phase == ServicePhase.Ready && requireBackend && !(await CheckStorageAsync(_store!, CancellationToken.None)).IsHealthy

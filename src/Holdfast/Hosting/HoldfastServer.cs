@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using System.Security.Cryptography;
 using Holdfast.Access;
 using Holdfast.Admin;
@@ -8,6 +9,7 @@ using Holdfast.Engines.Features;
 using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Move;
+using Holdfast.Peers;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;
@@ -40,6 +42,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private ISessionStore? _store;
     private Mover? _mover;
     private Canary? _canary;
+    private PeerWatch? _peers;
     private Task _background = Task.CompletedTask;
 
     /// <param name="engine">Opens the store, once at start. <see cref="StartAsync"/> does not catch its exceptions. The
@@ -68,7 +71,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _depooling = new Depooling(Path.Combine(options.Admin.StateFolder, $"holdfast-depooled-{options.Service.ListenPort}"));
         _health = new ServiceHealth(options.RequireBackend, _depooling, time, _logger);
         _endpoints = new ServiceEndpoints(options, _health, _depooling, context => _kestrel.IsAdmin(context));
-        _gate = new RequestGate(options.Admin, _endpoints, _kestrel.IsAdmin, time);
+        _gate = new RequestGate(options.Admin, _endpoints, _health, _kestrel.IsAdmin, time);
     }
 
     /// <summary>Where sessions are served, with the real port and without a path; known once started.</summary>
@@ -111,6 +114,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         var mover = _mover = new Mover(_options, entries, _time, _logger);
         _health.ReadMove = () => mover.Health;
         _health.Use(_store);
+        _endpoints.Peers = _peers = _engine.IsShared ? WatchPeers(entries, meters) : null;
         Doors doors = new(_options, mover.Store, _access, _health, meters, _time, _logger);
         var hosts = _engine.GetFeature<IHosts>();
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
@@ -130,6 +134,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),
             ("connections", doors.RedisConnections.WatchAsync),
+            .. _peers?.Loops() ?? [],
             .. StoreChecks(_store, meters),
             .. BackupLoop(),
         ];
@@ -190,6 +195,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await StopAsync(CancellationToken.None);
         await _app.DisposeAsync();
         _kestrel.CloseUnused();
+        _peers?.Dispose();
         _stopping.Dispose();
     }
 
@@ -210,6 +216,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await _app.StopAsync(cut.Token);
         await _stopping.CancelAsync();
         await _background;
+        await (_peers?.SignOffAsync() ?? Task.CompletedTask);
         await OtlpExport.ShutdownAsync(_app.Services); // the last export reads the store's metrics, so the store must still be open
         await (_mover?.DisposeAsync() ?? default);
         if (_store is not null)
@@ -220,6 +227,13 @@ internal sealed class HoldfastServer : IAsyncDisposable
 
         _log.Dispose();
         await _logQueue.DisposeAsync();
+    }
+
+    private PeerWatch WatchPeers(IEntryStore entries, IMeterFactory meters)
+    {
+        var admin = _kestrel.EndPoints.Except(_kestrel.SessionEndPoints).OfType<IPEndPoint>().FirstOrDefault();
+        var own = OwnRow.Create(_options, _kestrel.SessionEndPoints.First(), admin, _started);
+        return new PeerWatch(own, _options.LeavesPool, entries, _health, meters, _time, _logger);
     }
 
     private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> BackupLoop() =>
@@ -253,6 +267,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
             () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current)
             {
                 Machine = Environment.MachineName,
+                LeftPool = _health.LeftPool,
+                WaitingCommands = doors.Sessions.Waits.Waiting,
             },
             history,
             _events,
@@ -262,6 +278,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             doors.Sessions.Refusals,
             sessions,
             mover,
+            _peers,
             _time,
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);

@@ -3,9 +3,9 @@ using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Holdfast.Configuration;
 using Holdfast.Operations;
+using Holdfast.Redis;
 using Holdfast.Systems;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -126,15 +126,8 @@ internal sealed class KestrelConfiguration
         ListenForOperators(kestrel);
         if (_options.Redis.ListenPort is { } port)
         {
-            kestrel.Listen(ListenAddress.Resolve(_options.Redis.ListenAddress, port), listen => ForRedisClients(listen).Run(async connection =>
-            {
-                var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
-                await ((Task)_serveRedis.Task.WaitAsync(stopping)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (_serveRedis.Task.IsCompletedSuccessfully)
-                {
-                    await (await _serveRedis.Task)(connection);
-                }
-            }));
+            kestrel.Listen(ListenAddress.Resolve(_options.Redis.ListenAddress, port), listen => ForRedisClients(listen).Run(
+                connection => EarlyConnection.ServeAsync(connection, _serveRedis.Task, _options.Redis.StorageWait, _time)));
         }
     }
 

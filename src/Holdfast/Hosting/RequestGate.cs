@@ -1,16 +1,19 @@
 using Holdfast.Configuration;
+using Holdfast.Health;
 using Holdfast.Http;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Holdfast.Hosting;
 
 /// <summary>
-/// The first stop of every HTTP request. It holds requests until the store is open, and closes connections in the drain.
+/// The first stop of every HTTP request. It holds requests until the store is open. It closes connections in the drain, and while the
+/// instance is out of the pool.
 /// </summary>
 /// <param name="isOnAdmin">Whether a request came through the admin port or the Unix socket.</param>
 internal sealed class RequestGate(
     AdminOptions admin,
     ServiceEndpoints endpoints,
+    ServiceHealth health,
     Func<HttpContext, bool> isOnAdmin,
     TimeProvider time
 )
@@ -24,7 +27,7 @@ internal sealed class RequestGate(
 
     public Task HandleAsync(HttpContext context)
     {
-        if (_isDraining)
+        if (_isDraining || health.LeftPool is not null)
         {
             context.Response.Headers.Connection = "close";
         }

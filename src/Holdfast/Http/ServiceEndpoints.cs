@@ -4,6 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Holdfast.Configuration;
 using Holdfast.Health;
+using Holdfast.Peers;
 
 namespace Holdfast.Http;
 
@@ -24,12 +25,22 @@ internal sealed class ServiceEndpoints(HoldfastOptions options, ServiceHealth he
         }
         """);
 
+    /// <summary>Null until the store is open, and for an engine that has only one instance.</summary>
+    public PeerWatch? Peers { get; set; }
+
     public Task HealthAsync(HttpContext context) => SendAsync(context, StatusCodes.Status200OK, ProblemDetails.Json, _health);
 
     public async Task ReadyAsync(HttpContext context)
     {
+        if (Peers is { } peers && context.Request.Headers.ContainsKey(PeerAnswer.Header))
+        {
+            var answer = JsonSerializer.SerializeToUtf8Bytes(peers.Answer(), PeerJson.Default.PeerAnswer);
+            await SendAsync(context, StatusCodes.Status200OK, ProblemDetails.Json, answer);
+            return;
+        }
+
         var (ready, status) = await health.CheckAsync();
-        var reason = !ready && isAdmin(context) && (depooling.Current?.Reason ?? health.StorageProblem) is { } why ? $",\n  \"reason\": \"{Escape(why)}\"" : "";
+        var reason = !ready && isAdmin(context) && (depooling.Current?.Reason ?? health.LeftPool ?? health.StorageProblem) is { } why ? $",\n  \"reason\": \"{Escape(why)}\"" : "";
         var body = Encoding.UTF8.GetBytes($"{{\n  \"status\": \"{status}\"{reason}\n}}\n");
         await SendAsync(context, ready ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, ProblemDetails.Json, body);
     }

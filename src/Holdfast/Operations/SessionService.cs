@@ -33,6 +33,9 @@ internal sealed class SessionService(
 
     public Limits Limits { get; } = new(options.Limits, options.Redis, meters);
 
+    /// <summary>While it is true, requests fail at once, so that their clients go to another instance.</summary>
+    public Func<bool> HasLeftPool { get; init; } = () => false;
+
     public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
 
     public StorageFailures Failures { get; } = new(meters, logger);

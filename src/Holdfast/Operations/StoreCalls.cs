@@ -10,6 +10,7 @@ namespace Holdfast.Operations;
 internal readonly struct StoreCalls(SessionService service, StorageWait? wait)
 {
     private static readonly WriteResult s_stopped = WriteResult.Unavailable("the command has stopped waiting for the storage");
+    private static readonly WriteResult s_leftPool = WriteResult.Permanent("this instance has left the pool");
 
     public IEntryStore Store => service.Store;
 
@@ -90,7 +91,15 @@ internal readonly struct StoreCalls(SessionService service, StorageWait? wait)
             : StoreOperation.Delete;
 
     /// <summary>Why the request must not reach the store; null if it may.</summary>
-    private WriteResult? FindObstacle() => wait is { IsOver: true } ? s_stopped : null;
+    private WriteResult? FindObstacle()
+    {
+        if (service.HasLeftPool())
+        {
+            return s_leftPool;
+        }
+
+        return wait is { IsOver: true } ? s_stopped : null;
+    }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<WriteResult> CommitAndResolveAsync(Change[] changes)

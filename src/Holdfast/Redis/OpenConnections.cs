@@ -3,7 +3,10 @@ using Holdfast.Health;
 
 namespace Holdfast.Redis;
 
-/// <summary>Looks after the connections whose commands take long. One timer does that for all, so that no command needs its own.</summary>
+/// <summary>
+/// Looks after the connections whose commands take long, with one timer for all. It closes every connection while the instance is out
+/// of the pool.
+/// </summary>
 internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(100);
@@ -30,6 +33,11 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
         List<RedisConnection>? closed = null;
         foreach (var (connection, _) in _open)
         {
+            if (health.LeftPool is not null)
+            {
+                connection.Close();
+            }
+
             if (!connection.Tick() || connection.Waiting.Stopped.IsCancellationRequested || !connection.Waiting.HasClosed)
             {
                 continue;

@@ -41,6 +41,7 @@ internal sealed class RedisConnection : IDisposable
     private readonly Client _client;
     private readonly PendingReplies _pending;
     private readonly Pipeline _pipeline;
+    private readonly CancellationTokenSource _closing = new();
     private long _reservedForInput;
     private ITimer? _slowInput;
 
@@ -77,10 +78,11 @@ internal sealed class RedisConnection : IDisposable
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 300);
 
             var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
-            var endingInput = Platform.Current.ShutdownEndsReceive ? stopping : default;
+            await using var onStop = stopping.UnsafeRegister(static closing => ((CancellationTokenSource)closing!).Cancel(), served._closing);
+            var endingInput = Platform.Current.ShutdownEndsReceive ? served._closing.Token : default;
             await using var registration = endingInput.UnsafeRegister(static socket => EndInput((Socket)socket!), socket);
             await using var loginDeadline = served.AbortUnlessLoggedIn();
-            await served.ServeAsync(stopping);
+            await served.ServeAsync(served._closing.Token);
         }
         catch (Exception gone) when (gone is IOException or SocketException or ObjectDisposedException)
         {
@@ -108,6 +110,14 @@ internal sealed class RedisConnection : IDisposable
     /// <inheritdoc cref="PendingReplies.Tick"/>
     public bool Tick() => _pending.Tick();
 
+    /// <summary>Ends all waits, answers the commands that have arrived, and closes the connection. Thread-safe.</summary>
+    public void Close()
+    {
+        Waiting.Stop();
+        _ = _closing.CancelAsync();
+    }
+
+    /// <remarks><see cref="_closing"/> has no timer to release, and another thread may still cancel it.</remarks>
     public void Dispose()
     {
         _slowInput?.Dispose();
@@ -134,12 +144,14 @@ internal sealed class RedisConnection : IDisposable
     private async Task ServeAsync(CancellationToken stopping)
     {
         var endingReceive = Platform.Current.ShutdownEndsReceive ? default : stopping;
+        var early = _connection.Features.Get<EarlyConnection>();
         for (var roundsLeft = RoundsAfterStop; roundsLeft > 0; roundsLeft -= stopping.IsCancellationRequested ? 1 : 0)
         {
             int count;
             try
             {
-                count = await _stream.ReadAsync(_received.Room, endingReceive);
+                count = await (early?.ReceiveAsync(_received.Room, endingReceive) ?? _stream.ReadAsync(_received.Room, endingReceive));
+                early = null;
             }
             catch (OperationCanceledException) when (endingReceive.IsCancellationRequested)
             {

@@ -22,6 +22,8 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
 
     public bool NeverBlocks => true;
 
+    public bool IsShared => true;
+
     public bool IsPlain => true;
 
     private CassandraSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");

@@ -22,6 +22,8 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
 
     public bool NeverBlocks => true;
 
+    public bool IsShared => true;
+
     public string BackupAdvice =>
         "Use PostgreSQL's own tools: 'pg_dump --format=custom DATABASE' makes a backup, and pg_restore reads it.";
 

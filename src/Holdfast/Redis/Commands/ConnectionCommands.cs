@@ -89,7 +89,7 @@ internal static class ConnectionCommands
         return Reply.Ok;
     }
 
-    /// <summary>As Redis while it loads. Later outages do not count: a client that checks its connections would drop them all.</summary>
+    /// <summary>An outage that commands wait for does not count: a client that checks its connections would drop them all.</summary>
     private static async ValueTask<Reply> PingAsync(Call call)
     {
         if (call.Arguments.Count > 2)
@@ -100,6 +100,11 @@ internal static class ConnectionCommands
         if (!await call.Server.Storage.HasAnsweredAsync())
         {
             throw Errors.Loading();
+        }
+
+        if (call.Server.Storage.LeftPool is not null)
+        {
+            throw OperationException.StorageFailed(Outcome.Unavailable);
         }
 
         return call.Arguments.Count == 1 ? s_pong : Echo(call);

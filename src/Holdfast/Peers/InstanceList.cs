@@ -1,0 +1,76 @@
+using System.Text.Json;
+using Holdfast.Health;
+using Holdfast.Sessions;
+
+namespace Holdfast.Peers;
+
+/// <summary>The rows of all instances. They are one entry of the store, because Kask's table cannot list its keys.</summary>
+/// <remarks>On that table, a write can undo another instance's. So each instance checks its row whenever it reads the list.</remarks>
+internal sealed class InstanceList(IEntryStore store)
+{
+    public const int MaxRows = 256;
+
+    private const long RenewAfterMs = 30_000;
+    private const long OutdatedAfterMs = 3 * RenewAfterMs;
+    private const long ForgetAfterMs = 10 * TimeSpan.MillisecondsPerMinute;
+
+    public static bool IsOutdated(InstanceRow row, long nowMs) => nowMs - row.NotedMs > OutdatedAfterMs;
+
+    /// <summary>Returns the list with a current row of this instance, or null if it has one.</summary>
+    /// <param name="isFirst">True to drop the rows of earlier processes in this instance's place.</param>
+    public static List<InstanceRow>? Renew(List<InstanceRow> rows, InstanceRow own, bool isFirst, long nowMs)
+    {
+        if (rows.Exists(row => row.Id == own.Id && Math.Abs(nowMs - row.NotedMs) < RenewAfterMs))
+        {
+            return null;
+        }
+
+        var others = rows.Where(row => row.Id != own.Id && nowMs - row.NotedMs < ForgetAfterMs)
+            .Where(row => !isFirst || row.Place != own.Place)
+            .OrderByDescending(row => row.NotedMs);
+        return [own with { NotedMs = nowMs }, .. others.Take(MaxRows - 1)];
+    }
+
+    /// <summary>Reads the list, and stores a change of it. Returns the list as it is then, or null if it cannot be read.</summary>
+    /// <param name="change">Returns null to change nothing.</param>
+    public async Task<List<InstanceRow>?> UpdateAsync(
+        Func<List<InstanceRow>, List<InstanceRow>?> change,
+        CancellationToken cancellationToken
+    )
+    {
+        var read = await store.ReadAsync(InternalKeys.Instances, cancellationToken);
+        using var value = read.Entry?.Value;
+        if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
+        {
+            return null;
+        }
+
+        var rows = Parse(value);
+        if (change(rows) is not { } changed)
+        {
+            return rows;
+        }
+
+        Change put = new(ChangeKind.Put, InternalKeys.Instances, value is null ? Condition.Absent : Condition.SameValue)
+        {
+            Basis = read.Entry ?? default,
+            Value = new(JsonSerializer.SerializeToUtf8Bytes(changed, PeerJson.Default.ListInstanceRow)),
+            EndsAtMs = store.NowMs + ForgetAfterMs,
+        };
+        return (await store.CommitOneAsync(put, cancellationToken)).Status == StoreStatus.Ok ? changed : rows;
+    }
+
+    /// <summary>A damaged list counts as empty, so the instances write it anew.</summary>
+    private static List<InstanceRow> Parse(SessionValue? value)
+    {
+        try
+        {
+            var rows = value is null ? null : JsonSerializer.Deserialize(value.ToMemory().Span, PeerJson.Default.ListInstanceRow);
+            return [.. rows?.OfType<InstanceRow>() ?? []];
+        }
+        catch (JsonException)
+        {
+            return [];
+        }
+    }
+}

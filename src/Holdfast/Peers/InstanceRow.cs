@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Peers;
+
+/// <summary>What an instance tells its peers through the storage.</summary>
+/// <param name="Id">Random, and new with each process.</param>
+/// <param name="Address">Its main listener, as it is bound.</param>
+/// <param name="Urls">Where its <c>/readyz</c> may answer a peer.</param>
+/// <param name="Settings">A digest of each setting that must agree, by its name.</param>
+internal sealed record InstanceRow(
+    string Id,
+    string Machine,
+    string Address,
+    IReadOnlyList<Uri> Urls,
+    string Version,
+    DateTimeOffset Started,
+    IReadOnlyDictionary<string, string> Settings
+)
+{
+    /// <summary>When the instance last renewed the row, by the store's clock.</summary>
+    public long NotedMs { get; init; }
+
+    /// <summary>Stays the same through a restart. It is a digest, because every client can ask an instance for it.</summary>
+    [JsonIgnore]
+    public string Place => Digest(Encoding.UTF8.GetBytes($"{Machine} {Address}"));
+
+    public static string Digest(ReadOnlySpan<byte> bytes) =>
+        Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-peers\0"u8, .. bytes]).AsSpan(0, 8));
+}

@@ -1,0 +1,21 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Peers;
+
+/// <summary>All that travels between instances.</summary>
+/// <param name="Id">As in the <see cref="InstanceRow"/> of the instance that answers, and so is the place.</param>
+internal sealed record PeerAnswer(string Id, string Place, InstanceState State)
+{
+    /// <summary>With this header, <c>/readyz</c> gives a peer's answer. A path of its own could hide a session of that name.</summary>
+    public const string Header = "Holdfast-Peer";
+}
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(PeerAnswer))]
+[JsonSerializable(typeof(List<InstanceRow>))]
+internal sealed partial class PeerJson : JsonSerializerContext;

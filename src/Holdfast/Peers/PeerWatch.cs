@@ -1,0 +1,186 @@
+using System.Diagnostics.Metrics;
+using Holdfast.Health;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Peers;
+
+/// <summary>
+/// Keeps reading the storage and asking the peers, gives the results to the <see cref="PoolRule"/>, and takes the instance out of
+/// the pool and back. Thread-safe.
+/// </summary>
+internal sealed class PeerWatch : IDisposable
+{
+    private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_readInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_askInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_listInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_signOffTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly PoolRule _rule = new();
+    private readonly InstanceRow _own;
+    private readonly bool _mayLeave;
+    private readonly IEntryStore _store;
+    private readonly InstanceList _list;
+    private readonly PeerClient _client;
+    private readonly ServiceHealth _health;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private volatile Listed _listed = new([], 0);
+    private volatile Peer[] _peers = [];
+    private bool _isListed;
+
+    /// <summary>The clock of the rule. It counts ticks, so that a pause of this process does not look like an outage.</summary>
+    private TimeSpan _now;
+
+    /// <param name="mayLeave"><c>readiness.leave_pool</c>.</param>
+    /// <param name="store">The engine's own, also during a move.</param>
+    public PeerWatch(
+        InstanceRow own,
+        bool mayLeave,
+        IEntryStore store,
+        ServiceHealth health,
+        IMeterFactory meters,
+        TimeProvider time,
+        ILogger logger
+    )
+    {
+        (_own, _mayLeave, _store, _health, _time, _logger) = (own, mayLeave, store, health, time, logger);
+        _list = new InstanceList(store);
+        _client = new PeerClient(own.Id, time);
+        var meter = meters.Create(RequestMetrics.MeterName);
+        _ = meter.CreateObservableGauge(
+            "holdfast_left_pool",
+            () => health.LeftPool is null ? 0 : 1,
+            null,
+            "1 while the instance has taken itself out of the pool, because it cannot read the storage."
+        );
+        _ = meter.CreateObservableGauge(
+            "holdfast_peers_unreachable",
+            () => _peers.Count(peer => peer.State == InstanceState.Unreachable),
+            null,
+            "Other instances on the same storage that do not answer this one."
+        );
+    }
+
+    public PeerAnswer Answer() => new(_own.Id, _own.Place, ReadOwnState());
+
+    /// <summary>This instance first, then its peers.</summary>
+    public IReadOnlyList<Peer> Read() => [new(_own, ReadOwnState()), .. _peers];
+
+    /// <summary>Runs until the service stops.</summary>
+    public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
+        [
+            ("pool", stopping => RepeatAsync(Judge, () => s_tick, stopping)),
+            ("storage probe", stopping => RepeatAsync(ReadAsync, () => s_readInterval, stopping)),
+            ("instance list", stopping => RepeatAsync(ListAsync, () => _isListed ? s_listInterval : s_tick, stopping)),
+            ("peers", stopping => RepeatAsync(AskAsync, () => CanRead() ? s_askInterval : s_tick, stopping)),
+        ];
+
+    /// <summary>Removes this instance's row, if the storage answers soon. Call this after the loops have ended.</summary>
+    public async Task SignOffAsync()
+    {
+        using CancellationTokenSource timeout = new(s_signOffTimeout, _time);
+        Task removing = _list.UpdateAsync(rows => rows.RemoveAll(row => row.Id == _own.Id) > 0 ? rows : null, timeout.Token);
+        await removing.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    private async Task RepeatAsync(Func<CancellationToken, Task> step, Func<TimeSpan> pause, CancellationToken stopping)
+    {
+        while (true)
+        {
+            await step(stopping);
+            await Task.Delay(pause(), _time, stopping);
+        }
+    }
+
+    private bool CanRead()
+    {
+        lock (_lock)
+        {
+            return _rule.CanRead(_now);
+        }
+    }
+
+    private InstanceState ReadOwnState() =>
+        _health switch
+        {
+            { Phase: ServicePhase.Starting } => InstanceState.Starting,
+            { Phase: ServicePhase.Draining } => InstanceState.Stopping,
+            { LeftPool: not null } => InstanceState.LeftPool,
+            { DepoolReason: not null } => InstanceState.Depooled,
+            _ => CanRead() ? InstanceState.Serving : InstanceState.NoStorage,
+        };
+
+    private Task Judge(CancellationToken stopping)
+    {
+        string? reason;
+        lock (_lock)
+        {
+            _rule.Judge(_now += s_tick);
+            reason = _mayLeave && _health.Phase != ServicePhase.Starting ? _rule.Reason : null;
+        }
+
+        if (reason is not null && _health.LeftPool is null)
+        {
+            _logger.LeftPool(reason);
+        }
+        else if (reason is null && _health.LeftPool is not null)
+        {
+            _logger.BackInPool(CanRead() ? "it can read the storage" : "no other instance can serve in its place");
+        }
+
+        _health.LeftPool = reason;
+        return Task.CompletedTask;
+    }
+
+    /// <summary>A real read, because a client can believe in its hosts for some seconds after it has lost them.</summary>
+    private async Task ReadAsync(CancellationToken stopping)
+    {
+        lock (_lock)
+        {
+            _rule.ReadBegan(_now);
+        }
+
+        var read = await _store.ReadAsync(InternalKeys.Probe, stopping);
+        read.Entry?.Value.Dispose();
+        if (read.Status is StoreStatus.Ok or StoreStatus.NotFound && _health.ReadMove().CanRead)
+        {
+            lock (_lock)
+            {
+                _rule.ReadSucceeded();
+            }
+        }
+    }
+
+    private async Task ListAsync(CancellationToken stopping)
+    {
+        if (await _list.UpdateAsync(rows => InstanceList.Renew(rows, _own, !_isListed, _store.NowMs), stopping) is { } listed)
+        {
+            _isListed |= listed.Exists(row => row.Id == _own.Id);
+            _listed = new([.. listed.Where(row => row.Id != _own.Id)], _store.NowMs);
+        }
+    }
+
+    private async Task AskAsync(CancellationToken stopping)
+    {
+        var (listed, urls) = (_listed, _peers.ToLookup(peer => peer.Row.Id, peer => peer.Url));
+        var peers = await Task.WhenAll(listed.Rows.Select(AskOneAsync));
+        _peers = [.. peers.OrderBy(peer => peer.Row.Machine, StringComparer.Ordinal).ThenBy(peer => peer.Row.Address, StringComparer.Ordinal)];
+        lock (_lock)
+        {
+            _rule.PeersAnswered([.. peers.Select(peer => peer.State)], _now);
+        }
+
+        async Task<Peer> AskOneAsync(InstanceRow row) =>
+            await _client.AskAsync(row, urls[row.Id].FirstOrDefault(), stopping) is var (url, state)
+                ? new(row, state, url)
+                : new(row, InstanceList.IsOutdated(row, listed.AtMs) ? InstanceState.Gone : InstanceState.Unreachable);
+    }
+
+    /// <summary>The rows of the peers, and when they were read.</summary>
+    private sealed record Listed(InstanceRow[] Rows, long AtMs);
+}

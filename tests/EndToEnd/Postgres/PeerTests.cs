@@ -1,0 +1,55 @@
+using System.Text.Json;
+using Holdfast.Acceptance.Move;
+using Xunit;
+
+namespace Holdfast.Acceptance.Postgres;
+
+/// <summary>What instances on one database know of each other.</summary>
+public sealed class PeerTests
+{
+    [Fact]
+    public async Task The_status_lists_all_instances_and_names_what_differs_and_who_cannot_be_reached()
+    {
+        await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
+        string url = RealPostgres.UrlOf(postgres.Address);
+        using TemporaryFolder folder = new();
+        await using HoldfastProcess usual = await HoldfastProcess.StartOnPostgresAsync(url);
+        await using HoldfastProcess other = await HoldfastProcess.StartOnPostgresAsync(
+            url,
+            ("HOLDFAST__SESSIONS__FINAL_LOGOUT", "60s"),
+            ("HOLDFAST__SESSIONS__FINAL_LOGOUT_PREFIXES", "sess:"),
+            ("HOLDFAST__LISTING__KEY_FILE", folder.Write("listing.key", new string('k', 32))),
+            ("HOLDFAST__READINESS__ADVERTISE_URL", $"http://127.0.0.1:{Ports.Free()}")
+        );
+
+        await UntilStatesAsync(other, "Serving", "Serving");
+        await UntilStatesAsync(usual, "Serving", "Unreachable");
+
+        string status = (await usual.RunAsync("status")).Output.ReplaceLineEndings(" ");
+        Assert.Matches($@"{usual.Root.Authority} +Serving +\d+\.\d+\.\d+ \(this one\)", status);
+        Assert.Matches($@"{other.Root.Authority} +Unreachable +\d+\.\d+\.\d+", status);
+        Assert.Contains("readiness.advertise_url", status);
+        Assert.Contains("warning: sessions.final_logout must be the same", status);
+        Assert.Contains("warning: listing.key_file must be the same", status);
+        Assert.DoesNotContain("default_ttl", status);
+
+        other.Signal(HoldfastProcess.SigTerm);
+        await UntilStatesAsync(usual, "Serving");
+    }
+
+    /// <summary>Waits until an instance sees itself and its peers in these states.</summary>
+    internal static async Task UntilStatesAsync(HoldfastProcess instance, params string[] states)
+    {
+        using HttpClient http = new();
+        await Eventually.TrueAsync(
+            async () =>
+                JsonElement
+                    .Parse(await http.GetStringAsync(new Uri(instance.Admin, "admin/status")))
+                    .GetProperty("instances")
+                    .EnumerateArray()
+                    .Select(one => one.GetProperty("state").GetString())
+                    .SequenceEqual(states),
+            string.Join(", ", states)
+        );
+    }
+}
