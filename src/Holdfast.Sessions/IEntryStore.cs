@@ -4,6 +4,7 @@ namespace Holdfast.Sessions;
 /// <remarks>
 /// The rules of <see cref="ISessionStore"/> hold here too: failures are results, keys and values are borrowed until the task completes, a
 /// change that failed may still take effect, and all members may be called concurrently.
+/// The program sends an unavailable commit again, unless its result is a doubt (docs/internals/decisions/waiting.md).
 /// </remarks>
 public interface IEntryStore
 {

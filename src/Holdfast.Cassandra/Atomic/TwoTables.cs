@@ -86,9 +86,7 @@ internal sealed class TwoTables(
                 case Placement.Shared when await atomic.PeekAsync(key, cancellationToken) is var row && row.Decides(NowMs):
                     return ResultOf(row.EntryAt(NowMs));
                 default:
-                    return FitsPlain(key)
-                        ? await plain.ReadAsync(key, cancellationToken)
-                        : EntryResult.Failed(s_notAtomic);
+                    return FitsPlain(key) ? await plain.ReadAsync(key, cancellationToken) : EntryResult.Failed(s_notAtomic);
             }
         }
         catch (ClusterFailedException failure)

@@ -37,7 +37,8 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         if (batch.Exists(commit => commit.Resolves is not null))
         {
             List<Commit> questions = batch.FindAll(commit => commit.Resolves is not null);
-            WriteResult resolved = await ResolveAsync(questions.Select(question => question.Resolves!), questions).ConfigureAwait(false);
+            WriteResult resolved = await ResolveAsync(questions.Select(question => question.Resolves!), questions)
+                .ConfigureAwait(false);
             questions.ForEach(question => question.TrySetResult(resolved));
             batch = batch.FindAll(commit => commit.Resolves is null);
         }
@@ -61,9 +62,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
     {
         foreach (SentBatch doubt in doubts)
         {
-            WriteResult sent = doubt.IsResolved
-                ? WriteResult.Ok
-                : await RunAsync(doubt, [], waiting).ConfigureAwait(false);
+            WriteResult sent = doubt.IsResolved ? WriteResult.Ok : await RunAsync(doubt, [], waiting).ConfigureAwait(false);
             if (sent.Status != StoreStatus.Ok)
             {
                 health.Note(sent, hasValues: false);
@@ -86,7 +85,10 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
 
     private async Task SendTogetherAsync(List<Commit> batch)
     {
-        if (_inDoubt is not null && await ResolveAsync([_inDoubt], batch).ConfigureAwait(false) is { Status: not StoreStatus.Ok } obstacle)
+        if (
+            _inDoubt is not null
+            && await ResolveAsync([_inDoubt], batch).ConfigureAwait(false) is { Status: not StoreStatus.Ok } obstacle
+        )
         {
             batch.ForEach(commit => commit.TrySetResult(obstacle));
             return;
@@ -175,7 +177,9 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         {
             Commit commit = commits[place];
             lastChanges[place] = lastChange += commit.Changes.Length;
-            deadlinesMs[place] = commit.TrySend(batch, place) ? clockAtZeroMs + (long)commit.Waiting.Deadline.TotalMilliseconds : 0;
+            deadlinesMs[place] = commit.TrySend(batch, place)
+                ? clockAtZeroMs + (long)commit.Waiting.Deadline.TotalMilliseconds
+                : 0;
         }
 
         return

@@ -5,4 +5,11 @@ namespace Holdfast.Admin;
 /// <summary>One of the instances that share the storage.</summary>
 /// <param name="Address">Its main listener, as it is bound.</param>
 /// <param name="IsThis">Whether it is the instance that answers.</param>
-internal sealed record PeerView(string Machine, string Address, string Version, InstanceState State, DateTimeOffset Started, bool IsThis);
+internal sealed record PeerView(
+    string Machine,
+    string Address,
+    string Version,
+    InstanceState State,
+    DateTimeOffset Started,
+    bool IsThis
+);

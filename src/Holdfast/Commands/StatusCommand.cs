@@ -123,7 +123,10 @@ internal static class StatusCommand
 
         if (instance.WaitingCommands > 0)
         {
-            console.WriteLine(Invariant($"waiting        Redis commands that wait for the storage: {instance.WaitingCommands}"), new Style(Color.Yellow));
+            console.WriteLine(
+                Invariant($"waiting        Redis commands that wait for the storage: {instance.WaitingCommands}"),
+                new Style(Color.Yellow)
+            );
         }
 
         WriteInstances(console, status.Instances);

@@ -105,7 +105,9 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             return WriteResult.Permanent("the old store did not answer a write, and cannot tell whether it took effect");
         }
 
-        return isInDoubt && result.Resolve is null ? result.InDoubt(later => ForwardAsync(changes, isRepeat: true, later)) : result;
+        return isInDoubt && result.Resolve is null
+            ? result.InDoubt(later => ForwardAsync(changes, isRepeat: true, later))
+            : result;
 
         static bool IsPut(Change change) => change.Kind == ChangeKind.Put;
     }

@@ -9,14 +9,11 @@ internal sealed class RefusingRoute(string reason, bool isPermanent = true) : IR
 {
     public string Reason => reason;
 
-    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        throw Refuse();
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) => throw Refuse();
 
-    public ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken) =>
-        throw Refuse();
+    public ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken) => throw Refuse();
 
-    public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) =>
-        throw Refuse();
+    public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) => throw Refuse();
 
     public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
         throw Refuse();

@@ -27,6 +27,10 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
     /// <summary>A slot, its item, its change, and their places in the dictionary and the commit.</summary>
     private const int SlotBytes = 400;
 
+    private static readonly WriteResult s_behindWrite = WriteResult.Unavailable(
+        "an earlier write of the key waits for the storage"
+    );
+
     private readonly Dictionary<SessionKey, KeySlot> _slots = [];
     private int _flushed; // a bit for each database
     private long _heldBytes;
@@ -261,6 +265,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
     private ValueTask<bool> WaitForStorageAsync()
     {
         var done = Done;
+        wait.NoteKeys(_slots.Keys);
         Clear();
         Done = done;
         Cover(0);
@@ -371,6 +376,11 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
         List<Mark>? marks = null;
         foreach (var slot in _slots.Values)
         {
+            if (_needsCommit && wait.IsBehindWrite(slot.Key))
+            {
+                throw OperationException.StorageFailed(Calls.Judge(StoreOperation.Write, s_behindWrite, slot.Key));
+            }
+
             // A plain key has no condition. Only a turn gives its creation one winner within this instance.
             var isPlain = service.Store.IsPlainKey(slot.Key);
             var isLock = isPlain && (slot.Intent & Intent.Create) != 0;

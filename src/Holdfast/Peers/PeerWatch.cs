@@ -169,7 +169,12 @@ internal sealed class PeerWatch : IDisposable
     {
         var (listed, urls) = (_listed, _peers.ToLookup(peer => peer.Row.Id, peer => peer.Url));
         var peers = await Task.WhenAll(listed.Rows.Select(AskOneAsync));
-        _peers = [.. peers.OrderBy(peer => peer.Row.Machine, StringComparer.Ordinal).ThenBy(peer => peer.Row.Address, StringComparer.Ordinal)];
+        _peers =
+        [
+            .. peers
+                .OrderBy(peer => peer.Row.Machine, StringComparer.Ordinal)
+                .ThenBy(peer => peer.Row.Address, StringComparer.Ordinal),
+        ];
         lock (_lock)
         {
             _rule.PeersAnswered([.. peers.Select(peer => peer.State)], _now);

@@ -45,7 +45,9 @@ internal sealed class PoolRule
         _isAnyPeerAnswering = states.Any(state => state is not (InstanceState.Unreachable or InstanceState.Gone));
         if (_isAnyPeerAnswering)
         {
-            var staysUp = states.Any(state => state is not (InstanceState.Unreachable or InstanceState.Gone or InstanceState.Stopping));
+            var staysUp = states.Any(state =>
+                state is not (InstanceState.Unreachable or InstanceState.Gone or InstanceState.Stopping)
+            );
             _peerAnsweredAt = staysUp ? now : null;
         }
 

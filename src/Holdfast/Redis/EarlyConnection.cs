@@ -24,11 +24,17 @@ internal sealed class EarlyConnection
     /// <summary>Passes a connection on as soon as the store is open, unless its client has given up by then.</summary>
     /// <param name="opened">Completes with the handler of connections.</param>
     /// <param name="limit"><c>redis.storage_wait</c>.</param>
-    public static async Task ServeAsync(ConnectionContext connection, Task<ConnectionDelegate> opened, TimeSpan limit, TimeProvider time)
+    public static async Task ServeAsync(
+        ConnectionContext connection,
+        Task<ConnectionDelegate> opened,
+        TimeSpan limit,
+        TimeProvider time
+    )
     {
         if (!opened.IsCompleted)
         {
-            var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
+            var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested
+                ?? default;
             var socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
             EarlyConnection early = new(connection.Features.GetRequiredFeature<Stream>());
             try
@@ -39,7 +45,8 @@ internal sealed class EarlyConnection
                     return;
                 }
             }
-            catch (Exception gone) when (gone is IOException or SocketException or ObjectDisposedException or OperationCanceledException)
+            catch (Exception gone)
+                when (gone is IOException or SocketException or ObjectDisposedException or OperationCanceledException)
             {
                 return;
             }

@@ -22,7 +22,15 @@ public sealed class StorageWaitTests
         await client.AskAsync("SET", "session", "in");
         await postgres.StopAsync();
 
-        string[][] commands = [["GET", "session"], ["MULTI"], ["INCR", "n"], ["INCR", "n"], ["EXEC"], ["DBSIZE"]];
+        string[][] commands =
+        [
+            ["GET", "session"],
+            ["MULTI"],
+            ["INCR", "n"],
+            ["INCR", "n"],
+            ["EXEC"],
+            ["DBSIZE"],
+        ];
         await client.SendAsync(string.Concat(commands.Select(RedisSocket.Encode)));
         Task<string> script = scripts.AskAsync("EVAL", "return redis.call('GET', KEYS[1])", "1", "session");
         await holdfast.UntilWaitingAsync(2);
@@ -31,7 +39,9 @@ public sealed class StorageWaitTests
         Assert.StartsWith("-LOADING ", await gone.ReadReplyAsync());
         await postgres.StartAsync();
 
-        foreach (string reply in (string[])["$2\r\nin\r\n", "+OK\r\n", "+QUEUED\r\n", "+QUEUED\r\n", "*2\r\n:1\r\n:2\r\n", ":2\r\n"])
+        foreach (
+            string reply in (string[])["$2\r\nin\r\n", "+OK\r\n", "+QUEUED\r\n", "+QUEUED\r\n", "*2\r\n:1\r\n:2\r\n", ":2\r\n"]
+        )
         {
             Assert.Equal(reply, await client.ReadReplyAsync());
         }
@@ -60,7 +70,10 @@ public sealed class StorageWaitTests
 
         Task<string[]> counts = Task.WhenAll(clients.Select((client, number) => client.AskAsync("INCR", $"n{number % 2}")));
         await holdfast.UntilWaitingAsync(Clients);
-        Assert.Equal("True", await primary.AskAsync("SELECT count(*) BETWEEN 1 AND 2 FROM pg_stat_activity WHERE wait_event = 'SyncRep'"));
+        Assert.Equal(
+            "True",
+            await primary.AskAsync("SELECT count(*) BETWEEN 1 AND 2 FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+        );
         standby.Wake();
 
         Assert.Equal([":1\r\n", ":1\r\n", ":2\r\n", ":2\r\n", ":3\r\n", ":3\r\n"], (await counts).Order(StringComparer.Ordinal));

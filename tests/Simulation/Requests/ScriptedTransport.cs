@@ -24,6 +24,9 @@ internal sealed class ScriptedTransport(ITransport honest, Scheduler scheduler) 
     /// <summary>Changes the text of a QUERY before the node gets it.</summary>
     public Func<string, string> Rewrite { get; set; } = cql => cql;
 
+    /// <summary>While it is true, the nodes get all requests, and their answers are lost.</summary>
+    public bool LosesAnswers { get; set; }
+
     /// <summary>What was executed and prepared, in order.</summary>
     public List<Asked> All { get; } = [];
 
@@ -70,7 +73,13 @@ internal sealed class ScriptedTransport(ITransport honest, Scheduler scheduler) 
 
         public Memory<byte> ReceiveMemory() => handler.ReceiveMemory();
 
-        public void Received(int count) => handler.Received(count);
+        public void Received(int count)
+        {
+            if (!transport.LosesAnswers)
+            {
+                handler.Received(count);
+            }
+        }
 
         public void Closed(string reason)
         {

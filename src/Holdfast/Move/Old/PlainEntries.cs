@@ -52,7 +52,10 @@ internal sealed class PlainEntries(OldConnection connection, Func<long> nowMs) :
             || !Databases.IsPlainName(change.Key.Utf8.Span)
         )
         {
-            throw new StoreFailedException("the old store has only strings in database 0, until 'holdfast move finish'") { IsPermanent = true };
+            throw new StoreFailedException("the old store has only strings in database 0, until 'holdfast move finish'")
+            {
+                IsPermanent = true,
+            };
         }
 
         var name = change.Key.Utf8.ToArray();
@@ -70,7 +73,10 @@ internal sealed class PlainEntries(OldConnection connection, Func<long> nowMs) :
                 var reply = await connection.ExecuteAsync(0, "SET", [name, change.Value.ToArray(), .. end, .. condition]);
                 return reply.IsNull ? WriteResult.Exists : WriteResult.Ok;
             case ChangeKind.Renew when life.IsNever:
-                throw new StoreFailedException("the old store cannot take the end from a session, until 'holdfast move finish'") { IsPermanent = true };
+                throw new StoreFailedException("the old store cannot take the end from a session, until 'holdfast move finish'")
+                {
+                    IsPermanent = true,
+                };
             case ChangeKind.Renew:
                 await connection.ExecuteAsync(0, "EXPIRE", name, life.Seconds);
                 return WriteResult.Ok;

@@ -18,6 +18,8 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     private Deadline? _deadline;
+    private HashSet<int>? _keyHashes;
+    private IDisposable? _placeAmongWrites;
     private bool _hasPermit;
     private bool _hasFailed;
     private bool _isPermanent;
@@ -38,6 +40,9 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
     /// <summary>Whether the command must keep its turn while it is in doubt, because the turn is its only lock.</summary>
     public bool KeepsTurn { get; set; }
 
+    /// <summary>Whether it is known to change nothing. It then keeps no order with other connections.</summary>
+    public bool OnlyReads { get; set; }
+
     private StorageWaits Waits => client.Waits;
 
     private long HeldBytes => Math.Min(bytes + StateBytes, MaxHeldBytes);
@@ -49,6 +54,19 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
         (_hasFailed, _isPermanent) = (true, !failure.IsOutage());
         return isNews;
     }
+
+    /// <summary>Call this before a wait. Later writes of these keys will wait for the command.</summary>
+    public void NoteKeys(IEnumerable<SessionKey> keys)
+    {
+        if (!OnlyReads && _keyHashes is null)
+        {
+            _keyHashes = [.. keys.Select(key => key.GetHashCode())];
+            _placeAmongWrites = Waits.Writes.Add(_keyHashes, (arrived, place));
+        }
+    }
+
+    /// <summary>Whether a write of the key that has arrived earlier still waits.</summary>
+    public bool IsBehindWrite(in SessionKey key) => Waits.Writes.HasEarlier(key, (arrived, place));
 
     /// <summary>Waits after the failure that was last noted. Returns true if the command shall try again now.</summary>
     /// <param name="operation">What has failed.</param>
@@ -95,15 +113,17 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
         {
             Waits.End(isServed);
             client.Remove(place, HeldBytes);
-            Dispose();
         }
+
+        Dispose();
     }
 
     public void Dispose()
     {
         ReleasePermit();
         _deadline?.Dispose();
-        _deadline = null;
+        _placeAmongWrites?.Dispose();
+        (_deadline, _placeAmongWrites) = (null, null);
     }
 
     private bool TryBegin(Operation operation)
@@ -137,6 +157,7 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
         if (Turn is null)
         {
             await client.WhenFirstAsync(place).WaitAsync(Token);
+            await Waits.Writes.WhenFirstAsync(_keyHashes ?? [], (arrived, place), Token);
             await Waits.Retries.WaitAsync(Token);
             _hasPermit = true;
         }

@@ -44,6 +44,8 @@ internal sealed class StorageWaits
     /// <summary>A command holds a permit during each retry.</summary>
     public SemaphoreSlim Retries { get; } = new(MaxRetries);
 
+    public WaitingWrites Writes { get; } = new();
+
     public int Waiting => Volatile.Read(ref _waiting);
 
     public void Begin() => Interlocked.Increment(ref _waiting);

@@ -7,7 +7,8 @@ namespace Holdfast.Redis.Clients;
 
 /// <summary>What a connection remembers from one command to the next. Only commands that run alone change it.</summary>
 /// <param name="counts">Counts the client until it is disposed.</param>
-internal sealed class Client(ClientCounts counts, IPEndPoint? remote, Login login, SessionService sessions, WaitingClient waiting) : IDisposable
+internal sealed class Client(ClientCounts counts, IPEndPoint? remote, Login login, SessionService sessions, WaitingClient waiting)
+    : IDisposable
 {
     private readonly long _connected = sessions.Time.GetTimestamp();
 

@@ -10,7 +10,8 @@ namespace Holdfast.Redis.Commands;
 internal sealed class Call
 {
     public Call(Arguments arguments, Client client, RedisServer server)
-        : this(arguments, client, server, new Transaction(server.Sessions, arguments.Size, client.Waiting.Start(arguments.Size))) { }
+        : this(arguments, client, server, new Transaction(server.Sessions, arguments.Size, client.Waiting.Start(arguments.Size)))
+    { }
 
     private Call(Arguments arguments, Client client, RedisServer server, Transaction transaction)
     {

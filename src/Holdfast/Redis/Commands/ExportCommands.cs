@@ -40,7 +40,10 @@ internal static class ExportCommands
         var export = service.Store.GetFeature<ISealedExport>()
             ?? throw Errors.NotOffered("this Holdfast has not finished its own move", "Run 'holdfast move finish' there first.");
         var database = call.Client.Database;
-        var page = await call.Transaction.Calls.AskAsync(token => export.ExportAsync(database, cursor, token), page => page.Result);
+        var page = await call.Transaction.Calls.AskAsync(
+            token => export.ExportAsync(database, cursor, token),
+            page => page.Result
+        );
         var entries = page.Entries.Select(entry =>
             Reply.Array(Reply.String(entry.Name), Reply.Integer(entry.EndsAtMs), Reply.String(entry.Bytes))
         );

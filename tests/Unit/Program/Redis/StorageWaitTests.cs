@@ -22,7 +22,15 @@ public sealed class StorageWaitTests
     {
         await using var server = await StartAwayAsync();
         await using var client = await ConnectAsync(server);
-        string[][] commands = [["SET", "k", "1"], ["GET", "k"], ["DEL", "k"], ["PING"], ["SET", "k", "2"], ["GET", "k"]];
+        string[][] commands =
+        [
+            ["SET", "k", "1"],
+            ["GET", "k"],
+            ["DEL", "k"],
+            ["PING"],
+            ["SET", "k", "2"],
+            ["GET", "k"],
+        ];
         await client.SendAsync(string.Concat(commands.Select(command => RedisSocket.Encode(command))));
         await WaitingAsync(server, 1);
 
@@ -61,6 +69,32 @@ public sealed class StorageWaitTests
     }
 
     [Fact]
+    public async Task A_logout_on_another_connection_does_not_overtake_a_write_that_waits()
+    {
+        FakeTimeProvider time = new();
+        await using var server = await StartAwayAsync(time: time);
+        await using var page = await ConnectAsync(server);
+        await using var logout = await ConnectAsync(server);
+        var written = page.AskAsync("SET", "session", "in");
+        await WaitingAsync(server, 1);
+        time.Advance(TimeSpan.FromMilliseconds(1)); // the write still pauses after its first retry
+        server.Store.Intercept = null;
+
+        var deleted = logout.AskAsync("DEL", "session");
+        await Eventually.TrueAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(10));
+                return written.IsCompleted && deleted.IsCompleted;
+            },
+            "both replies"
+        );
+
+        Assert.Equal((Ok, ":1\r\n"), (await written, await deleted));
+        Assert.Empty(server.Store.Keys);
+    }
+
+    [Fact]
     public async Task The_outage_shows_at_the_first_failure_and_HTTP_does_not_wait()
     {
         await using var server = await StartAwayAsync();
@@ -69,20 +103,19 @@ public sealed class StorageWaitTests
         await WaitingAsync(server, 1);
 
         Assert.Equal(503, (await server.SendAsync("GET", TestServer.Base + "k")).Status);
-        Assert.Contains("\"waitingCommands\": 1", (await server.AdminAsync("/admin/status")).Text);
+        using HttpClient admin = new();
+        Assert.Contains("\"waitingCommands\": 1", await admin.GetStringAsync(new Uri(server.AdminAddress, "/admin/status")));
         string[] counted =
         [
             "http_requests_total{code=\"503\",method=\"POST\"} 1\n",
             "http_requests_total{code=\"201\",method=\"POST\"} 0\n",
             "holdfast_storage_failures_total{operation=\"write\",reason=\"unavailable\"} 1\n",
         ];
-        var during = (await server.AdminAsync("/metrics")).Text;
+        await UntilMetricsAsync(server, counted);
         server.Store.Intercept = null;
         Assert.Equal(Ok, await reply);
 
-        var after = (await server.AdminAsync("/metrics")).Text;
-        Assert.All(counted, line => Assert.All([during, after], metrics => Assert.Contains(line, metrics)));
-        Assert.Contains("holdfast_redis_waits_total{result=\"served\"} 1\n", after);
+        await UntilMetricsAsync(server, [.. counted, "holdfast_redis_waits_total{result=\"served\"} 1\n"]);
         await WaitingAsync(server, 0);
     }
 
@@ -182,7 +215,8 @@ public sealed class StorageWaitTests
         await using var server = await StartAwayAsync();
         await using var client = await ConnectAsync(server);
         var questions = 0;
-        ValueTask<WriteResult> Resolve(CancellationToken token) => new(++questions < 3 ? s_away.InDoubt(Resolve) : WriteResult.Ok);
+        ValueTask<WriteResult> Resolve(CancellationToken token) =>
+            new(++questions < 3 ? s_away.InDoubt(Resolve) : WriteResult.Ok);
         server.Store.Intercept = _ => new(questions == 0 ? s_away.InDoubt(Resolve) : WriteResult.Ok);
 
         Assert.Equal(Ok, await client.AskAsync("SET", "k", "v"));
@@ -324,12 +358,8 @@ public sealed class StorageWaitTests
     private static Task<RedisSocket> ConnectAsync(TestServer server) => RedisSocket.ConnectAsync(server.Server.RedisAddress!);
 
     private static Task WaitingAsync(TestServer server, int commands) =>
-        Eventually.TrueAsync(
-            async () =>
-                (await server.AdminAsync("/metrics")).Text.Contains(
-                    $"holdfast_redis_waiting_commands{{}} {commands}\n",
-                    StringComparison.Ordinal
-                ),
-            $"{commands} waiting commands"
-        );
+        UntilMetricsAsync(server, $"holdfast_redis_waiting_commands{{}} {commands}\n");
+
+    private static Task UntilMetricsAsync(TestServer server, params string[] lines) =>
+        Eventually.TrueAsync(async () => lines.All((await server.AdminAsync("/metrics")).Text.Contains), string.Concat(lines));
 }
