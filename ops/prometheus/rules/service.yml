@@ -44,6 +44,23 @@ groups:
           summary: 'An operator took {{ $labels.instance }} out of use more than an hour ago: {{ $labels.reason }}'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/runbook.md#instancedepooled
+      - alert: InstanceLeftPool
+        expr: holdfast_left_pool == 1
+        for: 30s
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Instance {{ $labels.instance }} cannot read the storage, and has left the pool'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#instanceleftpool
+      # Waiting pages send no more requests, so an outage takes little of the budget. A failover of 15 s pages nobody.
+      - alert: CommandsWaiting
+        expr: sum by (job) (holdfast_redis_waiting_commands) > 0
+        for: 20s
+        labels: { severity: page }
+        annotations:
+          summary: 'Redis commands of {{ $labels.job }} wait for the storage: pages hang, and users are logged out when the wait ends'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#commandswaiting
       - alert: CertificateExpires
         expr: holdfast_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 5m

@@ -77,6 +77,29 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="NoReadyInstance", alertstate="firing", job="holdfast", severity="page"}', value: 1 }
 
+  - name: commands wait for a short failover, and later for a long outage
+    interval: 15s
+    input_series:
+      - { series: 'holdfast_redis_waiting_commands{job="holdfast", instance="a"}', values: "0x7 40 0x7 40x8" }
+    promql_expr_test:
+      - { eval_time: 2m15s, expr: 'ALERTS{alertname="CommandsWaiting", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 5m
+        expr: ALERTS{alertname="CommandsWaiting", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="CommandsWaiting", alertstate="firing", job="holdfast", severity="page"}', value: 1 }
+
+  - name: one of two instances loses its route to the storage
+    interval: 15s
+    input_series:
+      - { series: 'holdfast_left_pool{job="holdfast", instance="a"}', values: "0x8 1x12" }
+      - { series: 'holdfast_left_pool{job="holdfast", instance="b"}', values: "0x20" }
+    promql_expr_test:
+      - { eval_time: 1m, expr: 'ALERTS{alertname="InstanceLeftPool", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 4m
+        expr: ALERTS{alertname="InstanceLeftPool", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="InstanceLeftPool", alertstate="firing", instance="a", job="holdfast", severity="ticket"}', value: 1 }
+
   - name: a certificate has a little more than 14 days left, and another one after a year
     interval: 1m
     input_series:
