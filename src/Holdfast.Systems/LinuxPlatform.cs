@@ -102,6 +102,9 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         return state[0] != TcpEstablished;
     }
 
+    public override void SendWithSocket(Socket channel, ReadOnlySpan<byte> datagram, Socket attached) =>
+        DescriptorPassing.Send(channel, datagram, attached);
+
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int Sync(SafeFileHandle file);
 

@@ -110,6 +110,11 @@ internal abstract class Platform
     /// <exception cref="SocketException">The connection is broken.</exception>
     public virtual bool HasPeerClosed(Socket socket) => socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0;
 
+    /// <summary>Sends a datagram on a connected Unix socket. The receiver gets a copy of the attached socket with it.</summary>
+    /// <exception cref="IOException">It was not sent.</exception>
+    public virtual void SendWithSocket(Socket channel, ReadOnlySpan<byte> datagram, Socket attached) =>
+        throw new IOException("Holdfast passes sockets only on Linux");
+
     /// <summary>Reads a certificate with its key from PEM files, for TLS.</summary>
     /// <param name="keyPath">Null if the key is in the certificate's file.</param>
     public virtual X509Certificate2 ReadCertificate(string path, string? keyPath) =>

@@ -13,6 +13,9 @@ namespace Holdfast.Commands;
 /// <summary><c>holdfast serve</c>: runs the service until the process is stopped.</summary>
 internal static class ServeCommand
 {
+    /// <summary>The unit starts the service again at once, which is right after a crash. A start that keeps failing would flood the log.</summary>
+    private static readonly TimeSpan s_pauseAfterFailedStart = TimeSpan.FromSeconds(1);
+
     public static Command Create(Terminal terminal)
     {
         Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C). With --port 0, it takes any free port.");
@@ -22,6 +25,7 @@ internal static class ServeCommand
 
     private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, CancellationToken cancellation)
     {
+        StoredSockets.TakeOver();
         var file = ConfigCommand.FileOf(parsed);
         if (ConfigCommand.LoadToServe(terminal, parsed) is not { } configuration)
         {
@@ -58,7 +62,14 @@ internal static class ServeCommand
                 await server.DisposeAsync();
             }
 
-            return terminal.Fail(explanation, ExitCode.Failure);
+            var exitCode = terminal.Fail(explanation, ExitCode.Failure);
+            if (StoredSockets.Current is { } sockets)
+            {
+                sockets.CloseAll();
+                await Task.Delay(s_pauseAfterFailedStart, clock, CancellationToken.None);
+            }
+
+            return exitCode;
         }
 
         await using var started = server;

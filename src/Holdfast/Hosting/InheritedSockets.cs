@@ -6,20 +6,37 @@ namespace Holdfast.Hosting;
 
 /// <summary>
 /// The listening sockets that systemd passes to the program (<c>sd_listen_fds(3)</c>). systemd keeps them open during a restart, so new
-/// connections wait instead of being refused.
+/// connections wait instead of being refused. They come from a socket unit, or are <see cref="StoredSockets"/>.
 /// </summary>
 internal static class InheritedSockets
 {
+    /// <summary>Begins the name of each stored socket. The name of a socket unit cannot have a slash.</summary>
+    public const string StoredPrefix = "stored/";
+
     private const int FirstDescriptor = 3;
 
-    /// <summary>The inherited socket with this port and address; null if there is none.</summary>
-    public static Socket? Find(EndPoint wanted) => ReadAll().FirstOrDefault(socket => wanted.Equals(socket.LocalEndPoint));
+    /// <summary>The socket of a socket unit with this port and address; null if there is none.</summary>
+    public static Socket? Find(EndPoint wanted) => ReadOfUnits().FirstOrDefault(socket => wanted.Equals(socket.LocalEndPoint));
 
-    /// <summary>The addresses of the inherited sockets that no listener uses. Clients that connect to them get no answer.</summary>
+    /// <summary>The addresses of socket units that no listener uses. Clients that connect to them get no answer.</summary>
     public static IEnumerable<EndPoint> FindUnused(IEnumerable<EndPoint> used) =>
-        ReadAll().Select(socket => socket.LocalEndPoint!).Except(used);
+        ReadOfUnits().Select(socket => socket.LocalEndPoint!).Except(used);
 
-    private static IEnumerable<Socket> ReadAll()
+    /// <summary>The sockets that the previous process has stored. Call this once, because the caller owns them.</summary>
+    public static IEnumerable<(string Name, Socket Socket)> TakeStored() =>
+        from passed in ReadAll()
+        where IsStored(passed.Name)
+        select (passed.Name, new Socket(new SafeSocketHandle(passed.Descriptor, ownsHandle: true)));
+
+    /// <summary>A socket that can be disposed. .NET shuts an owned socket down when it closes it, also for systemd.</summary>
+    public static Socket Borrow(nint descriptor) => new(new SafeSocketHandle(descriptor, ownsHandle: false));
+
+    private static bool IsStored(string name) => name.StartsWith(StoredPrefix, StringComparison.Ordinal);
+
+    private static IEnumerable<Socket> ReadOfUnits() =>
+        ReadAll().Where(passed => !IsStored(passed.Name)).Select(passed => Borrow(passed.Descriptor));
+
+    private static IEnumerable<(int Descriptor, string Name)> ReadAll()
     {
         if (
             Environment.GetEnvironmentVariable("LISTEN_PID") != Environment.ProcessId.ToString(CultureInfo.InvariantCulture)
@@ -31,13 +48,10 @@ internal static class InheritedSockets
             )
         )
         {
-            yield break;
+            return [];
         }
 
-        for (var descriptor = FirstDescriptor; descriptor < FirstDescriptor + count; descriptor++)
-        {
-            // Not owned, because .NET shuts an owned socket down when it closes it, also for systemd.
-            yield return new Socket(new SafeSocketHandle(descriptor, ownsHandle: false));
-        }
+        var names = Environment.GetEnvironmentVariable("LISTEN_FDNAMES")?.Split(':') ?? [];
+        return Enumerable.Range(0, count).Select(index => (FirstDescriptor + index, names.ElementAtOrDefault(index) ?? ""));
     }
 }

@@ -122,11 +122,14 @@ internal sealed class KestrelConfiguration
         limits.MinRequestBodyDataRate = s_slowest;
         limits.MinResponseDataRate = s_slowest;
 
-        kestrel.Listen(ListenAddress.Resolve(_options.Service.ListenAddress, _options.Service.ListenPort), listen => _main = ForClients(listen));
+        var main = ListenAddress.Resolve(_options.Service.ListenAddress, _options.Service.ListenPort);
+        var redis = _options.Redis.ListenPort is { } port ? ListenAddress.Resolve(_options.Redis.ListenAddress, port) : null;
+        StoredSockets.Current?.KeepOnly(redis is null ? [main] : [main, redis]);
+        kestrel.Listen(main, listen => _main = ForClients(listen));
         ListenForOperators(kestrel);
-        if (_options.Redis.ListenPort is { } port)
+        if (redis is not null)
         {
-            kestrel.Listen(ListenAddress.Resolve(_options.Redis.ListenAddress, port), listen => ForRedisClients(listen).Run(
+            kestrel.Listen(redis, listen => ForRedisClients(listen).Run(
                 connection => EarlyConnection.ServeAsync(connection, _serveRedis.Task, _options.Redis.StorageWait, _time)));
         }
     }
@@ -150,7 +153,8 @@ internal sealed class KestrelConfiguration
         sockets.CreateBoundListenSocket = endpoint =>
         {
             var socket = _bound.Remove(endpoint, out var bound) ? bound
-                : InheritedSockets.Find(endpoint) ?? SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
+                : InheritedSockets.Find(endpoint) ?? StoredSockets.Current?.Open(endpoint)
+                    ?? SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
             socket.SendBufferSize = SendBufferBytes;
             return socket;
         };

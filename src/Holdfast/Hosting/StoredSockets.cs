@@ -1,0 +1,110 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+
+namespace Holdfast.Hosting;
+
+/// <summary>
+/// Keeps the listening sockets for sessions in systemd's file descriptor store, so that they stay open through a restart or a crash.
+/// </summary>
+/// <remarks>
+/// A process takes the sockets out of the store when it begins, and puts them back when it serves. So they close with a process that
+/// ends in between, however it ends, and no client waits for a service that cannot start (docs/internals/decisions/restarts.md).
+/// </remarks>
+internal sealed class StoredSockets
+{
+    private readonly ServiceManager _manager;
+
+    // Kestrel only borrows these. The end of the process closes them without a shutdown, which would end systemd's copy too.
+    private readonly List<Socket> _sockets = [];
+    private readonly List<string> _closed = [];
+    private EndPoint[] _wanted = [];
+
+    private StoredSockets(ServiceManager manager) => _manager = manager;
+
+    /// <summary>Null before <see cref="TakeOver"/>, and without a service manager.</summary>
+    public static StoredSockets? Current { get; private set; }
+
+    /// <summary>Takes the sockets of the previous process out of the store. Call this once, before anything can fail.</summary>
+    public static void TakeOver()
+    {
+        if (ServiceManager.Find() is not { } manager)
+        {
+            return;
+        }
+
+        Current = new StoredSockets(manager);
+        foreach (var (name, socket) in InheritedSockets.TakeStored())
+        {
+            Current._sockets.Add(socket);
+            _ = manager.Remove(name); // HandOver logs a manager that cannot be reached
+        }
+    }
+
+    /// <summary>Chooses the addresses to keep open, and closes the sockets of all others. Call this before anything is bound.</summary>
+    public void KeepOnly(IEnumerable<IPEndPoint> addresses)
+    {
+        _wanted = [.. addresses.Where(address => address.Port != 0)]; // the next process would choose another port
+        foreach (var socket in _sockets.Where(socket => !_wanted.Contains(socket.LocalEndPoint)).ToList())
+        {
+            _closed.Add($"{socket.LocalEndPoint}");
+            _sockets.Remove(socket);
+            Close(socket);
+        }
+    }
+
+    /// <summary>Returns the previous socket of an address that is kept open, or else binds one. Null for all other addresses.</summary>
+    public Socket? Open(EndPoint address)
+    {
+        // By reference, so that a second listener with the same address fails as it does without systemd.
+        if (!_wanted.Contains(address, ReferenceEqualityComparer.Instance))
+        {
+            return null;
+        }
+
+        _wanted = [.. _wanted.Where(wanted => !wanted.Equals(address))];
+        if (_sockets.Find(socket => address.Equals(socket.LocalEndPoint)) is not { } owned)
+        {
+            _sockets.Add(owned = SocketTransportOptions.CreateDefaultBoundListenSocket(address));
+        }
+
+        return InheritedSockets.Borrow(owned.Handle);
+    }
+
+    /// <summary>Puts the sockets into the store. Call this when the server serves.</summary>
+    public void HandOver(ILogger logger)
+    {
+        _closed.ForEach(logger.StoredSocketClosed);
+        foreach (var socket in _sockets)
+        {
+            var address = $"{socket.LocalEndPoint}";
+
+            // A colon separates the names in LISTEN_FDNAMES.
+            if (_manager.Store(InheritedSockets.StoredPrefix + address.Replace(':', '_'), socket) is { } problem)
+            {
+                logger.SocketNotStored(address, problem);
+            }
+        }
+    }
+
+    /// <summary>Refuses connections from now on, and resets those that wait.</summary>
+    public void CloseAll() => KeepOnly([]);
+
+    /// <summary>
+    /// systemd may not have closed its copy yet. The shutdown ends the listening for all copies at once, so that the port can be bound
+    /// on an overlapping address, such as 0.0.0.0 after 127.0.0.1.
+    /// </summary>
+    private static void Close(Socket socket)
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (SocketException)
+        {
+            // It was bound, and did not listen.
+        }
+
+        socket.Dispose();
+    }
+}
