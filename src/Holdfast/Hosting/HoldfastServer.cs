@@ -124,6 +124,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _kestrel.Sessions = doors.Sessions;
         _kestrel.ServeRedis(doors.Redis);
         _gate.Open(router.HandleAsync);
+        StoredSockets.Current?.HandOver(_logger);
         _logger.Serving($"{Address}{_options.Service.BaseUri.TrimStart('/')}", string.Join(' ', new[] { Address, AdminAddress, RedisAddress }.OfType<Uri>()));
         AccessControl.LogCallers(_access, _kestrel.SessionEndPoints, _logger);
         (string Name, Func<CancellationToken, Task> RunAsync)[] background =
