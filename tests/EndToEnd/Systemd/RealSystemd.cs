@@ -1,0 +1,94 @@
+using System.Diagnostics;
+using Xunit;
+
+namespace Holdfast.Acceptance.Systemd;
+
+/// <summary>A user instance of systemd with the shipped unit. The script <c>start-manager</c> keeps it apart from the machine's own.</summary>
+internal sealed class RealSystemd : IServiceManager
+{
+    private readonly Process _script;
+    private readonly string _folder;
+
+    private RealSystemd(Process script, string folder) => (_script, _folder) = (script, folder);
+
+    public string Log => File.Exists(PathOf("holdfast.log")) ? File.ReadAllText(PathOf("holdfast.log")) : "";
+
+    public static async Task<RealSystemd> BootAsync(string folder)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for a control group and a mount namespace");
+        ForeignProgram.SkipUnlessInstalled("/lib/systemd/systemd");
+        string script = RepositoryRoot.Combine("tests", "EndToEnd", "Systemd", "start-manager");
+        ProcessStartInfo start = new(script, [folder, Path.Combine(AppContext.BaseDirectory, "holdfast")])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardError = true,
+        };
+
+        // While the file 'hold' exists, the service stays between two processes.
+        await File.WriteAllTextAsync(
+            Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "units/holdfast.service.d")).FullName, "hold.conf"),
+            $"""
+            [Service]
+            ExecStartPre=/bin/sh -c 'while [ -e hold ]; do sleep 0.05; done'
+            TimeoutSec=infinity
+            Environment={HoldfastProcess.LongDeadline.Name}={HoldfastProcess.LongDeadline.Value}
+            """
+        );
+        RealSystemd systemd = new(Process.Start(start)!, folder);
+        await Eventually.TrueAsync(
+            () => systemd._script.HasExited || File.Exists(systemd.PathOf("run/systemd/private")),
+            "systemd"
+        );
+        if (systemd._script.HasExited)
+        {
+            const int Unsupported = 69;
+            string problem = await systemd._script.StandardError.ReadToEndAsync();
+            Assert.SkipWhen(systemd._script.ExitCode == Unsupported, problem);
+            Assert.Fail(problem);
+        }
+
+        return systemd;
+    }
+
+    public async Task StartAsync()
+    {
+        File.Delete(PathOf("hold"));
+        await RunAsync("start", "--no-block", "holdfast");
+    }
+
+    public async Task EndProcessAsync(bool isCrash)
+    {
+        await File.WriteAllTextAsync(PathOf("hold"), "");
+        await (isCrash ? RunAsync("kill", "--signal=KILL", "holdfast") : RunAsync("restart", "--no-block", "holdfast"));
+        await WaitUntilAsync("SubState", "start-pre");
+    }
+
+    /// <summary>Waits until a property of the service has a value.</summary>
+    public Task WaitUntilAsync(string property, string value) =>
+        Eventually.TrueAsync(
+            async () => await RunAsync("show", "--value", $"--property={property}", "holdfast") == value,
+            $"{property}={value}"
+        );
+
+    /// <summary>Runs <c>systemctl</c>, and returns its output.</summary>
+    public async Task<string> RunAsync(params string[] arguments)
+    {
+        (bool succeeded, string printed) = await ForeignProgram.RunAsync(
+            _folder,
+            "env",
+            [$"XDG_RUNTIME_DIR={PathOf("run")}", "systemctl", "--user", .. arguments]
+        );
+        Assert.True(succeeded, printed);
+        return printed.Trim();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        TestContext.Current.TestOutputHelper?.WriteLine(Log); // shown if the test fails
+        _script.StandardInput.Close();
+        await _script.EndAsync();
+        _script.Dispose();
+    }
+
+    private string PathOf(string name) => Path.Combine(_folder, name);
+}
