@@ -10,19 +10,30 @@ namespace Holdfast.Embedded.Renewals;
 /// <param name="capacityBytes">Above this, the oldest renewals are to be settled: their exact ends go to the disk.</param>
 internal sealed class RenewalTable(long capacityBytes)
 {
+    /// <summary>Less than a thousand renewals, so that a commit that settles them stays short.</summary>
+    public const long StepBytes = 256 * 1024;
+
     private readonly ConcurrentDictionary<long, LinkedListNode<Renewal>> _byWrite = new();
     private readonly LinkedList<Renewal> _byAge = [];
+    private long _capacityBytes = capacityBytes;
     private long _bytes;
     private long _removals;
 
     /// <summary>If this changes during a read that finds no renewal, the entry may just have lost one. Read it again.</summary>
     public long Removals => Volatile.Read(ref _removals);
 
-    public long ExcessBytes => _bytes - capacityBytes;
+    public long ExcessBytes => _bytes - _capacityBytes;
 
     public IEnumerable<Renewal> OldestFirst => _byAge;
 
     public Renewal? Find(long writeId) => _byWrite.TryGetValue(writeId, out LinkedListNode<Renewal>? node) ? node.Value : null;
+
+    /// <summary>Lowers the capacity for good, to one step below what the table holds. False if it holds no more than a step.</summary>
+    public bool TryShrink()
+    {
+        _capacityBytes = Math.Min(_capacityBytes, Math.Max(StepBytes, _bytes - StepBytes));
+        return _bytes > StepBytes;
+    }
 
     /// <summary>Call this before the entry is written.</summary>
     public void Add(Renewal renewal)

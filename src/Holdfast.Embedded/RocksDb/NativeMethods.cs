@@ -144,6 +144,18 @@ internal static unsafe partial class NativeMethods
     internal static partial void rocksdb_flush_wal(nint database, byte sync, out nint error);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_flush(nint database, nint options, out nint error);
+
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_flushoptions_create();
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_flushoptions_set_wait(nint options, byte wait);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_flushoptions_destroy(nint options);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_compact_range(nint database, byte* start, nuint startLength, byte* limit, nuint limitLength);
 
     [LibraryImport(Library)]

@@ -192,6 +192,16 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         }
     }
 
+    /// <summary>Begins to write the memtable to a file, which ends its log. If this fails, the log still has the entries.</summary>
+    public void BeginFlush()
+    {
+        nint options = rocksdb_flushoptions_create();
+        rocksdb_flushoptions_set_wait(options, 0);
+        rocksdb_flush(database, options, out nint error);
+        rocksdb_flushoptions_destroy(options);
+        rocksdb_free(error);
+    }
+
     /// <summary>Rewrites everything, so that expired entries are gone. Only for tests.</summary>
     public void CompactAll() => rocksdb_compact_range(database, null, 0, null, 0);
 
