@@ -42,6 +42,7 @@ internal sealed class CommitThread(
     private readonly List<WriteRequest> _decided = new(BatchMax);
     private Thread? _thread;
     private FailedBatch? _inDoubt;
+    private volatile StopPreparation? _stop;
 
     /// <summary>True while the log cannot be written.</summary>
     public bool IsFailing => recovery.IsBroken;
@@ -54,6 +55,9 @@ internal sealed class CommitThread(
         _thread = new Thread(Run) { IsBackground = true, Name = "holdfast writer" };
         _thread.Start();
     }
+
+    /// <summary>Says that <see cref="StopAsync"/> follows after this time, and that it must then be short.</summary>
+    public void PrepareToStop(TimeSpan drain) => _stop = new StopPreparation(current, renewals, Now, drain);
 
     /// <summary>Refuses new writes and finishes the queued writes. Completes when the thread has ended.</summary>
     public Task StopAsync()
@@ -78,10 +82,12 @@ internal sealed class CommitThread(
                 RefillReserve();
             }
 
-            bool isOpen = queue.Take(_taken, BatchMax, BatchBytesMax, recovery.Fault is null ? IdleWait : recovery.TimeUntilRetry(Now));
+            bool settles = recovery.Fault is null && !space.RefusesValues && _stop?.Step(Now) is true;
+            TimeSpan wait = settles ? TimeSpan.Zero : recovery.Fault is null ? IdleWait : recovery.TimeUntilRetry(Now);
+            bool isOpen = queue.Take(_taken, BatchMax, BatchBytesMax, wait);
             recovery.HandleSyncFailure(Now); // after the wait, because no write may follow a failed sync
             recovery.HandleCompactionFailure(Now);
-            if (_taken.Count > 0)
+            if (_taken.Count > 0 || (settles && isOpen))
             {
                 Commit();
             }
@@ -151,8 +157,8 @@ internal sealed class CommitThread(
         TimeSpan began = Now;
         while (renewals.OldestFirst.Any() && recovery.Fault is null && !space.RefusesValues && Now - began < SettlingMax)
         {
-            Settle(BatchBytesMax / 8, time.GetUtcNow().ToUnixTimeMilliseconds());
-            if (WriteBatchToLog() is not null)
+            Settle(_stop is null ? BatchBytesMax / 8 : RenewalTable.StepBytes, time.GetUtcNow().ToUnixTimeMilliseconds());
+            if (WriteBatchToLog() is not null || _stop is not null) // after a drain, clients wait for one batch only
             {
                 return;
             }
