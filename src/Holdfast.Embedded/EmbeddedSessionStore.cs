@@ -199,6 +199,13 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
     public Task BackupAsync(string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken) =>
         StoreBackup.WriteAsync(_current, _directory, _minFreeBytes, directory, progress, cancellationToken);
 
+    /// <summary>
+    /// Uses the time until <see cref="DisposeAsync"/> to make it and the next start short. The store goes on serving. A renewed entry
+    /// whose exact end is not written by then keeps its later end, as after a crash.
+    /// </summary>
+    /// <param name="drain">The time until the stop.</param>
+    public void PrepareToStop(TimeSpan drain) => _commitThread.PrepareToStop(drain);
+
     /// <summary>Finishes the writes that wait, puts the log on disk and closes.</summary>
     public async ValueTask DisposeAsync()
     {

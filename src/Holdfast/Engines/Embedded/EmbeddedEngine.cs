@@ -14,6 +14,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
     : IEngine,
         IBackup,
         IRestore,
+        IStopPreparation,
         IFileCheck
 {
     private EmbeddedSessionStore? _store;
@@ -78,6 +79,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         var lastBackup = await Backups.ReadLastAsync(cancellationToken);
         return status with { Disk = new(Store.FreeBytes, Store.SizeBytes, lastBackup, storage.IsHealthy) };
     }
+
+    public void PrepareToStop(TimeSpan drain) => _store?.PrepareToStop(drain);
 
     public TFeature? GetFeature<TFeature>()
         where TFeature : class => this as TFeature ?? new DataFolder(options.Path) as TFeature;

@@ -92,6 +92,51 @@ public sealed class CheapRenewalTests : IDisposable
         Assert.Equal(StoreStatus.Ok, await store.Renew(keys[0], LifeMs));
     }
 
+    [Fact]
+    public async Task A_store_that_expects_its_stop_writes_the_exact_ends_while_it_serves()
+    {
+        var padding = new string('k', 800); // so that few renewals take much memory
+        SessionKey[] keys = [.. Enumerable.Range(0, 2_000).Select(number => Key($"{padding}{number}"))];
+        await using var store = _folder.Open(_time);
+        await store.Commit([.. keys.Select(key => Put(key, "v"))]);
+        await Task.WhenAll(keys.Select(key => store.Renew(key, LifeMs)));
+        var end = store.NowMs + LifeMs;
+        Assert.Equal(0, await CountExactOnDiskAsync());
+
+        store.PrepareToStop(drain: TimeSpan.FromDays(1));
+
+        await Eventually.TrueAsync(async () => await CountExactOnDiskAsync() > 1_400, "exact ends on the disk");
+        Assert.All(await Task.WhenAll(keys.Select(store.Read)), entry => Assert.Equal(end, entry!.Value.EndsAtMs));
+        Assert.Equal(StoreStatus.Ok, await store.Renew(keys[0], LifeMs));
+
+        async Task<int> CountExactOnDiskAsync()
+        {
+            using DataFolder crashed = new();
+            var backup = Path.Combine(crashed.Path, "disk");
+            await store.BackupAsync(backup, new Progress<BackupProgress>(), CancellationToken.None);
+            await StoreBackup.RestoreAsync(backup, crashed.Options, CancellationToken.None);
+            await using var disk = crashed.Open(_time);
+            return (await Task.WhenAll(keys.Select(disk.Read))).Count(entry => entry!.Value.EndsAtMs == end);
+        }
+    }
+
+    [Fact]
+    public async Task A_drain_empties_the_log_and_its_stop_writes_the_last_exact_ends()
+    {
+        await using (var store = _folder.Open(_time))
+        {
+            await store.Commit(Put(s_key, "v"));
+            await store.Renew(s_key, LifeMs);
+
+            store.PrepareToStop(drain: TimeSpan.Zero);
+
+            await Eventually.TrueAsync(() => store.Property("rocksdb.live-sst-files-size") > 0, "a flush of the memtable");
+        }
+
+        await using var reopened = _folder.Open(_time);
+        await AssertEndsAfterAsync(reopened, LifeMs);
+    }
+
     private async Task AssertEndsAfterAsync(IEntryStore store, int lifeMs)
     {
         _time.Advance(TimeSpan.FromMilliseconds(lifeMs - 1));
