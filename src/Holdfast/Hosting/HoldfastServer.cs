@@ -182,6 +182,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         {
             _kestrel.BeginDraining();
             _gate.BeginDraining();
+            _engine.GetFeature<IStopPreparation>()?.PrepareToStop(_options.Shutdown.Drain);
             _logger.Draining(_options.Shutdown.Drain.TotalSeconds);
             await Task.Delay(_options.Shutdown.Drain, _time, forceStop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
