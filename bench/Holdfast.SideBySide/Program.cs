@@ -9,6 +9,7 @@ var comparisons = new Dictionary<string, Func<ComparisonRun, Task>>
     ["redis"] = RedisClients.RunAsync,
     ["http"] = HttpClients.RunAsync,
     ["millions"] = run => new MillionSessions(run).RunAsync(),
+    ["restart"] = run => new RestartWaits(run).RunAsync(),
     ["postgres"] = PostgresRounds.RunAsync,
     ["cassandra"] = ClusterRounds.RunAsync,
 };

@@ -1,0 +1,67 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+
+namespace Holdfast.SideBySide.Restarts;
+
+/// <summary>A blocking connection for commands whose arguments and replies are text without line breaks.</summary>
+internal sealed class BlockingRedis : IDisposable
+{
+    private const int TimeoutMs = 60_000;
+
+    private readonly NetworkStream _stream;
+    private readonly StreamReader _replies;
+
+    public BlockingRedis(int port)
+    {
+        Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
+        {
+            NoDelay = true,
+            ReceiveTimeout = TimeoutMs,
+        };
+        try
+        {
+            socket.Connect(IPAddress.Loopback, port);
+        }
+        catch (SocketException failure)
+        {
+            socket.Dispose();
+            throw new InvalidOperationException($"the port did not stay open: {failure.Message}", failure);
+        }
+
+        _stream = new NetworkStream(socket, ownsSocket: true);
+        _replies = new StreamReader(_stream, Encoding.ASCII);
+    }
+
+    /// <summary>Sends the commands in one pipeline. Each must have the expected reply.</summary>
+    /// <param name="expected">The last line of a reply.</param>
+    /// <exception cref="IOException">The server closed the connection.</exception>
+    public void Run(string expected, params IReadOnlyList<string[]> commands)
+    {
+        StringBuilder text = new();
+        foreach (var command in commands)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"*{command.Length}\r\n");
+            Array.ForEach(command, word => text.Append(CultureInfo.InvariantCulture, $"${word.Length}\r\n{word}\r\n"));
+        }
+
+        _stream.Write(Encoding.ASCII.GetBytes(text.ToString()));
+        foreach (var command in commands)
+        {
+            var line = ReadLine();
+            if ((line is ['$', not '-', ..] ? ReadLine() : line) != expected)
+            {
+                throw new InvalidOperationException($"{command[0]} got the reply {line}");
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _replies.Dispose();
+        _stream.Dispose();
+    }
+
+    private string ReadLine() => _replies.ReadLine() ?? throw new EndOfStreamException();
+}
