@@ -204,7 +204,7 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
     /// whose exact end is not written by then keeps its later end, as after a crash.
     /// </summary>
     /// <param name="drain">The time until the stop.</param>
-    public void PrepareToStop(TimeSpan drain) => _commitThread.PrepareToStop(drain);
+    internal void PrepareToStop(TimeSpan drain) => _commitThread.PrepareToStop(drain);
 
     /// <summary>Finishes the writes that wait, puts the log on disk and closes.</summary>
     public async ValueTask DisposeAsync()

@@ -31,7 +31,7 @@ internal sealed class CommitThread(
 
     private static readonly TimeSpan IdleWait = DiskSpaceMonitor.Interval;
 
-    // At a stop, renewals that are not settled within this time stay as after a crash.
+    // Renewals that the drain and the stop together do not settle within this time stay as after a crash.
     private static readonly TimeSpan SettlingMax = TimeSpan.FromSeconds(3);
 
     // Waits for the disk take real time, even if a test controls the clock for expiry.
@@ -155,10 +155,11 @@ internal sealed class CommitThread(
     private void SettleAll()
     {
         TimeSpan began = Now;
-        while (renewals.OldestFirst.Any() && recovery.Fault is null && !space.RefusesValues && Now - began < SettlingMax)
+        TimeSpan left = SettlingMax - (_stop?.SettlingTime ?? TimeSpan.Zero);
+        while (renewals.OldestFirst.Any() && recovery.Fault is null && !space.RefusesValues)
         {
-            Settle(_stop is null ? BatchBytesMax / 8 : RenewalTable.StepBytes, time.GetUtcNow().ToUnixTimeMilliseconds());
-            if (WriteBatchToLog() is not null || _stop is not null) // after a drain, clients wait for one batch only
+            Settle(left > TimeSpan.Zero ? BatchBytesMax / 8 : RenewalTable.StepBytes, time.GetUtcNow().ToUnixTimeMilliseconds());
+            if (WriteBatchToLog() is not null || Now - began >= left)
             {
                 return;
             }

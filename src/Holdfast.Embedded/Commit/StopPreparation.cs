@@ -14,10 +14,12 @@ internal sealed class StopPreparation(CurrentDatabase current, RenewalTable rene
 {
     private bool _hasFlushed;
 
+    public TimeSpan SettlingTime => drain * 0.75;
+
     /// <summary>Call this before each commit. True if renewals are to be settled now, even if no write waits.</summary>
     public bool Step(TimeSpan now)
     {
-        if (now - began < drain * 0.75)
+        if (now - began < SettlingTime)
         {
             return renewals.TryShrink();
         }
