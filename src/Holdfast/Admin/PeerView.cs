@@ -3,7 +3,7 @@ using Holdfast.Peers;
 namespace Holdfast.Admin;
 
 /// <summary>One of the instances that share the storage.</summary>
-/// <param name="Address">Its main listener, as it is bound.</param>
+/// <param name="Address">Its main listener.</param>
 /// <param name="IsThis">Whether it is the instance that answers.</param>
 internal sealed record PeerView(
     string Machine,

@@ -6,7 +6,7 @@ namespace Holdfast.Peers;
 
 /// <summary>What an instance tells its peers through the storage.</summary>
 /// <param name="Id">Random, and new with each process.</param>
-/// <param name="Address">Its main listener, as it is bound.</param>
+/// <param name="Address">Its main listener. For a wildcard, the first address of its machine.</param>
 /// <param name="Urls">Where its <c>/readyz</c> may answer a peer.</param>
 /// <param name="Settings">A digest of each setting that must agree, by its name.</param>
 internal sealed record InstanceRow(

@@ -34,7 +34,7 @@ internal static class OwnRow
         return new(
             RandomNumberGenerator.GetHexString(16, lowercase: true),
             Environment.MachineName,
-            main.ToString(),
+            UrlsOf(scheme, main).First().GetComponents(UriComponents.HostAndPort, UriFormat.UriEscaped),
             options.AdvertisedUrl is { } advertised ? [advertised] : [.. urls],
             BuildInfo.Version,
             started,
