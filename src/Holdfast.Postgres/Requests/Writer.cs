@@ -75,13 +75,25 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
 
     /// <param name="commits">Empty to apply nothing.</param>
     /// <param name="waiting">The requests whose time it may take.</param>
-    private Task<WriteResult> RunAsync(SentBatch batch, List<Commit> commits, List<Commit> waiting) =>
-        link.RunAsync(
-            async (connection, primary) =>
-                batch.Resolve(await CommitAsync(connection, primary, batch, commits).ConfigureAwait(false)),
-            waiting.Max(commit => commit.Waiting.Deadline),
-            waiting.Max(commit => commit.Waiting.Patience)
-        );
+    private async Task<WriteResult> RunAsync(SentBatch batch, List<Commit> commits, List<Commit> waiting)
+    {
+        short[] outcomes = [];
+        WriteResult sent = await link.RunAsync(
+                async (connection, primary) =>
+                    outcomes = await CommitAsync(connection, primary, batch, commits).ConfigureAwait(false),
+                waiting.Max(commit => commit.Waiting.Deadline),
+                waiting.Max(commit => commit.Waiting.Patience)
+            )
+            .ConfigureAwait(false);
+
+        // Not earlier: the answer of a primary that was replaced meanwhile does not count.
+        if (sent.Status == StoreStatus.Ok)
+        {
+            batch.Resolve(outcomes);
+        }
+
+        return sent;
+    }
 
     private async Task SendTogetherAsync(List<Commit> batch)
     {
