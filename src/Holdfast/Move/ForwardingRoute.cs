@@ -11,6 +11,10 @@ namespace Holdfast.Move;
 /// <param name="changeOver">Called when the fence is there. Returns the route that the request takes instead.</param>
 internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake intake, Func<Task<IRoute>> changeOver) : IRoute
 {
+    private static readonly WriteResult s_unknown = WriteResult.Permanent(
+        "the old store did not answer a write, and cannot tell whether it took effect"
+    );
+
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
         var name = Databases.NameOf(key).ToArray();
@@ -78,8 +82,8 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
     }
 
     /// <summary>
-    /// The old store keeps no receipts, so a commit that is in doubt is sent again. If its condition then fails, its own first
-    /// attempt may be the cause. A write that depends on what it has read, such as a counter, then fails rather than count twice.
+    /// The old store keeps no receipts, so a commit that is in doubt is sent again. A value that depends on what was read, such as a
+    /// counter, fails instead. So does a delete whose condition no longer holds, because its own first attempt may be the cause.
     /// </summary>
     private async ValueTask<WriteResult> ForwardAsync(Change[] changes, bool isRepeat, CancellationToken cancellationToken)
     {
@@ -100,16 +104,31 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             result = failure.Result;
         }
 
-        if (isRepeat && result.Status is StoreStatus.Exists or StoreStatus.NotFound && Array.Exists(forwarded, IsPut))
+        if (
+            isRepeat
+            && result.Status is StoreStatus.Exists or StoreStatus.NotFound
+            && !Array.TrueForAll(forwarded, ChangesNoValue)
+        )
         {
-            return WriteResult.Permanent("the old store did not answer a write, and cannot tell whether it took effect");
+            return s_unknown;
         }
 
-        return isInDoubt && result.Resolve is null
-            ? result.InDoubt(later => ForwardAsync(changes, isRepeat: true, later))
-            : result;
+        if (!isInDoubt || !result.IsOutage() || result.Resolve is not null)
+        {
+            return result;
+        }
 
-        static bool IsPut(Change change) => change.Kind == ChangeKind.Put;
+        var dependsOnRead =
+            Array.Exists(forwarded, change => change.Kind == ChangeKind.Put)
+            && Array.Exists(forwarded, change => change.Condition != Condition.Always);
+        return dependsOnRead
+            ? result with
+            {
+                IsPermanent = true,
+            }
+            : result.InDoubt(later => ForwardAsync(changes, isRepeat: true, later));
+
+        static bool ChangesNoValue(Change change) => change.Kind is ChangeKind.Check or ChangeKind.Renew;
     }
 
     private ValueTask<WriteResult> CommitOwnAsync(Change[] changes, CancellationToken cancellationToken)
