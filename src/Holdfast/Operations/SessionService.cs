@@ -23,6 +23,8 @@ internal sealed class SessionService(
     ILogger logger
 )
 {
+    private static readonly TimeSpan s_followTimeout = TimeSpan.FromSeconds(2);
+
     private long _commits;
 
     public IEntryStore Store => store;
@@ -177,13 +179,29 @@ internal sealed class SessionService(
 
         // The condition of a plain key is a read before the write. A turn gives its creation one winner within this instance.
         var needsTurn = Turns.IsTaken(change.Key) || (change.Condition == Condition.Absent && store.IsPlainKey(change.Key));
-        return needsTurn ? WaitAndCommitAsync(change, marks) : CommitAsync([change], marks);
+        var isBehindWrite = !Waits.Writes.IsEmpty && Waits.Writes.HasEarlier(change.Key, (time.GetTimestamp(), long.MaxValue));
+        return needsTurn || isBehindWrite ? WaitAndCommitAsync(change, marks) : CommitAsync([change], marks);
 
         async ValueTask<Outcome> WaitAndCommitAsync(Change change, List<Mark>? marks)
         {
+            if (!await TryFollowWritesAsync(change.Key))
+            {
+                const string Reason = "an earlier write of the key waits for the storage";
+                return Failures.Judge(StoreCalls.OperationOf([change]), StoreStatus.Unavailable, Reason, change.Key);
+            }
+
             using var turn = await Turns.TakeAsync([change.Key]);
             return await CommitAsync([change], marks);
         }
+    }
+
+    /// <summary>Waits for the Redis commands that hold their place at this key, but only as long as an HTTP request may.</summary>
+    private async Task<bool> TryFollowWritesAsync(SessionKey key)
+    {
+        using CancellationTokenSource timeout = new(s_followTimeout, time);
+        var following = Waits.Writes.WhenFirstAsync([key], (time.GetTimestamp(), long.MaxValue), timeout.Token);
+        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return following.IsCompletedSuccessfully;
     }
 
     private async ValueTask<Outcome> ConfirmAbsenceAsync(SessionKey key)

@@ -105,11 +105,6 @@ internal readonly struct StoreCalls(SessionService service, StorageWait? wait)
     private async ValueTask<WriteResult> CommitAndResolveAsync(Change[] changes)
     {
         var result = await Store.CommitAsync(changes, Token);
-        if (result.Resolve is not null)
-        {
-            wait!.NoteKeys(changes.Select(change => change.Key));
-        }
-
         while (result.Resolve is { } resolve && await TryAgainAsync(OperationOf(changes), result, changes[0].Key))
         {
             result = await resolve(Token);

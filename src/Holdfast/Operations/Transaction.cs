@@ -27,10 +27,6 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
     /// <summary>A slot, its item, its change, and their places in the dictionary and the commit.</summary>
     private const int SlotBytes = 400;
 
-    private static readonly WriteResult s_behindWrite = WriteResult.Unavailable(
-        "an earlier write of the key waits for the storage"
-    );
-
     private readonly Dictionary<SessionKey, KeySlot> _slots = [];
     private int _flushed; // a bit for each database
     private long _heldBytes;
@@ -38,6 +34,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
     private long _reserved;
     private bool _isStale;
     private bool _needsCommit;
+    private bool _hasDelete;
 
     public SessionService Service => service;
 
@@ -72,6 +69,12 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
                 try
                 {
                     var result = await work(state);
+                    if (IsBehindWrite())
+                    {
+                        await wait.FollowWritesAsync(_slots.Keys);
+                        continue;
+                    }
+
                     if (!_isStale && await TryCommitAsync())
                     {
                         isServed = true;
@@ -154,6 +157,7 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
             return false;
         }
 
+        _hasDelete = true;
         if (!service.Store.IsPlainKey(key) && !await ExistsAsync(key))
         {
             // The logout that is repeated after an error must not succeed by a delete that can still be undone.
@@ -261,11 +265,17 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
         service.Limits.Buffers.Release(TakeReservation());
     }
 
+    /// <summary>The delete of a missing key counts too, because the earlier write may create it.</summary>
+    private bool IsBehindWrite() =>
+        (_needsCommit || _hasDelete)
+        && !service.Waits.Writes.IsEmpty
+        && !wait.IsOver
+        && _slots.Keys.Any(key => wait.IsBehindWrite(key));
+
     /// <summary>Nothing of the attempt is in doubt, unless the wait is over. So it keeps neither its turn nor what it has read.</summary>
     private ValueTask<bool> WaitForStorageAsync()
     {
         var done = Done;
-        wait.NoteKeys(_slots.Keys);
         Clear();
         Done = done;
         Cover(0);
@@ -376,11 +386,6 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
         List<Mark>? marks = null;
         foreach (var slot in _slots.Values)
         {
-            if (_needsCommit && wait.IsBehindWrite(slot.Key))
-            {
-                throw OperationException.StorageFailed(Calls.Judge(StoreOperation.Write, s_behindWrite, slot.Key));
-            }
-
             // A plain key has no condition. Only a turn gives its creation one winner within this instance.
             var isPlain = service.Store.IsPlainKey(slot.Key);
             var isLock = isPlain && (slot.Intent & Intent.Create) != 0;
@@ -429,6 +434,6 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
 
         _slots.Clear();
         (_flushed, _heldBytes, _writtenBytes, _isStale, _needsCommit) = (0, 0, 0, false, false);
-        (Done, HasFound) = (Operation.None, false);
+        (Done, HasFound, _hasDelete) = (Operation.None, false, false);
     }
 }

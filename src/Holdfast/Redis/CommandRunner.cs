@@ -47,7 +47,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
                 }
 
                 call.Transaction.Leniency = call.Command!.Leniency;
-                call.Transaction.Wait.OnlyReads = operation == Operation.Read;
+                call.Transaction.Wait.Writer = operation == Operation.Read ? null : call;
                 reply = await call.Transaction.RunAsync((call, database), AttemptAsync);
                 outcome = OutcomeOf(call.Transaction, operation);
                 metrics.CountLookups(call, operation);

@@ -43,7 +43,7 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
                 continue;
             }
 
-            if (connection.Waiting.IsWaiting)
+            if (connection.Waiting.Waits.Waiting > 0)
             {
                 connection.Waiting.Stop();
             }

@@ -1,4 +1,6 @@
 using Holdfast.Redis.Clients;
+using Holdfast.Redis.Commands;
+using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Redis;
 
@@ -12,13 +14,15 @@ internal sealed class PendingReplies(Client client, Stream stream)
 
     private readonly Lock _lock = new();
     private int? _ticks;
+    private List<(Call Call, ValueTask<Reply> Running)> _commands = [];
     private Task _pushing = Task.CompletedTask;
 
-    public void Begin()
+    /// <param name="commands">Must not change until the end, and neither must their arguments.</param>
+    public void Begin(List<(Call Call, ValueTask<Reply> Running)> commands)
     {
         lock (_lock)
         {
-            _ticks = 0;
+            (_ticks, _commands) = (0, commands);
         }
     }
 
@@ -32,7 +36,7 @@ internal sealed class PendingReplies(Client client, Stream stream)
         }
     }
 
-    /// <summary>Returns whether the commands have been running for a whole tick.</summary>
+    /// <summary>Returns whether the commands have been running for a whole tick. Later writes of their keys then wait for them.</summary>
     public bool Tick()
     {
         lock (_lock)
@@ -40,6 +44,11 @@ internal sealed class PendingReplies(Client client, Stream stream)
             if (++_ticks % TicksPerPush == 0 && _pushing.IsCompleted && client.SkipsPushes)
             {
                 _pushing = PushAsync();
+            }
+
+            if (_ticks > 1)
+            {
+                _commands.ForEach(command => command.Call.Transaction.Wait.HoldPlace());
             }
 
             return _ticks > 1;

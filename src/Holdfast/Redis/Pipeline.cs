@@ -74,7 +74,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
             return;
         }
 
-        pending.Begin();
+        pending.Begin(_started);
         foreach (var (call, running) in _started)
         {
             Answer(call, await running);

@@ -17,9 +17,12 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
     /// <summary>A failed retry keeps its permit for this time, which bounds the rate of retries during an outage.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Stands for the place of a command that has ended, so that it takes none any more.</summary>
+    private static readonly IDisposable s_noPlace = default(CancellationTokenRegistration);
+
     private Deadline? _deadline;
-    private HashSet<int>? _keyHashes;
     private IDisposable? _placeAmongWrites;
+    private bool _isFollowing;
     private bool _hasPermit;
     private bool _hasFailed;
     private bool _isPermanent;
@@ -40,8 +43,8 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
     /// <summary>Whether the command must keep its turn while it is in doubt, because the turn is its only lock.</summary>
     public bool KeepsTurn { get; set; }
 
-    /// <summary>Whether it is known to change nothing. It then keeps no order with other connections.</summary>
-    public bool OnlyReads { get; set; }
+    /// <summary>Null for a command that only reads. That keeps no order with other connections.</summary>
+    public IKeyWriter? Writer { get; set; }
 
     private StorageWaits Waits => client.Waits;
 
@@ -55,18 +58,33 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
         return isNews;
     }
 
-    /// <summary>Call this before a wait. Later writes of these keys will wait for the command.</summary>
-    public void NoteKeys(IEnumerable<SessionKey> keys)
+    /// <summary>Lets later writes of the command's keys wait until it has ended. Thread-safe.</summary>
+    public void HoldPlace()
     {
-        if (!OnlyReads && _keyHashes is null)
+        // Commands that only follow a slow one hold no place, or a hot key would stay a queue for ever.
+        if (Writer is not { } writer || _placeAmongWrites is not null || (_isFollowing && Waits.Waiting == 0))
         {
-            _keyHashes = [.. keys.Select(key => key.GetHashCode())];
-            _placeAmongWrites = Waits.Writes.Add(_keyHashes, (arrived, place));
+            return;
+        }
+
+        var held = Waits.Writes.Add(writer.NamedKeys(), (arrived, place));
+        if (Interlocked.CompareExchange(ref _placeAmongWrites, held, null) is not null)
+        {
+            held.Dispose();
         }
     }
 
-    /// <summary>Whether a write of the key that has arrived earlier still waits.</summary>
+    /// <summary>Whether a write of the key that has arrived earlier holds its place.</summary>
     public bool IsBehindWrite(in SessionKey key) => Waits.Writes.HasEarlier(key, (arrived, place));
+
+    /// <summary>Waits for the earlier writes of these keys, or until the command's own wait is over.</summary>
+    public async Task FollowWritesAsync(IEnumerable<SessionKey> keys)
+    {
+        EndTurn();
+        ReleasePermit();
+        _isFollowing = true;
+        await Waits.Writes.WhenFirstAsync(keys, (arrived, place), Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     /// <summary>Waits after the failure that was last noted. Returns true if the command shall try again now.</summary>
     /// <param name="operation">What has failed.</param>
@@ -122,8 +140,8 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
     {
         ReleasePermit();
         _deadline?.Dispose();
-        _placeAmongWrites?.Dispose();
-        (_deadline, _placeAmongWrites) = (null, null);
+        _deadline = null;
+        Interlocked.Exchange(ref _placeAmongWrites, s_noPlace)?.Dispose();
     }
 
     private bool TryBegin(Operation operation)
@@ -141,6 +159,7 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
 
         (HasBegun, _deadline) = (true, new Deadline(Waits.Limit - waited, Waits.Time, client.Stopped));
         Waits.Begin();
+        HoldPlace();
         client.Requests.Count(operation, Outcome.Unavailable, waited);
         return true;
     }
@@ -157,7 +176,7 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
         if (Turn is null)
         {
             await client.WhenFirstAsync(place).WaitAsync(Token);
-            await Waits.Writes.WhenFirstAsync(_keyHashes ?? [], (arrived, place), Token);
+            await Waits.Writes.WhenFirstAsync(Writer?.NamedKeys() ?? [], (arrived, place), Token);
             await Waits.Retries.WaitAsync(Token);
             _hasPermit = true;
         }

@@ -3,7 +3,7 @@ using Holdfast.Sessions;
 namespace Holdfast.Operations.Waiting;
 
 /// <summary>
-/// Keeps the writes of each key in the order of their arrival, across connections. Otherwise a write that has waited could come
+/// Lets a write wait for the earlier ones of its key that are slow or wait, across connections. Otherwise a write that has waited could come
 /// after the logout that followed it. Thread-safe.
 /// </summary>
 /// <remarks>A command waits only for earlier ones, here and on its connection. So no two commands wait for each other.</remarks>
@@ -13,9 +13,12 @@ internal sealed class WaitingWrites
     private readonly Dictionary<int, List<Write>> _byKey = [];
     private volatile bool _hasAny;
 
+    public bool IsEmpty => !_hasAny;
+
     /// <summary>Dispose of the result when the command has ended.</summary>
-    public IDisposable Add(IReadOnlySet<int> keyHashes, (long Time, long Place) arrival)
+    public IDisposable Add(IEnumerable<SessionKey> keys, (long Time, long Place) arrival)
     {
+        HashSet<int> keyHashes = [.. keys.Select(key => key.GetHashCode())];
         Write write = new(this, keyHashes, arrival);
         lock (_byKey)
         {
@@ -35,12 +38,12 @@ internal sealed class WaitingWrites
 
     /// <summary>Completes when no earlier write of these keys waits any more.</summary>
     public async Task WhenFirstAsync(
-        IEnumerable<int> keyHashes,
+        IEnumerable<SessionKey> keys,
         (long Time, long Place) arrival,
         CancellationToken cancellationToken
     )
     {
-        foreach (var hash in keyHashes)
+        foreach (var hash in keys.Select(key => key.GetHashCode()))
         {
             while (FindEarlier(hash, arrival) is { } earlier)
             {
@@ -58,7 +61,7 @@ internal sealed class WaitingWrites
         }
     }
 
-    private sealed class Write(WaitingWrites writes, IReadOnlySet<int> keyHashes, (long Time, long Place) arrival) : IDisposable
+    private sealed class Write(WaitingWrites writes, HashSet<int> keyHashes, (long Time, long Place) arrival) : IDisposable
     {
         public (long Time, long Place) Arrival => arrival;
 

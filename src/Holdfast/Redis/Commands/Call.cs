@@ -1,4 +1,5 @@
 using Holdfast.Operations;
+using Holdfast.Operations.Waiting;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
@@ -7,7 +8,7 @@ using Holdfast.Values;
 namespace Holdfast.Redis.Commands;
 
 /// <summary>One command of a client: all that its method gets.</summary>
-internal sealed class Call
+internal sealed class Call : IKeyWriter
 {
     public Call(Arguments arguments, Client client, RedisServer server)
         : this(arguments, client, server, new Transaction(server.Sessions, arguments.Size, client.Waiting.Start(arguments.Size)))
@@ -49,6 +50,17 @@ internal sealed class Call
 
     /// <inheritdoc cref="NameOfKey"/>
     public SessionKey KeyAt(int key) => Databases.KeyOf(Client.Database, NameOfKey(key));
+
+    /// <summary>Its own keys, those of the queue that it runs, or those that its script declares.</summary>
+    public IEnumerable<SessionKey> NamedKeys()
+    {
+        var commands = Command!.Has(Traits.EndsTransaction) ? Client.Pending.Queued ?? [] : [Arguments];
+        return from arguments in commands
+            let row = CommandTable.Find(arguments[0].Span)!
+            let keys = row.Has(Traits.RunsScript) ? Keys.OfScript : row.Keys
+            from key in Enumerable.Range(0, keys.CountIn(arguments))
+            select Databases.KeyOf(Client.Database, arguments[keys.IndexOf(key)]);
+    }
 
     /// <summary>An argument as a whole number.</summary>
     /// <param name="error">Null for the usual errors of Redis.</param>

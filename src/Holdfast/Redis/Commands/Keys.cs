@@ -22,6 +22,9 @@ internal readonly record struct Keys(int From, int To, int Step = 1, bool IsCoun
 
     public static Keys Counted => new(2, -1, IsCounted: true);
 
+    /// <summary>Those that EVAL declares. Its row has none, because the rights are checked for each command of the script.</summary>
+    public static Keys OfScript => new(3, -1, IsCounted: true);
+
     /// <summary>The arguments must fit the arity.</summary>
     public int CountIn(Arguments arguments)
     {

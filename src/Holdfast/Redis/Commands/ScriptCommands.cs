@@ -24,7 +24,7 @@ internal static class ScriptCommands
             Keys.None,
             Operation.None,
             call => EvaluateAsync(call, byDigest: false, isReadOnly: false),
-            Traits.NotInScripts
+            Traits.NotInScripts | Traits.RunsScript
         ),
         new(
             "EVAL_RO",
@@ -40,7 +40,7 @@ internal static class ScriptCommands
             Keys.None,
             Operation.None,
             call => EvaluateAsync(call, byDigest: true, isReadOnly: false),
-            Traits.NotInScripts
+            Traits.NotInScripts | Traits.RunsScript
         ),
         new(
             "EVALSHA_RO",

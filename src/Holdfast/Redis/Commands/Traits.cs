@@ -34,4 +34,7 @@ internal enum Traits
 
     /// <summary>It is about all keys of the selected database.</summary>
     WholeDatabase = 1024,
+
+    /// <summary>It runs a script that may write, and names its keys as EVAL does.</summary>
+    RunsScript = 2048,
 }

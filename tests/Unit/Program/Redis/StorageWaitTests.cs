@@ -94,6 +94,30 @@ public sealed class StorageWaitTests
         Assert.Empty(server.Store.Keys);
     }
 
+    /// <summary>The first attempt hangs, and has not failed yet. Nothing else is wrong with the store.</summary>
+    [Theory]
+    [InlineData("SET session in")]
+    [InlineData("EVAL redis.call('SET',KEYS[1],'in') 1 session")]
+    [InlineData("MULTI,GET other,SET session in,EXEC")]
+    public async Task A_logout_over_HTTP_does_not_overtake_a_slow_write_and_keeps_its_deadline(string commands)
+    {
+        await using var server = await StartAwayAsync();
+        await using var page = await ConnectAsync(server);
+        await page.AskAsync("PING");
+        TaskCompletionSource<WriteResult> slow = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        server.Store.Intercept = token => token.CanBeCanceled ? new(slow.Task) : new(WriteResult.Ok);
+        var separator = commands.StartsWith("MULTI", StringComparison.Ordinal) ? ',' : ';';
+        await page.SendAsync(string.Concat(commands.Split(separator).Select(command => RedisSocket.Encode(command.Split(' ')))));
+
+        await Eventually.TrueAsync(async () => await LogOutAsync() == 503, "a logout that has waited in vain");
+        slow.SetResult(WriteResult.Ok);
+
+        await Eventually.TrueAsync(async () => await LogOutAsync() == 204, "a logout");
+        Assert.Empty(server.Store.Keys);
+
+        async Task<int> LogOutAsync() => (await server.SendAsync("DELETE", TestServer.Base + "session")).Status;
+    }
+
     [Fact]
     public async Task The_outage_shows_at_the_first_failure_and_HTTP_does_not_wait()
     {
