@@ -28,5 +28,8 @@ internal sealed class InternalKeys(string process)
     /// <summary>Never written. An instance reads it to find out whether it can read.</summary>
     public static SessionKey Probe => Create("probe");
 
+    /// <summary>The same during a move. It is a key as clients have them, so that its read goes where theirs go.</summary>
+    public static SessionKey ProbeOfMove => new("holdfast:probe"u8.ToArray());
+
     private static SessionKey Create(string name) => new(Encoding.UTF8.GetBytes($"\0holdfast-{name}"));
 }

@@ -114,7 +114,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         var mover = _mover = new Mover(_options, entries, _time, _logger);
         _health.ReadMove = () => mover.Health;
         _health.Use(_store);
-        _endpoints.Peers = _peers = _engine.IsShared ? WatchPeers(entries, meters) : null;
+        _endpoints.Peers = _peers = _engine.IsShared ? WatchPeers(mover.Store, meters) : null;
         Doors doors = new(_options, mover.Store, _access, _health, meters, _time, _logger);
         var hosts = _engine.GetFeature<IHosts>();
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
@@ -235,7 +235,10 @@ internal sealed class HoldfastServer : IAsyncDisposable
     {
         var admin = _kestrel.EndPoints.Except(_kestrel.SessionEndPoints).OfType<IPEndPoint>().FirstOrDefault();
         var own = OwnRow.Create(_options, _kestrel.SessionEndPoints.First(), admin, _started);
-        return new PeerWatch(own, _options.LeavesPool, entries, _health, meters, _time, _logger);
+        return new PeerWatch(own, _options.LeavesPool, entries, _health, meters, _time, _logger)
+        {
+            Probe = _options.Move.From is null ? InternalKeys.Probe : InternalKeys.ProbeOfMove,
+        };
     }
 
     private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> BackupLoop() =>

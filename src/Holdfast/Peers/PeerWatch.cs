@@ -35,7 +35,7 @@ internal sealed class PeerWatch : IDisposable
     private TimeSpan _now;
 
     /// <param name="mayLeave"><c>readiness.leave_pool</c>.</param>
-    /// <param name="store">The engine's own, also during a move.</param>
+    /// <param name="store">As requests see it.</param>
     public PeerWatch(
         InstanceRow own,
         bool mayLeave,
@@ -63,6 +63,9 @@ internal sealed class PeerWatch : IDisposable
             "Other instances on the same storage that do not answer this one."
         );
     }
+
+    /// <summary>The key whose read shows that the instance can read. It need not exist.</summary>
+    public SessionKey Probe { get; init; } = InternalKeys.Probe;
 
     public PeerAnswer Answer() => new(_own.Id, _own.Place, ReadOwnState());
 
@@ -145,7 +148,7 @@ internal sealed class PeerWatch : IDisposable
             _rule.ReadBegan(_now);
         }
 
-        var read = await _store.ReadAsync(InternalKeys.Probe, stopping);
+        var read = await _store.ReadAsync(Probe, stopping);
         read.Entry?.Value.Dispose();
         if (read.Status is StoreStatus.Ok or StoreStatus.NotFound && _health.ReadMove().CanRead)
         {

@@ -43,7 +43,7 @@ internal sealed class PoolRule
     {
         // The silence of a peer that has announced its stop says nothing about the network.
         _isAnyPeerAnswering = states.Any(state => state is not (InstanceState.Unreachable or InstanceState.Gone));
-        if (_isAnyPeerAnswering)
+        if (_isAnyPeerAnswering || states.Count == 0)
         {
             var staysUp = states.Any(state =>
                 state is not (InstanceState.Unreachable or InstanceState.Gone or InstanceState.Stopping)

@@ -97,7 +97,8 @@ public sealed class PoolRuleTests
     [Fact]
     public void An_instance_without_peers_stays()
     {
-        Run(10, canRead: true);
+        Run(9, canRead: true, Serving);
+        Run(1, canRead: true);
 
         Assert.Null(Run(60, canRead: false));
     }
