@@ -25,6 +25,9 @@ internal static class ScriptLimits
 
     public static OperationException TooSlow() => OperationException.Beyond("a script ran for more than 2 s", Remedy);
 
+    public static OperationException StorageTooSlow() =>
+        new("a script ran for more than 2 s, because the storage is slow", Outcome.Busy);
+
     public static OperationException TooLarge() => OperationException.Beyond("a script allocated more than 128 MiB", Remedy);
 
     public static OperationException TooDeep() =>

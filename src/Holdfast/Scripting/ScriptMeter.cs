@@ -20,6 +20,7 @@ internal sealed class ScriptMeter(TimeProvider time, Action becomeLong)
     private long _steps;
     private int _longGaps;
     private bool _isLong;
+    private bool _isStorageSlow;
 
     public long AllocatedBytes => GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore;
 
@@ -35,7 +36,7 @@ internal sealed class ScriptMeter(TimeProvider time, Action becomeLong)
         _steps = 0;
         if (_elapsed > ScriptLimits.Time)
         {
-            throw ScriptLimits.TooSlow();
+            throw _isStorageSlow ? ScriptLimits.StorageTooSlow() : ScriptLimits.TooSlow();
         }
 
         if ((++_checks > ShortChecks && _elapsed > s_shortTime) || _elapsed > ScriptLimits.Time / 2)
@@ -72,6 +73,15 @@ internal sealed class ScriptMeter(TimeProvider time, Action becomeLong)
     }
 
     public void ReserveText(long length) => Reserve(length * sizeof(char));
+
+    /// <summary>Waits for a command of the script. If that takes long, the script is not to blame for its time.</summary>
+    public T Wait<T>(ValueTask<T> command)
+    {
+        var began = time.GetTimestamp();
+        var result = Blocking.Wait(command);
+        _isStorageSlow |= time.GetElapsedTime(began) > s_longestGap;
+        return result;
+    }
 
     /// <summary>Takes back memory that another budget counts.</summary>
     public void Forgive(long bytes) => _allocatedBefore += bytes;

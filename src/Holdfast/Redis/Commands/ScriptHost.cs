@@ -37,7 +37,7 @@ internal sealed class ScriptHost(Call call, bool isReadOnly) : IScriptHost
         Arguments arguments = new(command);
         call.Client.IsResp3 = run.IsResp3;
         var before = run.Meter.AllocatedBytes;
-        var reply = Blocking.Wait(call.RunNestedAsync(arguments, (row, operation) => Admit(row, operation, arguments)));
+        var reply = run.Meter.Wait(call.RunNestedAsync(arguments, (row, operation) => Admit(row, operation, arguments)));
         run.Meter.Forgive(run.Meter.AllocatedBytes - before); // the transaction counts what a command keeps
         return LuaReplies.ToLua(reply.Kind == ReplyKind.Error ? Reword(reply, arguments) : reply, run);
     }
