@@ -24,6 +24,12 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
     /// <summary>With this variable, a paused machine makes requests late instead of failing them.</summary>
     public static (string Name, string Value) LongDeadline => ("HOLDFAST_TEST_DEADLINE_SECONDS", "59");
 
+    /// <summary>For tests that reach PostgreSQL over HTTP or by a command. A Redis command waits long enough by default.</summary>
+    public static (string Name, string Value) LongPostgresTimeout => ("HOLDFAST__POSTGRES__TIMEOUT", "59s");
+
+    /// <summary>With this setting, a paused machine does not make the old store of a move look absent.</summary>
+    public static (string Name, string Value) LongMoveTimeout => ("HOLDFAST__MOVE__TIMEOUT", "59s");
+
     /// <summary>Where sessions are, base URI included.</summary>
     public Uri Sessions { get; private set; } = null!;
 

@@ -28,9 +28,8 @@ public sealed class LogoutOnEnginesTests(SharedPostgres postgres) : IClassFixtur
     public async Task On_PostgreSQL_a_logout_holds_for_another_instance_and_through_a_kill()
     {
         string url = (await postgres.NewSchemaAsync()).Url;
-        (string, string)[] settings = [.. s_settings, HoldfastProcess.LongDeadline];
-        await using HoldfastProcess first = await HoldfastProcess.StartOnPostgresAsync(url, settings);
-        await using HoldfastProcess second = await HoldfastProcess.StartOnPostgresAsync(url, settings);
+        await using HoldfastProcess first = await HoldfastProcess.StartOnPostgresAsync(url, s_settings);
+        await using HoldfastProcess second = await HoldfastProcess.StartOnPostgresAsync(url, s_settings);
 
         await AssertRacesAreWonAsync(first, second);
         await LogOutAndKillAsync(first);

@@ -66,7 +66,7 @@ public sealed class CheckTests
         var (exitCode, output, error) = await Testing.HoldfastProcess.RunAsync(
             folder.Path,
             arguments,
-            [.. settings, HoldfastProcess.LongDeadline]
+            [.. settings, HoldfastProcess.LongMoveTimeout]
         );
         Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
         return (exitCode, output + error);

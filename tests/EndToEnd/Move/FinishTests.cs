@@ -64,8 +64,8 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
     {
         using var redis = await RealRedis.StartAsync();
         var url = (await postgres.NewSchemaAsync()).Url;
-        await using var first = await HoldfastProcess.StartOnPostgresAsync(url, Settings(redis.Address));
-        await using var second = await HoldfastProcess.StartOnPostgresAsync(url, Settings(redis.Address));
+        await using var first = await StartOnPostgresAsync(url, Settings(redis.Address));
+        await using var second = await StartOnPostgresAsync(url, Settings(redis.Address));
         await using var one = await RedisSocket.ConnectAsync(first.Redis!);
         await using var other = await RedisSocket.ConnectAsync(second.Redis!);
 
@@ -100,20 +100,14 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
         using TemporaryFolder folder = new();
         await using var embedded = await StartEmbeddedAsync(folder, from: null);
         await embedded.Redis!.AskAsync(s_allKinds);
-        await using var first = await HoldfastProcess.StartOnPostgresAsync(
-            (await postgres.NewSchemaAsync()).Url,
-            Settings(embedded.Redis)
-        );
+        await using var first = await StartOnPostgresAsync((await postgres.NewSchemaAsync()).Url, Settings(embedded.Redis));
         await first.Redis!.AskAsync("SELECT 2", "HSET hash b 3", "HSET hash b 2");
 
         Assert.Contains("done, with 6 keys", await first.FinishAsync());
         embedded.Signal(HoldfastProcess.SigKill);
         await AssertAllKindsAsync(first.Redis!);
 
-        await using var second = await HoldfastProcess.StartOnPostgresAsync(
-            (await postgres.NewSchemaAsync()).Url,
-            Settings(first.Redis)
-        );
+        await using var second = await StartOnPostgresAsync((await postgres.NewSchemaAsync()).Url, Settings(first.Redis));
         Assert.Contains("done, with 6 keys", await second.FinishAsync());
         first.Signal(HoldfastProcess.SigKill);
         await AssertAllKindsAsync(second.Redis!);

@@ -76,7 +76,11 @@ public sealed class ForwardingTests
         using TemporaryFolder folder = new();
         await using var holdfast = await HoldfastProcess.StartAsync(
             folder.Combine("data"),
-            environment: [.. Settings(redis.Address).Except([HoldfastProcess.LongDeadline]), ("HOLDFAST__MOVE__TIMEOUT", "500ms")]
+            environment:
+            [
+                .. Settings(redis.Address).Except([HoldfastProcess.LongMoveTimeout]),
+                ("HOLDFAST__MOVE__TIMEOUT", "500ms"),
+            ]
         );
         using HttpClient http = new();
 
@@ -144,7 +148,7 @@ public sealed class ForwardingTests
         await using var holdfast = await StartEmbeddedAsync(
             folder,
             from: null,
-            [.. tls, ("HOLDFAST__MOVE__FROM", $"rediss://:s3cret%2F%40@localhost:{port}")]
+            [.. tls, ("HOLDFAST__MOVE__FROM", $"rediss://:s3cret%2F%40@localhost:{port}"), HoldfastProcess.LongMoveTimeout]
         );
         await holdfast.Redis!.AskAsync("SET s in");
         var finished = await holdfast.FinishAsync();
@@ -159,7 +163,7 @@ public sealed class ForwardingTests
             var (exitCode, _, error) = await Testing.HoldfastProcess.RunAsync(
                 folder.Path,
                 ["move", "check", url],
-                [.. settings, HoldfastProcess.LongDeadline]
+                [.. settings, HoldfastProcess.LongMoveTimeout]
             );
             Assert.Equal(1, exitCode);
             Assert.DoesNotContain("wr0ng", error);

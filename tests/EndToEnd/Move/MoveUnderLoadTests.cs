@@ -35,7 +35,7 @@ public sealed class MoveUnderLoadTests
         await using var embedded = await Moves.StartEmbeddedAsync(folder, from: null);
         await using var postgres = await RealPostgres.StartPrimaryAsync();
         await MoveAsync(embedded.Redis!, Million, settings =>
-            HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), settings)
+            Moves.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), settings)
         );
     }
 

@@ -17,9 +17,13 @@ internal static class Moves
     public static (string, string)[] Settings(Uri? from, int redisPort = 0) =>
         [
             ("HOLDFAST__REDIS__LISTEN_PORT", $"{redisPort}"),
-            HoldfastProcess.LongDeadline,
-            .. from is null ? Array.Empty<(string, string)>() : [("HOLDFAST__MOVE__FROM", $"redis://{from.Authority}")],
+            .. from is null
+                ? Array.Empty<(string, string)>()
+                : [("HOLDFAST__MOVE__FROM", $"redis://{from.Authority}"), HoldfastProcess.LongMoveTimeout],
         ];
+
+    public static Task<HoldfastProcess> StartOnPostgresAsync(string url, (string, string)[] settings) =>
+        HoldfastProcess.StartOnPostgresAsync(url, [.. settings, HoldfastProcess.LongPostgresTimeout]);
 
     public static Task<HoldfastProcess> StartEmbeddedAsync(TemporaryFolder folder, Uri? from, params (string, string)[] more) =>
         HoldfastProcess.StartAsync(folder.Combine("data"), environment: [.. Settings(from), .. more]);

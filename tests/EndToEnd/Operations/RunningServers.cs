@@ -43,7 +43,7 @@ public sealed class RunningServers : IAsyncLifetime
     {
         await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
         await using HoldfastProcess holdfast =
-            await HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), HoldfastProcess.LongDeadline);
+            await HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), HoldfastProcess.LongPostgresTimeout);
         return await ServeAsync(holdfast, null, "holdfast_postgres_commits_waiting");
     }
 

@@ -33,7 +33,7 @@ public sealed class SessionsCommandTests : IDisposable
         await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(
             RealPostgres.UrlOf(postgres.Address),
-            HoldfastProcess.LongDeadline
+            HoldfastProcess.LongPostgresTimeout
         );
         await CountAndEndAsync(holdfast);
 

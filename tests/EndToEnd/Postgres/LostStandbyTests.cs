@@ -51,7 +51,6 @@ public sealed class LostStandbyTests : IAsyncLifetime
     {
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(
             Url,
-            HoldfastProcess.LongDeadline,
             ("HOLDFAST__CANARY__INTERVAL", "0s"),
             ("HOLDFAST__SESSION_LOSS__SENTINEL_INTERVAL", "0s")
         );

@@ -19,8 +19,7 @@ public sealed class OperatorTests
             folder.Path,
             ["serve", "--port", "0", "--redis", "0", "--postgres", url],
             ("HOLDFAST__POSTGRES__PASSWORD_FILE", folder.Write("password", $"{Password}\n")),
-            ("HOLDFAST__ADMIN__LISTEN_PORT", "0"),
-            HoldfastProcess.LongDeadline
+            ("HOLDFAST__ADMIN__LISTEN_PORT", "0")
         );
         await holdfast.ServingAsync();
         await Eventually.TrueAsync(() => holdfast.Output.Contains("holdfast schema", StringComparison.Ordinal), "the remedy");
@@ -53,7 +52,7 @@ public sealed class OperatorTests
         await using RealPostgres third = await primary.AddStandbyAsync("third");
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(
             RealPostgres.UrlOf(primary.Address, second.Address, third.Address),
-            HoldfastProcess.LongDeadline
+            HoldfastProcess.LongPostgresTimeout
         );
 
         await ExpectAsync(

@@ -7,18 +7,16 @@ internal sealed class Site(HoldfastProcess[] instances) : IAsyncDisposable
 {
     public CheckedUsers Users { get; } = new([.. instances.Select(instance => instance.Redis!)]);
 
-    /// <summary>Requests have the product's own time limit if the variable HOLDFAST_TEST_REAL_DEADLINE is 1. That needs a quiet machine.</summary>
+    /// <summary>The instances have the default timeouts.</summary>
     public static async Task<Site> StartAsync(params string[] hosts)
     {
-        (string, string)[] deadline =
-            Environment.GetEnvironmentVariable("HOLDFAST_TEST_REAL_DEADLINE") == "1" ? [] : [HoldfastProcess.LongDeadline];
         string url = RealPostgres.UrlOf(hosts);
 
         // The order of the hosts must not matter.
         Site site = new(
             await Task.WhenAll(
-                HoldfastProcess.StartOnPostgresAsync(url, deadline),
-                HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(hosts.Reverse()), deadline)
+                HoldfastProcess.StartOnPostgresAsync(url),
+                HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(hosts.Reverse()))
             )
         );
         site.Users.Start();

@@ -20,12 +20,7 @@ internal sealed class KillableHoldfast(Func<string, (string Name, string Value),
     {
         string? url = null;
         return new(
-            async (_, port) =>
-                await HoldfastProcess.StartOnPostgresAsync(
-                    url ??= (await postgres.NewSchemaAsync()).Url,
-                    port,
-                    HoldfastProcess.LongDeadline
-                )
+            async (_, port) => await HoldfastProcess.StartOnPostgresAsync(url ??= (await postgres.NewSchemaAsync()).Url, port)
         );
     }
 

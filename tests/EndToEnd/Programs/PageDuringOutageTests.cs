@@ -34,7 +34,7 @@ public sealed class PageDuringOutageTests
                     [
                         port,
                         ("HOLDFAST__MOVE__FROM", $"redis://{storage.Address.Authority}"),
-                        HoldfastProcess.LongDeadline,
+                        HoldfastProcess.LongMoveTimeout,
                     ]
                 )
         );
