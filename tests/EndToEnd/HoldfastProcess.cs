@@ -75,9 +75,37 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
     public static async Task<HoldfastProcess> StartOnSocketAsync(string data, int port, int descriptor)
     {
         HoldfastProcess started = await StartWithAsync(
-            folder => Embedded(folder, data, "sync", "2s", port), [LongDeadline],
-            "bash", "-c", $"exec 3<&{descriptor} {descriptor}<&-; LISTEN_FDS=1 LISTEN_PID=$$ exec \"$@\"", "bash");
+            folder => Embedded(folder, data, "sync", "2s", port), [LongDeadline], Passing([descriptor]));
         return await started.ReadyAsync();
+    }
+
+    /// <summary>Starts the program on fixed ports with the default timeouts, and waits until it is ready.</summary>
+    /// <param name="storage">The settings of its store.</param>
+    /// <param name="port">The main port.</param>
+    /// <param name="redisPort">The port for Redis clients.</param>
+    /// <param name="descriptors">The sockets that it takes over, as from systemd.</param>
+    public static async Task<HoldfastProcess> StartAsShippedAsync(string storage, int port, int redisPort, int[] descriptors)
+    {
+        HoldfastProcess started = await StartWithAsync(
+            folder => $"""
+            listen_address: 127.0.0.1
+            listen_port: {port}
+            redis.listen_port: {redisPort}
+            admin:
+              listen_port: 0
+              socket: {Path.Combine(folder.FullName, "admin.sock")}
+            {storage}
+
+            """,
+            [], descriptors.Length == 0 ? [] : Passing(descriptors));
+        return await started.ReadyAsync();
+    }
+
+    /// <summary>A runner that passes sockets as systemd does.</summary>
+    private static string[] Passing(int[] descriptors)
+    {
+        string moves = string.Join(' ', descriptors.Select((descriptor, index) => $"{3 + index}<&{descriptor} {descriptor}<&-"));
+        return ["bash", "-c", $"exec {moves}; LISTEN_FDS={descriptors.Length} LISTEN_PID=$$ exec \"$@\"", "bash"];
     }
 
     /// <summary>Starts the program on a data folder that it is to refuse, and waits until it has ended.</summary>

@@ -30,6 +30,9 @@ internal sealed partial class Browser : IDisposable
     /// <returns>The user and the number of items in the cart; <c>nobody</c>; or the status of an error.</returns>
     public async Task<string> LoadAsync() => await ReadAsync(await _http.GetAsync(Application));
 
+    /// <summary>As <see cref="LoadAsync"/>, for a user who gives up.</summary>
+    public async Task<string> LoadUntilAsync(CancellationToken timeout) => await ReadAsync(await _http.GetAsync(Application, timeout));
+
     /// <summary>Presses a button of the page: login, add or logout.</summary>
     /// <returns>The page that follows, as <see cref="LoadAsync"/>.</returns>
     public async Task<string> PressAsync(string button)

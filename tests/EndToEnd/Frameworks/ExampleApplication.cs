@@ -31,13 +31,20 @@ internal sealed class ExampleApplication : IDisposable
     /// <param name="moreCode">Is appended to app.js.</param>
     public static async Task<ExampleApplication> StartExpressWithAsync(Uri store, string moreCode)
     {
+        string packages = await RequireExpressPackagesAsync();
+        ExampleApplication application = new("express", store);
+        await File.AppendAllTextAsync(application._folder.Combine("app.js"), moreCode);
+        Directory.CreateSymbolicLink(application._folder.Combine("node_modules"), packages);
+        return await application.StartAsync("node", ["app.js"], ("PORT", $"{application.Address.Port}"));
+    }
+
+    /// <summary>Installs the packages of examples/express, and returns their folder.</summary>
+    public static async Task<string> RequireExpressPackagesAsync()
+    {
         await ForeignProgram.RequireAsync("node", "-e", "if (parseInt(process.versions.node) < 20) throw 'needs Node.js 20 or later'");
         string example = RepositoryRoot.Combine("examples", "express");
         await ForeignProgram.RequireNodePackagesAsync(example);
-        ExampleApplication application = new("express", store);
-        await File.AppendAllTextAsync(application._folder.Combine("app.js"), moreCode);
-        Directory.CreateSymbolicLink(application._folder.Combine("node_modules"), Path.Combine(example, "node_modules"));
-        return await application.StartAsync("node", ["app.js"], ("PORT", $"{application.Address.Port}"));
+        return Path.Combine(example, "node_modules");
     }
 
     public static async Task<ExampleApplication> StartDjangoAsync(Uri store)

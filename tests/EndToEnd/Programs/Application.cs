@@ -7,10 +7,9 @@ namespace Holdfast.Acceptance.Programs;
 /// <summary>A running web application that uses a store. Those in Applications/ find its address in the variable STORE.</summary>
 internal sealed class Application : IDisposable
 {
-    private const string Python = "/usr/bin/python3"; // Debian's, which has Debian's packages
+    public const string Python = "/usr/bin/python3"; // Debian's, which has Debian's packages
 
     private readonly TemporaryFolder _folder = new();
-    private readonly Uri _store;
     private readonly string _program;
     private readonly string[] _arguments;
     private ForeignProgram? _process;
@@ -19,40 +18,55 @@ internal sealed class Application : IDisposable
     /// <param name="arguments">The arguments, given the host and port on which it is to listen.</param>
     private Application(Uri store, string program, Func<string, string[]> arguments)
     {
-        _store = store;
+        Store = store;
         _program = program;
         _arguments = arguments(Address.Authority);
     }
 
     public Uri Address { get; } = new($"http://127.0.0.1:{Ports.Free()}");
 
+    /// <summary>The store of the next start.</summary>
+    public Uri Store { get; set; }
+
+    /// <summary>The number of processes that serve a PHP application.</summary>
+    public int PhpWorkers { get; set; } = 4;
+
+    /// <summary>The working directory of the application.</summary>
+    public string Folder => _folder.Path;
+
     /// <summary>The variable SETUP, by which an application chooses between its configurations.</summary>
     public string Setup { get; set; } = "";
 
-    public static async Task<Application> PhpRedisAsync(Uri store)
+    public static Task<Application> PhpRedisAsync(Uri store) => PhpRedisAsync(store, Source("phpredis.php"));
+
+    public static async Task<Application> PhpRedisAsync(Uri store, string source)
     {
         await ForeignProgram.RequireAsync("php", "--ri", "redis");
-        return Php(store, "phpredis.php");
+        return Php(store, source);
     }
 
     public static async Task<Application> LaravelAsync(Uri store)
     {
         await ForeignProgram.RequireAsync("php", "--ri", "redis");
         await ForeignProgram.RequireAsync("php", "-r", "require 'Illuminate/autoload.php';");
-        return Php(store, "laravel.php");
+        return Php(store, Source("laravel.php"));
     }
 
-    public static async Task<Application> SymfonyAsync(Uri store)
+    public static Task<Application> SymfonyAsync(Uri store) => SymfonyAsync(store, Source("symfony.php"));
+
+    public static async Task<Application> SymfonyAsync(Uri store, string source)
     {
         await ForeignProgram.RequireAsync("php", "--ri", "redis");
         await ForeignProgram.RequireAsync("php", "-r", "require 'Symfony/Bundle/FrameworkBundle/autoload.php';");
-        return Php(store, "symfony.php");
+        return Php(store, source);
     }
 
-    public static async Task<Application> RailsAsync(Uri store)
+    public static Task<Application> RailsAsync(Uri store) => RailsAsync(store, Source("rails.rb"));
+
+    public static async Task<Application> RailsAsync(Uri store, string source)
     {
         await ForeignProgram.RequireAsync("ruby", "-e", "%w[railties redis webrick].each { |name| gem name }");
-        return new(store, "ruby", address => [Source("rails.rb"), address]);
+        return new(store, "ruby", address => [source, address]);
     }
 
     public static async Task<Application> DjangoAsync(Uri store)
@@ -61,14 +75,16 @@ internal sealed class Application : IDisposable
         return new(store, Python, address => [Source("django_site.py"), "runserver", "--noreload", address]);
     }
 
-    public static async Task<Application> AspNetCoreAsync(Uri store)
+    public static Task<Application> AspNetCoreAsync(Uri store) => AspNetCoreAsync(store, Source("aspnetcore.cs"));
+
+    public static async Task<Application> AspNetCoreAsync(Uri store, string source)
     {
         Application application = new(store, "dotnet", address => ["built/aspnetcore.dll", "--urls", $"http://{address}"]);
         try
         {
             // A copy, because the settings of this repository apply to every build inside it.
             TemporaryFolder folder = application._folder;
-            string copy = folder.Write("aspnetcore.cs", await File.ReadAllTextAsync(Source("aspnetcore.cs")));
+            string copy = folder.Write("aspnetcore.cs", await File.ReadAllTextAsync(source));
             string[] options = ["--artifacts-path", folder.Combine("artifacts"), "--disable-build-servers"];
             await ForeignProgram.RequireAsync("dotnet", ["restore", copy, .. options]);
             var built = await ForeignProgram.RunAsync(
@@ -84,6 +100,16 @@ internal sealed class Application : IDisposable
             application.Dispose();
             throw;
         }
+    }
+
+    /// <summary>An application with the packages of examples/express.</summary>
+    public static async Task<Application> ExpressAsync(Uri store, string source)
+    {
+        string packages = await ExampleApplication.RequireExpressPackagesAsync();
+        Application application = new(store, "node", address => ["express.mjs", address]);
+        File.Copy(source, application._folder.Combine("express.mjs")); // Node.js looks for packages beside the file
+        Directory.CreateSymbolicLink(application._folder.Combine("node_modules"), packages);
+        return application;
     }
 
     /// <summary>oauth2-proxy, which refreshes a session at the first request after a second.</summary>
@@ -123,12 +149,22 @@ internal sealed class Application : IDisposable
             _folder.Path,
             _program,
             _arguments,
-            ("STORE", _store.Authority),
+            ("STORE", Store.Authority),
             ("SETUP", Setup),
             ("HOME", _folder.Combine($"home-{++_starts}")), // no file of an earlier process can stand in for the store
-            ("PHP_CLI_SERVER_WORKERS", "4")
+            ("PHP_CLI_SERVER_WORKERS", $"{PhpWorkers}")
         );
         await _process.WaitForPageAsync(Address);
+    }
+
+    public void Stop()
+    {
+        if (_process is not null)
+        {
+            _process.Dispose();
+            TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', _process.Printed.Split('\n').TakeLast(200))); // shown if the test fails
+            _process = null;
+        }
     }
 
     public void Dispose()
@@ -137,18 +173,8 @@ internal sealed class Application : IDisposable
         _folder.Dispose();
     }
 
-    private static Application Php(Uri store, string file) =>
-        new(store, "php", address => ["-d", "display_errors=0", "-d", "max_execution_time=0", "-S", address, Source(file)]);
+    private static Application Php(Uri store, string source) =>
+        new(store, "php", address => ["-d", "display_errors=0", "-d", "max_execution_time=0", "-S", address, source]);
 
     private static string Source(string file) => RepositoryRoot.Combine("tests", "EndToEnd", "Programs", "Applications", file);
-
-    private void Stop()
-    {
-        if (_process is not null)
-        {
-            _process.Dispose();
-            TestContext.Current.TestOutputHelper?.WriteLine(_process.Printed); // shown if the test fails
-            _process = null;
-        }
-    }
 }

@@ -29,6 +29,14 @@ internal sealed class KillableRedis : IKillableStore
         return Task.CompletedTask;
     }
 
+    /// <summary>Sends SIGTERM, and waits for the end of the process.</summary>
+    public async Task StopAsync()
+    {
+        HoldfastProcess.Signal(_process!.Id, HoldfastProcess.SigTerm);
+        Assert.Equal(0, await _process.ExitCodeAsync(CancellationToken.None));
+        await KillAsync();
+    }
+
     /// <summary>Redis defines which commands a program may send.</summary>
     public Task AssertNothingRefusedAsync() => Task.CompletedTask;
 

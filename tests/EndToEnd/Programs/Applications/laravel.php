@@ -1,5 +1,5 @@
 <?php
-// Laravel with sessions in database 0 and its cache in database 1, as in a new Laravel project.
+// Laravel with sessions in database 0 and its cache in database 1, as in a new Laravel project. With SETUP=usual, logins have no limit.
 use Illuminate\Http\Request;
 use Illuminate\Support\Facades\{Cache, Facade, Route};
 
@@ -48,7 +48,7 @@ Route::middleware(Illuminate\Session\Middleware\StartSession::class)->group(func
         session()->regenerate(true);
         session(['user' => $request->input('user'), 'items' => 0]);
         return page();
-    })->middleware(Illuminate\Routing\Middleware\ThrottleRequests::class . ':5,60'); // five in an hour
+    })->middleware(getenv('SETUP') === 'usual' ? [] : Illuminate\Routing\Middleware\ThrottleRequests::class . ':5,60'); // five in an hour
 
     Route::post('/add', function () {
         usleep(20_000); // without a lock, parallel requests now overwrite each other
