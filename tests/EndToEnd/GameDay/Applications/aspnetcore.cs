@@ -1,0 +1,28 @@
+#:sdk Microsoft.NET.Sdk.Web
+#:property PublishAot=false
+#:property ThreadPoolMinThreads=32
+#:package Microsoft.Extensions.Caching.StackExchangeRedis@10.0.15
+
+// ASP.NET Core with its session middleware on its Redis cache, and the defaults of both. A page that waits holds a thread.
+var builder = WebApplication.CreateBuilder(args);
+builder.Logging.SetMinimumLevel(LogLevel.Warning);
+builder.Services.AddStackExchangeRedisCache(options => options.Configuration = Environment.GetEnvironmentVariable("STORE"));
+builder.Services.AddSession();
+
+var app = builder.Build();
+app.UseSession();
+app.MapGet("/", (HttpContext context) => Page(context.Session));
+app.MapPost("/login", (HttpContext context) =>
+{
+    context.Session.SetString("user", context.Request.Form["user"].ToString());
+    return Page(context.Session);
+});
+app.MapPost("/logout", (HttpContext context) =>
+{
+    context.Session.Clear();
+    return Page(context.Session);
+});
+app.Run();
+
+static string Page(ISession session) =>
+    session.GetString("user") is { } user ? $"Hello, {user}. Items in your cart: 0." : "Log in";

@@ -1,0 +1,25 @@
+// Express with express-session, connect-redis and node-redis, all with their defaults.
+import express from 'express';
+import session from 'express-session';
+import { RedisStore } from 'connect-redis';
+import { createClient } from 'redis';
+
+const client = createClient({ url: `redis://${process.env.STORE}` });
+client.on('error', console.error); // node-redis requires a listener
+await client.connect();
+
+const page = ({ user }) => (user ? `Hello, ${user}. Items in your cart: 0.` : 'Log in');
+
+const app = express();
+app.use(session({ store: new RedisStore({ client }), secret: 'only for tests', resave: false, saveUninitialized: false }));
+app.get('/', (request, response) => response.send(page(request.session)));
+app.post('/login', express.urlencoded(), (request, response) => {
+  request.session.user = request.body.user;
+  response.send(page(request.session));
+});
+app.post('/logout', (request, response, next) => {
+  request.session.destroy((error) => (error ? next(error) : response.send(page({}))));
+});
+
+const [host, port] = process.argv[2].split(':');
+app.listen(port, host);

@@ -1,0 +1,32 @@
+# Rails with its sessions in its own Redis cache, and the defaults of both.
+ENV["RAILS_ENV"] = "production"
+require "logger"
+require "rails"
+require "action_controller/railtie"
+require "rack/handler/webrick"
+
+class Site < Rails::Application
+  config.eager_load = true
+  config.cache_classes = true
+  config.secret_key_base = "only for tests"
+  config.logger = Logger.new($stderr)
+  config.log_level = :warn
+  config.cache_store = :redis_cache_store, { url: "redis://#{ENV.fetch("STORE")}" }
+  config.session_store :cache_store
+
+  routes.append { match "/(:button)", to: "pages#show", via: :all }
+end
+
+class PagesController < ActionController::Base
+  def show
+    case params[:button]
+    when "login" then session[:user] = params[:user]
+    when "logout" then reset_session
+    end
+
+    render plain: session[:user] ? "Hello, #{session[:user]}. Items in your cart: 0." : "Log in"
+  end
+end
+
+host, port = ARGV.fetch(0).split(":")
+Rack::Handler::WEBrick.run(Site.initialize!, Host: host, Port: port, AccessLog: [])

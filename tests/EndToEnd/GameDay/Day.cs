@@ -1,0 +1,118 @@
+using Holdfast.Acceptance.Frameworks;
+using Holdfast.Acceptance.GameDay.Stores;
+using Holdfast.Acceptance.GameDay.Users;
+using Holdfast.Acceptance.Programs;
+using Holdfast.Acceptance.RealNodes;
+using Xunit;
+
+namespace Holdfast.Acceptance.GameDay;
+
+/// <summary>Plays events before the users of some frameworks. Each event gets new servers, new processes of the applications and new users.</summary>
+/// <param name="pause">The time between two pages of an active user.</param>
+internal sealed class Day(TimeSpan pause) : IDisposable
+{
+    public const int DefaultAttempts = 6;
+
+    private readonly List<(Framework Framework, Application Application)> _applications = [];
+
+    /// <summary>How often an event is played at most, if the machine stands still each time.</summary>
+    public int Attempts { get; init; } = DefaultAttempts;
+
+    public async Task AddAsync(IEnumerable<Framework> frameworks)
+    {
+        foreach (Framework framework in frameworks)
+        {
+            Application application = await framework.Create(new Uri("redis://127.0.0.1:0")); // each event has its own store
+            application.Setup = "usual";
+            application.PhpWorkers = Crowd.ActiveUsers + 8; // also for the latecomers, and for a login
+            _applications.Add((framework, application));
+        }
+    }
+
+    public Task<string[]> ReadVersionsAsync() =>
+        Task.WhenAll(
+            _applications.Select(async one => $"{one.Framework.Title}: {await one.Framework.ReadVersions(one.Application)}")
+        );
+
+    /// <summary>Plays the event again if it has broken a promise about pages while the machine stood still.</summary>
+    public async Task<EventResult> PlayAsync(Event happening)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            EventResult result = await PlayOnceAsync(happening);
+            if (result.Stall is not { } stall || !result.Disruptions.Any() || result.Losses.Any() || attempt == Attempts)
+            {
+                return result;
+            }
+
+            TestContext.Current.SendDiagnosticMessage(
+                $"{happening.Name} is repeated, because the machine stood still for {stall.TotalSeconds:F1} s: {string.Join("; ", result.Disruptions)}"
+            );
+        }
+    }
+
+    public void Dispose() => _applications.ForEach(one => one.Application.Dispose());
+
+    private static async Task<EventResult> WatchAsync(Event happening, IStore store, Dictionary<string, Crowd> crowds)
+    {
+        using StallWatch watch = new(); // from before the logins, because a stall can leave an instance out of the pool
+        await Task.WhenAll(crowds.Values.Select(crowd => crowd.LogInAsync()));
+        await store.AfterLoginsAsync();
+        await Task.WhenAll(crowds.Values.Select(crowd => crowd.BrowseAsync()));
+
+        TimeSpan began = RunClock.Now;
+        await Task.WhenAll(happening.Happen(store), AdmitLatecomersAsync());
+        await Task.WhenAll(crowds.Values.Select(crowd => crowd.RecoverAsync()));
+
+        Outcome[] outcomes = await Task.WhenAll(crowds.Values.Select(crowd => crowd.EndAsync()));
+        return new EventResult(happening, began, crowds.Keys.Zip(outcomes).ToDictionary(), watch.Stall);
+
+        async Task AdmitLatecomersAsync()
+        {
+            if (happening.MustBeOverAfter is { } over)
+            {
+                await RunClock.WaitAsync(over.TotalSeconds);
+                foreach (Crowd crowd in crowds.Values)
+                {
+                    crowd.AdmitLatecomers();
+                }
+            }
+        }
+    }
+
+    private async Task<EventResult> PlayOnceAsync(Event happening)
+    {
+        await using IStore store = happening.CreateStore();
+        await store.StartAsync();
+        Dictionary<string, Crowd> crowds = CreateCrowds(store);
+        try
+        {
+            _applications.ForEach(one => one.Application.Store = store.Redis);
+            await Task.WhenAll(_applications.Select(one => one.Application.StartAsync()));
+            return await WatchAsync(happening, store, crowds);
+        }
+        finally
+        {
+            await Task.WhenAll(crowds.Values.Select(crowd => crowd.DisposeAsync().AsTask()));
+            _applications.ForEach(one => one.Application.Stop());
+        }
+    }
+
+    private Dictionary<string, Crowd> CreateCrowds(IStore store)
+    {
+        Dictionary<string, Crowd> crowds = _applications.ToDictionary(
+            one => one.Framework.Title,
+            one => new Crowd(() => new BrowserUser(new Browser(one.Application.Address)), pause)
+        );
+        if (store.Sessions is { } sessions)
+        {
+            int users = 0;
+            crowds[EventResult.Http] = new Crowd(
+                () => new HttpUser(new Uri(sessions, $"user-{Interlocked.Increment(ref users)}")),
+                pause
+            );
+        }
+
+        return crowds;
+    }
+}

@@ -1,0 +1,48 @@
+using Holdfast.Acceptance.GameDay.Users;
+
+namespace Holdfast.Acceptance.GameDay;
+
+/// <summary>One run of an event, and the promises that it has broken.</summary>
+/// <param name="Event">The event.</param>
+/// <param name="Began">When the store broke.</param>
+/// <param name="Outcomes">By the title of the framework, or <see cref="Http"/>.</param>
+/// <param name="Stall">The longest time for which the machine stood still; null if it did not.</param>
+internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDictionary<string, Outcome> Outcomes, TimeSpan? Stall)
+{
+    /// <summary>The column of the plain HTTP clients.</summary>
+    public const string Http = "HTTP";
+
+    /// <summary>Broken promises about stored sessions. No stall excuses them.</summary>
+    public IEnumerable<string> Losses =>
+        from column in Outcomes
+        where column.Value.LostSessions + column.Value.UndoneLogouts > 0
+        select $"{Event.Name}, {column.Key}: {column.Value.LostSessions} idle sessions lost, {column.Value.UndoneLogouts} logouts undone";
+
+    /// <summary>Broken promises about pages. They hold only on a machine that runs.</summary>
+    public IEnumerable<string> Disruptions => Noticed.Concat(LateFailures);
+
+    private IEnumerable<string> Noticed =>
+        from column in Outcomes
+        where Event.MustGoUnnoticed && Framework.All.Any(framework => framework.Title == column.Key && framework.WaitsForStore)
+        where column.Value.LoggedOut + column.Value.Failed.Count > 0
+        select $"{Event.Name}, {column.Key}: {column.Value.LoggedOut} users logged out, and {Describe(column.Value.Failed)}";
+
+    private IEnumerable<string> LateFailures =>
+        from column in Outcomes
+        let late = column
+            .Value.Failed.Concat(column.Value.FailedOfLatecomers)
+            .Where(page => page.Ended - Began >= Event.MustBeOverAfter)
+            .ToList()
+        where late.Count > 0
+        select $"{Event.Name}, {column.Key}: after {Event.MustBeOverAfter?.TotalSeconds} s, {Describe(late)}";
+
+    /// <summary>Says which pages failed, and when.</summary>
+    public string Describe(IReadOnlyList<FailedPage> pages)
+    {
+        var kinds =
+            from page in pages
+            group (page.Ended - Began).TotalSeconds by page.Page into kind
+            select $"{kind.Count()} × {kind.Key} from {kind.Min():F1} to {kind.Max():F1} s";
+        return pages.Count == 0 ? "no failed page" : string.Join(", ", kinds);
+    }
+}

@@ -1,0 +1,96 @@
+using System.Text.RegularExpressions;
+using Holdfast.Acceptance.Programs;
+using Xunit;
+
+namespace Holdfast.Acceptance.GameDay;
+
+/// <summary>A web framework in its default set-up.</summary>
+/// <param name="Name">Its name for <c>tests/game-day</c>.</param>
+/// <param name="Title">The head of its column.</param>
+/// <param name="Create">Prepares an application for a store.</param>
+/// <param name="ReadVersions">Names the versions of the framework and of its Redis client.</param>
+internal sealed partial record Framework(
+    string Name,
+    string Title,
+    Func<Uri, Task<Application>> Create,
+    Func<Application, Task<string>> ReadVersions
+)
+{
+    private const string ExpressVersions = """
+        ['express', 'express-session', 'connect-redis', 'redis']
+          .map((name) => `${name} ${JSON.parse(fs.readFileSync(`node_modules/${name}/package.json`)).version}`).join(', ')
+        """;
+
+    private const string DjangoVersions = """
+        from importlib.metadata import version
+        print(", ".join(f"{name} {version(name)}" for name in ["Django", "django-redis", "redis"]))
+        """;
+
+    private const string PhpVersions = "echo 'PHP ', PHP_VERSION, ', phpredis ', phpversion('redis');";
+
+    private const string SymfonyVersions = """
+        require 'Symfony/Bundle/FrameworkBundle/autoload.php';
+        echo 'Symfony ', Symfony\Component\HttpKernel\Kernel::VERSION, ', phpredis ', phpversion('redis');
+        """;
+
+    private const string LaravelVersions = """
+        require 'Illuminate/autoload.php';
+        echo 'Laravel ', Illuminate\Foundation\Application::VERSION, ', phpredis ', phpversion('redis');
+        """;
+
+    private const string RailsVersions = """
+        puts %w[railties redis].map { |name| "#{name} #{Gem::Specification.find_by_name(name).version}" }.join(", ")
+        """;
+
+    public static IReadOnlyList<Framework> All { get; } =
+    [
+        new(
+            "express",
+            "Express",
+            store => Application.ExpressAsync(store, Source("express.mjs")),
+            Run("node", "-p", ExpressVersions)
+        ),
+        new("django", "Django", Application.DjangoAsync, Run(Application.Python, "-c", DjangoVersions)),
+        new("php", "PHP", store => Application.PhpRedisAsync(store, Source("php.php")), Run("php", "-r", PhpVersions)),
+        new(
+            "symfony",
+            "Symfony",
+            store => Application.SymfonyAsync(store, Source("symfony.php")),
+            Run("php", "-r", SymfonyVersions)
+        ),
+        new("laravel", "Laravel", Application.LaravelAsync, Run("php", "-r", LaravelVersions)),
+        new("rails", "Rails", store => Application.RailsAsync(store, Source("rails.rb")), Run("ruby", "-e", RailsVersions))
+        {
+            WaitsForStore = false,
+        },
+        new("aspnetcore", "ASP.NET Core", store => Application.AspNetCoreAsync(store, Source("aspnetcore.cs")), ReadPackagesAsync)
+        {
+            WaitsForStore = false,
+        },
+    ];
+
+    /// <summary>Whether its Redis client waits for a reply for longer than PostgreSQL is away.</summary>
+    public bool WaitsForStore { get; init; } = true;
+
+    public static Framework Named(string name) => Assert.Single(All, framework => framework.Name == name);
+
+    private static string Source(string file) => RepositoryRoot.Combine("tests", "EndToEnd", "GameDay", "Applications", file);
+
+    private static Func<Application, Task<string>> Run(string program, params string[] arguments) =>
+        async application =>
+        {
+            var (succeeded, printed) = await ForeignProgram.RunAsync(application.Folder, program, arguments);
+            Assert.True(succeeded, printed);
+            return printed.Trim();
+        };
+
+    private static async Task<string> ReadPackagesAsync(Application application)
+    {
+        string built = await File.ReadAllTextAsync(Path.Combine(application.Folder, "built", "aspnetcore.deps.json"));
+        var packages = RedisPackage().Matches(built).Select(package => package.Value.Replace('/', ' ')).Distinct();
+        return $".NET {Environment.Version}, {string.Join(", ", packages)}";
+    }
+
+    [GeneratedRegex(@"(?<="")[\w.]*StackExchange\.?Redis/[\d.]+")]
+    private static partial Regex RedisPackage();
+}

@@ -1,0 +1,38 @@
+using Holdfast.Acceptance.GameDay.Users;
+
+namespace Holdfast.Acceptance.GameDay;
+
+/// <summary>The results of a day in Markdown.</summary>
+internal static class ResultTable
+{
+    public static string Format(IReadOnlyList<EventResult> results, IEnumerable<string> versions, TimeSpan pause)
+    {
+        string[] columns = [.. results.SelectMany(result => result.Outcomes.Keys).Distinct()];
+        string[] lines =
+        [
+            $"Each application had {Crowd.ActiveUsers} active users, who paused for {pause.TotalSeconds} s between pages. "
+                + $"The machine had {Environment.ProcessorCount} processors.",
+            "A cell is: users logged out / failed pages.",
+            "",
+            Row(["event", .. columns]),
+            $"|{string.Concat(Enumerable.Repeat("---|", columns.Length + 1))}",
+            .. results.Select(result => Row([result.Event.Title, .. columns.Select(column => Cell(result, column))])),
+            "",
+            .. versions.Select(version => $"- {version}"),
+            .. from result in results
+            where result.Stall is not null
+            select $"\nThe machine stood still for {result.Stall?.TotalSeconds:F1} s during `{result.Event.Name}`, so that row is not reliable.",
+        ];
+        return $"{string.Join('\n', lines)}\n";
+    }
+
+    private static string Row(string[] cells) => $"| {string.Join(" | ", cells)} |";
+
+    private static string Cell(EventResult result, string column) =>
+        result.Outcomes.GetValueOrDefault(column) switch
+        {
+            null => "–",
+            { LoggedOut: 0 } outcome => $"0 / {outcome.Failed.Count}",
+            var outcome => $"**{outcome.LoggedOut}** / {outcome.Failed.Count}",
+        };
+}

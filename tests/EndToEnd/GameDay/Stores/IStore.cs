@@ -1,0 +1,15 @@
+namespace Holdfast.Acceptance.GameDay.Stores;
+
+/// <summary>The servers behind the applications during one event.</summary>
+internal interface IStore : IAsyncDisposable
+{
+    Uri Redis { get; }
+
+    /// <summary>Where HTTP clients find sessions; null for the real Redis.</summary>
+    Uri? Sessions { get; }
+
+    Task StartAsync();
+
+    /// <summary>Runs when the users have logged in, and so the applications have connected.</summary>
+    Task AfterLoginsAsync() => Task.CompletedTask;
+}

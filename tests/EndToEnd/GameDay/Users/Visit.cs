@@ -1,0 +1,60 @@
+using Holdfast.Acceptance.RealNodes;
+
+namespace Holdfast.Acceptance.GameDay.Users;
+
+/// <summary>A logged-in user who loads one page after the other.</summary>
+internal sealed class Visit
+{
+    private readonly List<FailedPage> _failed = [];
+    private readonly Task _browsing;
+    private volatile bool _isOver;
+    private volatile int _loaded;
+    private TimeSpan _lastSeenLoggedIn = TimeSpan.MinValue;
+
+    public Visit(IUser user, TimeSpan delay, TimeSpan pause)
+    {
+        User = user;
+        _browsing = Task.Run(() => BrowseAsync(delay, pause));
+    }
+
+    public IUser User { get; }
+
+    public async Task WaitForPagesAsync(int pages)
+    {
+        int enough = _loaded + pages;
+        await Eventually.TrueAsync(() => _loaded >= enough || _browsing.IsCompleted, "more pages");
+    }
+
+    /// <summary>Lets the page that is under way end.</summary>
+    public Task EndAsync()
+    {
+        _isOver = true;
+        return _browsing.WithinLimitAsync();
+    }
+
+    /// <summary>After the end. For a user who is logged out for good, only the first of the last pages without the login counts.</summary>
+    public IEnumerable<FailedPage> FailedPages(bool isLoggedOut) =>
+        isLoggedOut
+            ? _failed.Except(_failed.Where(page => page.Page == Pages.Nobody && page.Ended > _lastSeenLoggedIn).Skip(1))
+            : _failed;
+
+    private async Task BrowseAsync(TimeSpan delay, TimeSpan pause)
+    {
+        await Task.Delay(delay, TimeProvider.System);
+        while (!_isOver)
+        {
+            string page = await User.TryLoadAsync();
+            if (page == Pages.LoggedIn)
+            {
+                _lastSeenLoggedIn = RunClock.Now;
+            }
+            else
+            {
+                _failed.Add(new FailedPage(RunClock.Now, page));
+            }
+
+            _loaded++;
+            await Task.Delay(pause, TimeProvider.System);
+        }
+    }
+}

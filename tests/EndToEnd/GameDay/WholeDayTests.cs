@@ -1,0 +1,55 @@
+using System.Globalization;
+using Holdfast.Acceptance.RealNodes;
+using Xunit;
+
+namespace Holdfast.Acceptance.GameDay;
+
+/// <summary>
+/// This folder: real frameworks in their default set-up, and what failures do to their users. The whole day needs the processors for
+/// itself. <c>tests/game-day</c> runs it alone, and hands its options over as variables.
+/// </summary>
+[Trait(TestRun.Trait, TestRun.Long)]
+[CollectionDefinition(nameof(WholeDayTests), DisableParallelization = true)]
+[Collection(nameof(WholeDayTests))]
+public sealed class WholeDayTests
+{
+    [Fact]
+    public async Task Holdfast_keeps_its_promises_in_every_event()
+    {
+        Event[] events = [.. Option("EVENTS")?.Split(',').Select(Event.Named) ?? Event.All];
+        TimeSpan pause = TimeSpan.FromSeconds(double.Parse(Option("PAUSE") ?? "0.2", CultureInfo.InvariantCulture));
+        using Day day = new(pause) { Attempts = Option("ONCE") is null ? Day.DefaultAttempts : 1 };
+        await day.AddAsync(Option("APPLICATIONS")?.Split(',').Distinct().Select(Framework.Named) ?? Framework.All);
+        string[] versions = [.. await day.ReadVersionsAsync(), await ServerVersions.ReadAsync()];
+
+        List<EventResult> results = [];
+        foreach (Event happening in events)
+        {
+            results.Add(await day.PlayAsync(happening));
+            if (Option("TABLE") is { } file)
+            {
+                Report(results[^1]);
+                await File.WriteAllTextAsync(
+                    file,
+                    ResultTable.Format(results, versions, pause),
+                    TestContext.Current.CancellationToken
+                );
+            }
+        }
+
+        string[] problems = [.. results.SelectMany(result => result.Losses.Concat(result.Disruptions))];
+        Assert.True(problems.Length == 0, $"{string.Join('\n', problems)}\n\n{ResultTable.Format(results, versions, pause)}");
+    }
+
+    private static void Report(EventResult result)
+    {
+        var failures =
+            from column in result.Outcomes
+            where column.Value.Failed.Count > 0
+            select $"\n  {column.Key}: {column.Value.LoggedOut} logged out; {result.Describe(column.Value.Failed)}";
+        RunClock.Say($"{result.Event.Name}{string.Concat(failures)}");
+    }
+
+    private static string? Option(string name) =>
+        Environment.GetEnvironmentVariable($"HOLDFAST_GAME_DAY_{name}") is { Length: > 0 } value ? value : null;
+}
