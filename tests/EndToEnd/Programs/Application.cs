@@ -28,8 +28,8 @@ internal sealed class Application : IDisposable
     /// <summary>The store of the next start.</summary>
     public Uri Store { get; set; }
 
-    /// <summary>The number of processes that serve a PHP application.</summary>
-    public int PhpWorkers { get; set; } = 4;
+    /// <summary>The number of processes that serve PHP, and the variable WORKERS.</summary>
+    public int Workers { get; set; } = 4;
 
     /// <summary>The working directory of the application.</summary>
     public string Folder => _folder.Path;
@@ -152,7 +152,8 @@ internal sealed class Application : IDisposable
             ("STORE", Store.Authority),
             ("SETUP", Setup),
             ("HOME", _folder.Combine($"home-{++_starts}")), // no file of an earlier process can stand in for the store
-            ("PHP_CLI_SERVER_WORKERS", $"{PhpWorkers}")
+            ("WORKERS", $"{Workers}"),
+            ("PHP_CLI_SERVER_WORKERS", $"{Workers}")
         );
         await _process.WaitForPageAsync(Address);
     }

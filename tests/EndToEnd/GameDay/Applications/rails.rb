@@ -28,5 +28,13 @@ class PagesController < ActionController::Base
   end
 end
 
+Site.initialize!
+Rack::MockRequest.new(Rails.application).get("/") # loads the rest of Rails once for all workers
+
+# As with Unicorn, each worker serves one request at a time. Threads would all wait for the one Redis connection of their process.
 host, port = ARGV.fetch(0).split(":")
-Rack::Handler::WEBrick.run(Site.initialize!, Host: host, Port: port, AccessLog: [])
+close = ->(_, response) { response.keep_alive = false }
+server = WEBrick::HTTPServer.new(BindAddress: host, Port: port, MaxClients: 1, RequestCallback: close, AccessLog: [])
+server.mount "/", Rack::Handler::WEBrick, Rails.application
+Integer(ENV.fetch("WORKERS")).times { fork { server.start } }
+Process.waitall
