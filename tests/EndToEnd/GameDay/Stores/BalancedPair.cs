@@ -34,7 +34,8 @@ internal sealed class BalancedPair(bool hasStandby = false, bool hasRoute = fals
         await _haproxy.StartAsync(First, _second);
     }
 
-    public Task AfterLoginsAsync() => _haproxy.UseBothAsync();
+    public Task AfterLoginsAsync() =>
+        Task.WhenAll(_haproxy.UseBothAsync(), First.WaitForPeerAsync(), _second!.WaitForPeerAsync());
 
     /// <summary>Waits until haproxy uses both instances, and the first one reads a session for a Redis client.</summary>
     public async Task WaitForReturnAsync()

@@ -1,3 +1,5 @@
+using Holdfast.Acceptance.Postgres;
+
 namespace Holdfast.Acceptance.GameDay.Stores;
 
 /// <summary>One Holdfast with the shipped timeouts. It has the same ports at each start.</summary>
@@ -27,6 +29,9 @@ internal sealed class Instance : IAsyncDisposable
             RedisPort,
             [.. _held.Select(port => port.Descriptor)]
         );
+
+    /// <summary>Waits until it has found the other instance on its storage.</summary>
+    public Task WaitForPeerAsync() => PeerTests.UntilStatesAsync(_process!, "Serving", "Serving");
 
     public Task StopAsync() => EndAsync(HoldfastProcess.SigTerm);
 
