@@ -7,13 +7,14 @@ using Xunit;
 
 namespace Holdfast.Acceptance.GameDay;
 
-/// <summary>Plays events before the users of some frameworks. Each event gets new servers, new processes of the applications and new users.</summary>
+/// <summary>Plays events before the users of some frameworks. Each event gets new processes of the applications and new users.</summary>
 /// <param name="pause">The time between two pages of an active user.</param>
 internal sealed class Day(TimeSpan pause) : IDisposable
 {
     public const int DefaultAttempts = 6;
 
     private readonly List<(Framework Framework, Application Application)> _applications = [];
+    private int _httpUsers;
 
     /// <summary>How often an event is played at most, if the machine stands still each time.</summary>
     public int Attempts { get; init; } = DefaultAttempts;
@@ -34,22 +35,17 @@ internal sealed class Day(TimeSpan pause) : IDisposable
             _applications.Select(async one => $"{one.Framework.Title}: {await one.Framework.ReadVersions(one.Application)}")
         );
 
-    /// <summary>Plays the event again if it has broken a promise about pages while the machine stood still.</summary>
-    public async Task<EventResult> PlayAsync(Event happening)
-    {
-        for (int attempt = 1; ; attempt++)
+    /// <summary>Plays an event on servers of its own.</summary>
+    public Task<EventResult> PlayAsync(Event happening) => RepeatAsync(happening, async () =>
         {
-            EventResult result = await PlayOnceAsync(happening);
-            if (result.Stall is not { } stall || !result.Disruptions.Any() || result.Losses.Any() || attempt == Attempts)
-            {
-                return result;
-            }
+            await using IStore store = happening.CreateStore();
+            await store.StartAsync();
+            return await PlayOnceAsync(happening, store);
+        });
 
-            TestContext.Current.SendDiagnosticMessage(
-                $"{happening.Name} is repeated, because the machine stood still for {stall.TotalSeconds:F1} s: {string.Join("; ", result.Disruptions)}"
-            );
-        }
-    }
+    /// <summary>Plays an event on servers that run. The event must leave them as they were.</summary>
+    public Task<EventResult> PlayAsync(Event happening, IStore store) =>
+        RepeatAsync(happening, () => PlayOnceAsync(happening, store));
 
     public void Dispose() => _applications.ForEach(one => one.Application.Dispose());
 
@@ -80,10 +76,25 @@ internal sealed class Day(TimeSpan pause) : IDisposable
         }
     }
 
-    private async Task<EventResult> PlayOnceAsync(Event happening)
+    /// <summary>Plays the event again if it has broken a promise about pages while the machine stood still.</summary>
+    private async Task<EventResult> RepeatAsync(Event happening, Func<Task<EventResult>> play)
     {
-        await using IStore store = happening.CreateStore();
-        await store.StartAsync();
+        for (int attempt = 1; ; attempt++)
+        {
+            EventResult result = await play();
+            if (result.Stall is not { } stall || !result.Disruptions.Any() || result.Losses.Any() || attempt == Attempts)
+            {
+                return result;
+            }
+
+            TestContext.Current.SendDiagnosticMessage(
+                $"{happening.Name} is repeated, because the machine stood still for {stall.TotalSeconds:F1} s: {string.Join("; ", result.Disruptions)}"
+            );
+        }
+    }
+
+    private async Task<EventResult> PlayOnceAsync(Event happening, IStore store)
+    {
         Dictionary<string, Crowd> crowds = CreateCrowds(store);
         try
         {
@@ -106,9 +117,8 @@ internal sealed class Day(TimeSpan pause) : IDisposable
         );
         if (store.Sessions is { } sessions)
         {
-            int users = 0;
             crowds[EventResult.Http] = new Crowd(
-                () => new HttpUser(new Uri(sessions, $"user-{Interlocked.Increment(ref users)}")),
+                () => new HttpUser(new Uri(sessions, $"user-{Interlocked.Increment(ref _httpUsers)}")),
                 pause
             );
         }

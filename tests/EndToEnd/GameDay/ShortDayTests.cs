@@ -1,25 +1,26 @@
+using Holdfast.Acceptance.GameDay.Stores;
 using Xunit;
 
 namespace Holdfast.Acceptance.GameDay;
 
-/// <summary>The part of the game day that <c>./test</c> runs: shorter events, fewer pages, and the frameworks that it installs.</summary>
+/// <summary>The part of the game day that <c>./test</c> runs: two shorter events, fewer pages, and the frameworks that it installs.</summary>
 public sealed class ShortDayTests
 {
-    /// <summary>It is away for twice as long as postgres.timeout.</summary>
+    /// <summary>Both events have the same servers, whose start costs most of the processor time.</summary>
     [Fact]
-    public Task A_restart_of_PostgreSQL_logs_nobody_out_and_fails_no_page() => PlayAsync(Event.PostgresRestart(seconds: 5));
-
-    [Fact]
-    public Task Ten_seconds_after_an_instance_has_lost_its_storage_no_request_fails() =>
-        PlayAsync(Event.LostStorage(seconds: 14));
-
-    private static async Task PlayAsync(Event happening)
+    public async Task A_restart_of_PostgreSQL_fails_no_page_and_a_lost_storage_fails_none_after_ten_seconds()
     {
         using Day day = new(pause: TimeSpan.FromSeconds(0.5));
         await day.AddAsync([Framework.Named("django"), Framework.Named("php")]);
+        await using BalancedPair store = new(hasRoute: true);
+        await store.StartAsync();
 
-        EventResult result = await day.PlayAsync(happening);
+        AssertPromisesKept(await day.PlayAsync(Event.PostgresRestart(seconds: 5), store)); // twice postgres.timeout
+        AssertPromisesKept(await day.PlayAsync(Event.LostStorage(seconds: 14), store));
+    }
 
+    private static void AssertPromisesKept(EventResult result)
+    {
         string[] problems = [.. result.Losses, .. result.Disruptions];
         Assert.True(problems.Length == 0, string.Join('\n', problems));
     }
