@@ -17,7 +17,7 @@ public sealed class WholeDayTests
     public async Task Holdfast_keeps_its_promises_in_every_event()
     {
         Event[] events = [.. Option("EVENTS")?.Split(',').Select(Event.Named) ?? Event.All];
-        TimeSpan pause = TimeSpan.FromSeconds(double.Parse(Option("PAUSE") ?? "0.2", CultureInfo.InvariantCulture));
+        TimeSpan pause = TimeSpan.FromSeconds(double.Parse(Option("PAUSE") ?? "0.5", CultureInfo.InvariantCulture));
         using Day day = new(pause) { Attempts = Option("ONCE") is null ? Day.DefaultAttempts : 1 };
         await day.AddAsync(Option("APPLICATIONS")?.Split(',').Distinct().Select(Framework.Named) ?? Framework.All);
         string[] versions = [.. await day.ReadVersionsAsync(), await ServerVersions.ReadAsync()];
