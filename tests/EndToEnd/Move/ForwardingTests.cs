@@ -80,14 +80,15 @@ public sealed class ForwardingTests
             [
                 .. Settings(redis.Address).Except([HoldfastProcess.LongMoveTimeout]),
                 ("HOLDFAST__MOVE__TIMEOUT", "500ms"),
+                ("HOLDFAST__REDIS__STORAGE_WAIT", "1s"),
             ]
         );
         using HttpClient http = new();
 
         await redis.KillAsync();
 
-        Assert.StartsWith("-ERR storage unavailable", await holdfast.Redis!.AskAsync("GET secret-key"));
-        Assert.StartsWith("-ERR storage unavailable", await holdfast.Redis!.AskAsync("DEL other"));
+        Assert.StartsWith("-LOADING storage unavailable", await holdfast.Redis!.AskAsync("GET secret-key"));
+        Assert.StartsWith("-LOADING storage unavailable", await holdfast.Redis!.AskAsync("DEL other"));
         Assert.Equal(
             HttpStatusCode.ServiceUnavailable,
             (await http.GetAsync(new Uri(holdfast.Sessions, "secret-key"))).StatusCode

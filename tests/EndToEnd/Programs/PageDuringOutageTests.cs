@@ -18,7 +18,7 @@ public sealed class PageDuringOutageTests
         await CompareSetupsAsync(framework, holdfast, holdfast.KillAsync, holdfast.StartAsync);
     }
 
-    /// <summary>During a move, the storage is the old Redis. Without scripts it fails at once, so no timeout must be short.</summary>
+    /// <summary>During a move, the storage is the old Redis. Without scripts it fails at once, and no command waits for it.</summary>
     [Theory]
     [InlineData("Symfony")]
     [InlineData("Rails")]
@@ -35,6 +35,7 @@ public sealed class PageDuringOutageTests
                         port,
                         ("HOLDFAST__MOVE__FROM", $"redis://{storage.Address.Authority}"),
                         HoldfastProcess.LongMoveTimeout,
+                        ("HOLDFAST__REDIS__STORAGE_WAIT", "0s"),
                     ]
                 )
         );
