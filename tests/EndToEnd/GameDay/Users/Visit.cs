@@ -33,10 +33,19 @@ internal sealed class Visit
     }
 
     /// <summary>After the end. For a user who is logged out for good, only the first of the last pages without the login counts.</summary>
-    public IEnumerable<FailedPage> FailedPages(bool isLoggedOut) =>
-        isLoggedOut
-            ? _failed.Except(_failed.Where(page => page.Page == Pages.Nobody && page.Ended > _lastSeenLoggedIn).Skip(1))
-            : _failed;
+    public IEnumerable<FailedPage> FailedPages(bool isLoggedOut)
+    {
+        int first = _failed.FindIndex(page => page.Page == Pages.Nobody && page.Ended > _lastSeenLoggedIn);
+        if (!isLoggedOut || first < 0)
+        {
+            return _failed;
+        }
+
+        // An error page can replace the cookie. The next page only shows that, so it gets the time of the error.
+        bool followsError = first > 0 && _failed[first - 1].Ended > _lastSeenLoggedIn;
+        FailedPage logout = followsError ? _failed[first] with { Ended = _failed[first - 1].Ended } : _failed[first];
+        return [.. _failed.Take(first), logout, .. _failed.Skip(first).Where(page => page.Page != Pages.Nobody)];
+    }
 
     private async Task BrowseAsync(TimeSpan delay, TimeSpan pause)
     {
