@@ -41,7 +41,7 @@ internal sealed class Mover : IAsyncDisposable
         _moving = new(store, _old);
         _record = new(store, Follow);
         _copier = _old is null ? null : new(_record, _old, store, _intake, time);
-        _firstPatience = TestDeadline.Value ?? (_old is null ? s_interval : options.Move.Timeout);
+        _firstPatience = _old is null ? s_interval : options.Move.Timeout;
     }
 
     /// <summary>The store for both doors. Its calls wait until <see cref="WatchAsync"/> has had its first look.</summary>

@@ -34,7 +34,6 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
         options.CompletesInline = true;
-        options.Timeout = TestDeadline.Value ?? options.Timeout;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);
         return _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
     }

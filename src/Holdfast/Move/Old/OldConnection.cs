@@ -18,7 +18,7 @@ internal sealed class OldConnection : IAsyncDisposable
     public OldConnection(RedisUrl url, MoveOptions options)
     {
         Url = url;
-        var timeoutMs = (int)(TestDeadline.Value ?? options.Timeout).TotalMilliseconds;
+        var timeoutMs = (int)options.Timeout.TotalMilliseconds;
         _options = new()
         {
             EndPoints = { { url.Host, url.Port } },
