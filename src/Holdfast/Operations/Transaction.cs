@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
-using Holdfast.Telemetry;
 
 namespace Holdfast.Operations;
 
@@ -15,15 +14,8 @@ namespace Holdfast.Operations;
 /// <see cref="OperationException"/>.
 /// </remarks>
 /// <param name="borrowedBytes">The size of the request, which the budget has counted already.</param>
-internal sealed class Transaction(SessionService service, long borrowedBytes, StorageWait wait) : IDisposable
+internal sealed partial class Transaction(SessionService service, long borrowedBytes, StorageWait wait) : IDisposable
 {
-    /// <summary>
-    /// It gives up only when both are used up, so that a machine that has stood still tries again. On Cassandra an attempt is slow, so
-    /// the time is soon over.
-    /// </summary>
-    private const int Attempts = 32;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2.5);
-
     /// <summary>A slot, its item, its change, and their places in the dictionary and the commit.</summary>
     private const int SlotBytes = 400;
 
@@ -53,60 +45,6 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
 
     /// <summary>Counts only on a plain store.</summary>
     public Leniency Leniency { get; set; }
-
-    /// <summary>Runs the work until its changes are committed. The work must have no other effect that matters if it is repeated.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<TResult> RunAsync<TState, TResult>(TState state, Func<TState, ValueTask<TResult>> work)
-    {
-        (int Count, long Since) conflicts = default;
-        var isServed = false;
-        try
-        {
-            while (true)
-            {
-                Clear();
-                NowMs = service.Store.NowMs;
-                try
-                {
-                    var result = await work(state);
-                    if (IsBehindWrite())
-                    {
-                        await wait.FollowWritesAsync(_slots.Keys);
-                        continue;
-                    }
-
-                    if (!_isStale && await TryCommitAsync())
-                    {
-                        isServed = true;
-                        return result;
-                    }
-                }
-                catch (OperationException failure) when (failure.Outcome == Outcome.Unavailable)
-                {
-                    if (!await WaitForStorageAsync())
-                    {
-                        throw;
-                    }
-
-                    conflicts = default;
-                    continue;
-                }
-
-                conflicts = (conflicts.Count + 1, conflicts.Count == 0 ? service.Time.GetTimestamp() : conflicts.Since);
-                await TakeTurnAsync(conflicts);
-            }
-        }
-        catch (Exception failure) when (failure is not OperationException)
-        {
-            isServed = true; // with an error of the command, such as a wrong type
-            throw;
-        }
-        finally
-        {
-            wait.EndTurn();
-            wait.End(isServed);
-        }
-    }
 
     /// <summary>Returns null for a missing key. A key beyond the limit is missing too, because keys come from cookies.</summary>
     public ValueTask<Item?> ReadAsync(SessionKey key) => FindAsync(key, needsValue: true);
@@ -263,38 +201,6 @@ internal sealed class Transaction(SessionService service, long borrowedBytes, St
     {
         Clear();
         service.Limits.Buffers.Release(TakeReservation());
-    }
-
-    /// <summary>The delete of a missing key counts too, because the earlier write may create it.</summary>
-    private bool IsBehindWrite() =>
-        (_needsCommit || _hasDelete)
-        && !service.Waits.Writes.IsEmpty
-        && !wait.IsOver
-        && _slots.Keys.Any(key => wait.IsBehindWrite(key));
-
-    /// <summary>Nothing of the attempt is in doubt, unless the wait is over. So it keeps neither its turn nor what it has read.</summary>
-    private ValueTask<bool> WaitForStorageAsync()
-    {
-        var done = Done;
-        Clear();
-        Done = done;
-        Cover(0);
-        wait.EndTurn();
-        return wait.TryAgainAsync(done);
-    }
-
-    private async Task TakeTurnAsync((int Count, long Since) conflicts)
-    {
-        if (conflicts.Count >= Attempts && service.Time.GetElapsedTime(conflicts.Since) > s_patience)
-        {
-            const string Reason = "other writers keep changing the keys of a transaction";
-            throw OperationException.StorageFailed(
-                service.Failures.Judge(StoreOperation.Write, StoreStatus.Unavailable, Reason, default)
-            );
-        }
-
-        wait.EndTurn();
-        wait.Turn = await service.Turns.TakeAsync(_slots.Keys);
     }
 
     private bool IsOver(long endsAtMs) => endsAtMs != 0 && endsAtMs <= NowMs;

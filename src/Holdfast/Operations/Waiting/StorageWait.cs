@@ -78,12 +78,21 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
     public bool IsBehindWrite(in SessionKey key) => Waits.Writes.HasEarlier(key, (arrived, place));
 
     /// <summary>Waits for the earlier writes of these keys, or until the command's own wait is over.</summary>
-    public async Task FollowWritesAsync(IEnumerable<SessionKey> keys)
+    /// <exception cref="OperationException">The budget has no room for a waiting command.</exception>
+    public async Task FollowWritesAsync(IEnumerable<SessionKey> keys, Operation operation)
     {
         EndTurn();
         ReleasePermit();
         _isFollowing = true;
-        await Waits.Writes.WhenFirstAsync(keys, (arrived, place), Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var following = Waits.Writes.WhenFirstAsync(keys, (arrived, place), client.Stopped);
+
+        // Behind a write that is only slow, the command does not count as waiting for the storage.
+        while (!following.IsCompleted && !HasBegun && (Waits.Waiting == 0 || !TryBegin(operation)))
+        {
+            await following.WaitAsync(s_pause, Waits.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await following.WaitAsync(Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Waits after the failure that was last noted. Returns true if the command shall try again now.</summary>

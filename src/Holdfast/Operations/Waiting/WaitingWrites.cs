@@ -43,7 +43,8 @@ internal sealed class WaitingWrites
         CancellationToken cancellationToken
     )
     {
-        foreach (var hash in keys.Select(key => key.GetHashCode()))
+        int[] keyHashes = [.. keys.Select(key => key.GetHashCode())]; // the caller may give up, and reuse the bytes
+        foreach (var hash in keyHashes)
         {
             while (FindEarlier(hash, arrival) is { } earlier)
             {
