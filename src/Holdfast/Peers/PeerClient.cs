@@ -32,12 +32,11 @@ internal sealed class PeerClient(string ownId, TimeProvider time) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    [SuppressMessage(
-        "Security",
-        "CA5359",
-        Justification = "Nothing secret is sent, and an answer counts only for an instance that cannot serve anyway. "
-            + "A peer is asked by its IP address, which certificates seldom have."
-    )]
+    /// <summary>
+    /// Certificates are not checked: a peer is asked by its IP address, which they seldom have. An answer counts only for an instance
+    /// that cannot serve anyway.
+    /// </summary>
+    [SuppressMessage("Security", "CA5359", Justification = "Nothing secret is sent.")]
     private static SocketsHttpHandler CreateHandler() =>
         new()
         {
