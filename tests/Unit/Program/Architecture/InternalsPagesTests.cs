@@ -11,7 +11,7 @@ public sealed partial class InternalsPagesTests
     [InlineData("cql-client.md")]
     public void Each_method_that_a_page_names_exists(string page)
     {
-        var sources = SourceTree.Files("src", "*.cs").ToLookup(Path.GetFileNameWithoutExtension, SourceTree.Read);
+        var sources = SourceTree.Files("src", "*.cs").ToLookup(path => Path.GetFileName(path).Split('.')[0], SourceTree.Read);
         var names = Method().Matches(SourceTree.Read($"docs/internals/{page}"));
 
         Assert.NotEmpty(names);
