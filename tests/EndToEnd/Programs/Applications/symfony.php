@@ -20,19 +20,9 @@ use Symfony\Component\HttpKernel\Event\ExceptionEvent;
 #[AsEventListener]
 final class SessionStore extends RedisSessionHandler
 {
-    private $client;
-
     public function __construct()
     {
-        parent::__construct($this->client = RedisAdapter::createConnection($_SERVER['REDIS_URL'], ['lazy' => true]));
-    }
-
-    // phpredis returns an error of the server as "missing".
-    protected function doRead(string $sessionId): string
-    {
-        $this->client->clearLastError();
-        $data = parent::doRead($sessionId);
-        return ($error = $this->client->getLastError()) ? throw new \RuntimeException($error) : $data;
+        parent::__construct(RedisAdapter::createConnection($_SERVER['REDIS_URL'], ['lazy' => true]));
     }
 
     // After a failed read, PHP sends a new session id.
