@@ -51,7 +51,7 @@ internal sealed class Call : IKeyWriter
     /// <inheritdoc cref="NameOfKey"/>
     public SessionKey KeyAt(int key) => Databases.KeyOf(Client.Database, NameOfKey(key));
 
-    /// <summary>Its own keys, those of the queue that it runs, or those that its script declares.</summary>
+    /// <summary>The keys of the command. For EXEC, the keys of the queued commands. For a script, the declared keys.</summary>
     public IEnumerable<SessionKey> NamedKeys()
     {
         var commands = Command!.Has(Traits.EndsTransaction) ? Client.Pending.Queued ?? [] : [Arguments];
