@@ -32,9 +32,14 @@ public sealed class OtlpTests
         await SendAsync(server, HttpMethod.Get, traceparent);
         await SendAsync(server, HttpMethod.Get, $"00-{Trace.Replace('0', '1')}-{Caller}-00"); // its client does not record it
         await SendAsync(server, HttpMethod.Get, "00-nonsense"); // and this one is nobody's, of which none is recorded
-        await cluster.BeginAsync(FaultPlan.Of(new PlannedFault(TimeSpan.Zero, "overloaded", "eqiad-1")));
-        for (int i = 0; i < 200 && !FailedAttempts(server).Any(); i++)
+        for (int i = 0; i < 600 && !FailedAttempts(server).Any(); i++)
         {
+            if (i % 20 == 0) // the instance's own reads can find the overloaded node first, and requests then avoid it
+            {
+                await cluster.HealAsync();
+                await cluster.BeginAsync(FaultPlan.Of(new PlannedFault(TimeSpan.Zero, "overloaded", $"eqiad-{(i / 20 % 3) + 1}")));
+            }
+
             await SendAsync(server, HttpMethod.Get, traceparent);
         }
 
@@ -71,7 +76,9 @@ public sealed class OtlpTests
         Assert.Contains(tries, span => span.Attributes["holdfast.attempt"] == "1");
         Assert.Distinct(tries.Select(span => span.Attributes["holdfast.attempt"]));
         Assert.Contains(tries, other => other.Attributes["server.address"] != failed.Attributes["server.address"]);
-        int refused = attempts.Count(span => span.Attributes.GetValueOrDefault("error.type") == "overloaded");
+        int refused = attempts.GroupBy(span => span.ParentId) // a refusal is logged only if no other attempt has served the request yet
+            .SelectMany(request => request.TakeWhile(span => span.Attributes.ContainsKey("error.type")))
+            .Count(span => span.Attributes["error.type"] == "overloaded");
         Assert.InRange(FailedAttempts(server).Count(), refused, int.MaxValue);
         Assert.All(FailedAttempts(server), line => Assert.Contains($"\"request_id\":\"{RequestId}\",\"trace_id\":\"{Trace}\"", line, StringComparison.Ordinal));
 
