@@ -73,7 +73,8 @@ public sealed partial class PackageTests : IDisposable
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1"; // no build processes are left behind
         start.Environment["UseSharedCompilation"] = "false";
         using Process process = Process.Start(start)!;
-        string output = await process.StandardOutput.ReadToEndAsync().WithinLimitAsync();
+        // Beside the other tests, the native compiler can need longer than the limit of a wait. ./test ends a run that hangs.
+        string output = await process.StandardOutput.ReadToEndAsync();
         await process.EndAsync();
         Assert.True(process.ExitCode == 0, $"{command} {string.Join(' ', arguments)}: {output}");
         return output;
