@@ -11,6 +11,8 @@ public sealed class AtomicFaultTests
 {
     private const int Keys = 4;
 
+    private int _doubts;
+
     public static TheoryData<string, string, int> Faults { get; } =
         new(
             from fault in new[]
@@ -54,6 +56,9 @@ public sealed class AtomicFaultTests
         );
         Assert.All(counted, count => Assert.InRange(count, 20, int.MaxValue));
 
+        // Paxos waits for a paused node whenever the other two disagree. So a write that competes can reach its deadline.
+        Assert.InRange(_doubts, 0, fault == "pause" ? 1 : 0);
+
         async Task VisitAsync(IEntryStore store, int key)
         {
             Random random = new(seed + key + (Array.IndexOf(instances, store) * Keys));
@@ -83,9 +88,18 @@ public sealed class AtomicFaultTests
         }
     }
 
-    private static async Task<bool> TryAsync(IEntryStore store, Change change)
+    /// <summary>Resolves a doubt, as a waiting Redis command does.</summary>
+    private async Task<bool> TryAsync(IEntryStore store, Change change)
     {
         var result = await store.CommitAsync(new[] { change }, default);
+        if (result.Resolve is { } resolve)
+        {
+            _doubts++;
+            result = await resolve(default);
+            Assert.Null(result.Resolve);
+            return result.Status == StoreStatus.Ok;
+        }
+
         Assert.Null(result.Reason);
         return result.Status == StoreStatus.Ok;
     }
