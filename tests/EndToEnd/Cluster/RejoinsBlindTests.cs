@@ -1,5 +1,4 @@
 using System.Net;
-using Holdfast.Cql.Health;
 using Holdfast.Testing.Incidents.Plans;
 using Xunit;
 
@@ -27,52 +26,24 @@ public sealed class RejoinsBlindTests
         await Eventually.TrueAsync(
             async () => await BlindAsync() is { State: "Ejected", Reason: "ProbeContradicted" or "ContradictedUnavailable", InFlight: 0, Orphans: 0 },
             "its ejection, because it reaches no quorum"); // before its restart it was ejected for timeouts
+        CoordinatorCount before = await BlindAsync();
+        int served = _served;
+        await Eventually.TrueAsync(() => Array.Exists(users, user => user.IsCompleted) || _served > served + 1_000, "a thousand requests more");
+        CoordinatorCount after = await BlindAsync();
         await stop.CancelAsync();
         await Task.WhenAll(users);
 
-        // If the other nodes answer late, as on a slow machine, a request rightly asks the blind one too. Such a round is repeated.
-        long attempts = 0;
-        await Eventually.TrueAsync(
-            async () =>
-            {
-                await Eventually.TrueAsync(OthersAreUpAsync, "two nodes in service");
-                CoordinatorCount before = await BlindAsync();
-                TimeSpan slowest = await SendAThousandAsync(http, holdfast.Sessions);
-                CoordinatorCount after = await BlindAsync();
-                attempts = after.Served + after.Failed - before.Served - before.Failed;
-                return attempts == 0 || slowest < new HealthOptions().LateAfter;
-            },
-            "a thousand requests that were answered in time");
-
-        Assert.Equal(0, attempts);
+        Assert.Equal(before.Served + before.Failed, after.Served + after.Failed);
 
         async Task<CoordinatorCount> BlindAsync() =>
             (await CoordinatorCount.ReadAsync(http, holdfast)).Single(coordinator => coordinator.Address == cluster.AddressOf(Blind));
-
-        async Task<bool> OthersAreUpAsync() =>
-            (await CoordinatorCount.ReadAsync(http, holdfast))
-                .Where(coordinator => coordinator.Address == cluster.AddressOf("eqiad-1") || coordinator.Address == cluster.AddressOf("eqiad-3"))
-                .All(coordinator => coordinator.State == "Up");
     }
 
-    /// <summary>Returns the time of the slowest visit.</summary>
-    private async Task<TimeSpan> SendAThousandAsync(HttpClient http, Uri sessions)
+    /// <summary>One user logs in, reads the session, and logs out, again and again.</summary>
+    private async Task VisitAsync(HttpClient http, Uri sessions, int user, CancellationToken stop)
     {
-        using CancellationTokenSource stop = new();
-        int served = _served;
-        Task<TimeSpan>[] users = [.. Enumerable.Range(0, Users).Select(user => VisitAsync(http, sessions, user, stop.Token))];
-        await Eventually.TrueAsync(() => Array.Exists(users, user => user.IsCompleted) || _served > served + 1_000, "a thousand requests more");
-        await stop.CancelAsync();
-        return (await Task.WhenAll(users)).Max();
-    }
-
-    /// <summary>One user logs in, reads the session, and logs out, again and again. Returns the time of the slowest visit.</summary>
-    private async Task<TimeSpan> VisitAsync(HttpClient http, Uri sessions, int user, CancellationToken stop)
-    {
-        TimeSpan slowest = TimeSpan.Zero;
         for (int visit = 0; !stop.IsCancellationRequested; visit++)
         {
-            long began = TimeProvider.System.GetTimestamp();
             Uri session = new(sessions, $"user{user}");
             using HttpResponseMessage written = await http.PostAsync(session, new StringContent($"{user} {visit}"), CancellationToken.None);
             Assert.Equal(HttpStatusCode.Created, written.StatusCode);
@@ -80,9 +51,6 @@ public sealed class RejoinsBlindTests
             using HttpResponseMessage deleted = await http.DeleteAsync(session, CancellationToken.None);
             Assert.Equal(HttpStatusCode.NoContent, deleted.StatusCode);
             Interlocked.Add(ref _served, 3);
-            slowest = TimeSpan.FromTicks(Math.Max(slowest.Ticks, TimeProvider.System.GetElapsedTime(began).Ticks));
         }
-
-        return slowest;
     }
 }
