@@ -4,8 +4,8 @@ using Holdfast.Sessions;
 namespace Holdfast.Cassandra;
 
 /// <summary>
-/// A write to Kask's table that is in doubt. It is sent again with its first timestamp, so it takes effect once, and every later
-/// write or logout wins over it.
+/// A write to Kask's table that is in doubt. Each repetition has the first timestamp. So the write takes effect once, and
+/// cannot replace a later write or logout.
 /// </summary>
 internal sealed class RepeatableWrite(CqlCluster cluster, CqlStatement statement, SessionValues values, long timestamp)
 {

@@ -1,7 +1,7 @@
 namespace Holdfast.Sessions;
 
 /// <summary>
-/// Finds out what became of a commit that is in doubt, or completes it, and never applies it twice. Returns what the commit would
+/// Finds out whether a commit in doubt took effect, or completes the commit. No commit is applied twice. Returns what the commit would
 /// have returned, which can be a doubt again. The keys and values of the commit must still be valid.
 /// </summary>
 internal delegate ValueTask<WriteResult> Resolver(CancellationToken cancellationToken);

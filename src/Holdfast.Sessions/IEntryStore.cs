@@ -1,6 +1,6 @@
 namespace Holdfast.Sessions;
 
-/// <summary>What an engine does: it reads entries, and changes them on conditions. It knows no command.</summary>
+/// <summary>Reads entries, and applies conditional changes. Each engine implements this, and knows no command.</summary>
 /// <remarks>
 /// The rules of <see cref="ISessionStore"/> hold here too: failures are results, keys and values are borrowed until the task completes, a
 /// change that failed may still take effect, and all members may be called concurrently.

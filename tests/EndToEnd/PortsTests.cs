@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance;
 
-/// <summary>Nobody can take the port of a test's server before it listens, or while it restarts.</summary>
+/// <summary>The port of a test's server stays reserved before the server listens, and during a restart.</summary>
 public sealed class PortsTests
 {
     [Fact]

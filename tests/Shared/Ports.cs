@@ -8,7 +8,7 @@ namespace Holdfast.Testing;
 /// <summary>Ports for servers that cannot choose one themselves, or that start again on the same one.</summary>
 /// <remarks>
 /// The kernel can give a port of its ephemeral range to any socket while the server is not listening. So these ports lie outside that
-/// range. Test processes keep out of each other's way with a lock for each port, which they hold until they end.
+/// range. A test process holds a lock for each of its ports until it ends, so no two processes get the same port.
 /// </remarks>
 internal static class Ports
 {

@@ -16,7 +16,7 @@ internal interface IEngine
     /// <summary>True if no call of the store blocks its thread. Requests then run on the threads that read the sockets.</summary>
     bool NeverBlocks { get; }
 
-    /// <summary>Whether several instances can use the same storage. They then keep a list of each other in it.</summary>
+    /// <summary>Whether several instances can use the same storage. If so, the storage has a list of the instances.</summary>
     bool IsShared => false;
 
     /// <summary>What <see cref="IEntryStore.IsPlain"/> will be, for a command that opens no store.</summary>

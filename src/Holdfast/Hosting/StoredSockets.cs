@@ -8,8 +8,8 @@ namespace Holdfast.Hosting;
 /// Keeps the listening sockets for sessions in systemd's file descriptor store, so that they stay open through a restart or a crash.
 /// </summary>
 /// <remarks>
-/// A process takes the sockets out of the store when it begins, and puts them back when it serves. So they close with a process that
-/// ends in between, however it ends, and no client waits for a service that cannot start (docs/internals/decisions/restarts.md).
+/// A new process removes the sockets from the store, and stores them again once it serves. If the start fails, the ports close.
+/// So no client waits for a service that cannot start (docs/internals/decisions/restarts.md).
 /// </remarks>
 internal sealed class StoredSockets
 {

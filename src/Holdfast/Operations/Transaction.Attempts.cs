@@ -75,7 +75,7 @@ internal sealed partial class Transaction
         && !wait.IsOver
         && _slots.Keys.Any(key => wait.IsBehindWrite(key));
 
-    /// <summary>Nothing of the attempt is in doubt, unless the wait is over. So it keeps neither its turn nor what it has read.</summary>
+    /// <summary>Nothing of the attempt is in doubt, unless the wait is over. So the transaction drops its turn and its reads.</summary>
     private ValueTask<bool> WaitForStorageAsync()
     {
         var done = Done;
