@@ -26,17 +26,38 @@ public sealed class RejoinsBlindTests
         await Eventually.TrueAsync(
             async () => await BlindAsync() is { State: "Ejected", Reason: "ProbeContradicted" or "ContradictedUnavailable", InFlight: 0, Orphans: 0 },
             "its ejection, because it reaches no quorum"); // before its restart it was ejected for timeouts
-        CoordinatorCount before = await BlindAsync();
-        int served = _served;
-        await Eventually.TrueAsync(() => Array.Exists(users, user => user.IsCompleted) || _served > served + 1_000, "a thousand requests more");
-        CoordinatorCount after = await BlindAsync();
+        long? attempts = null;
+        await Eventually.TrueAsync(async () => (attempts = await CountAttemptsInARoundAsync()) is not null, "a round in which the healthy nodes were prompt");
         await stop.CancelAsync();
         await Task.WhenAll(users);
 
-        Assert.Equal(before.Served + before.Failed, after.Served + after.Failed);
+        Assert.Equal(0, attempts);
+
+        // When both healthy nodes answer late, as on a slow machine, a request rightly asks the blind one too. Such a round proves nothing: null.
+        async Task<long?> CountAttemptsInARoundAsync()
+        {
+            string speculationBefore = await SpeculationAsync();
+            bool wereUp = await OthersAreUpAsync();
+            CoordinatorCount before = await BlindAsync();
+            int served = _served;
+            await Eventually.TrueAsync(() => Array.Exists(users, user => user.IsCompleted) || _served > served + 1_000, "a thousand requests more");
+            CoordinatorCount after = await BlindAsync();
+            long attempts = after.Served + after.Failed - before.Served - before.Failed;
+            bool werePrompt = wereUp && before is { InFlight: 0, Orphans: 0 } && await OthersAreUpAsync() && await SpeculationAsync() == speculationBefore;
+            return attempts == 0 || werePrompt ? attempts : null;
+        }
 
         async Task<CoordinatorCount> BlindAsync() =>
             (await CoordinatorCount.ReadAsync(http, holdfast)).Single(coordinator => coordinator.Address == cluster.AddressOf(Blind));
+
+        async Task<bool> OthersAreUpAsync() =>
+            (await CoordinatorCount.ReadAsync(http, holdfast))
+                .Where(coordinator => coordinator.Address == cluster.AddressOf("eqiad-1") || coordinator.Address == cluster.AddressOf("eqiad-3"))
+                .All(coordinator => coordinator.State == "Up");
+
+        async Task<string> SpeculationAsync() =>
+            (await http.GetStringAsync(new Uri(holdfast.Admin, "metrics"))).Split('\n')
+                .Single(line => line.StartsWith("holdfast_cql_speculative_attempts_total", StringComparison.Ordinal)).Split(' ')[1];
     }
 
     /// <summary>One user logs in, reads the session, and logs out, again and again.</summary>
