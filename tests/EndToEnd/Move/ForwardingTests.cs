@@ -68,6 +68,21 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    public async Task A_key_with_the_latest_possible_expiry_is_served_changed_and_copied()
+    {
+        using var redis = await RealRedis.StartAsync();
+        await redis.Address.AskAsync($"SET changed in PXAT {long.MaxValue}", $"SET copied in PXAT {long.MaxValue}");
+        using TemporaryFolder folder = new();
+        await using var holdfast = await StartEmbeddedAsync(folder, redis.Address);
+
+        Assert.Equal(Bulk("in"), await holdfast.Redis!.AskAsync("GETEX changed PERSIST"));
+        await holdfast.FinishAsync();
+
+        Assert.Equal(-1, await holdfast.Redis!.AskNumberAsync("PEXPIRETIME changed"));
+        Assert.Equal(long.MaxValue, await holdfast.Redis!.AskNumberAsync("PEXPIRETIME copied"));
+    }
+
+    [Fact]
     public async Task An_old_store_that_is_away_gives_errors_and_never_missing()
     {
         await using KillableRedis redis = new();

@@ -24,7 +24,7 @@ internal sealed class OldClock
 
     public long ToOld(long endMs) => Shift(endMs, Volatile.Read(ref _aheadMs));
 
-    /// <summary>0 stands for never on both clocks.</summary>
+    /// <summary>0 stands for never on both clocks, and the latest possible time stays that.</summary>
     private static long Shift(long endMs, long byMs) =>
-        endMs == 0 ? 0 : long.CreateSaturating(Int128.Max(1, (Int128)endMs + byMs));
+        endMs is 0 or long.MaxValue ? endMs : long.CreateSaturating(Int128.Max(1, (Int128)endMs + byMs));
 }

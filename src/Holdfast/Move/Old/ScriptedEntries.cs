@@ -71,6 +71,7 @@ internal sealed class ScriptedEntries(OldConnection connection, OldInfo server, 
         var version = long.Parse((string)entry[3]!, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         List<ReadOnlyMemory<byte>> items = [.. ((byte[][])entry[4]!).Select(item => new ReadOnlyMemory<byte>(item))];
         var content = items.Count == 0 ? null : OldContent.Of(type, items, version);
-        return new(type, (long)entry[1], clock.ToNew((long)entry[2]), content);
+        var endsAtMs = (long)entry[2] is >= 0 and var exact ? exact : long.MaxValue;
+        return new(type, (long)entry[1], clock.ToNew(endsAtMs), content);
     }
 }

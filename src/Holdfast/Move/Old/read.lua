@@ -4,7 +4,9 @@ use(ARGV[3])
 for index = 2, #KEYS do
   local kind, bytes, items = read(KEYS[index])
   local version = items and ARGV[4] == '1' and version_of(kind, items) or '0'
-  entries[index - 1] = { kind, bytes, end_of(KEYS[index]), version, items or {} }
+  -- Lua rounds the latest possible expiry up to 2^63, which no reply can hold. -1 stands for it.
+  local ends = end_of(KEYS[index])
+  entries[index - 1] = { kind, bytes, ends < 2 ^ 63 and ends or -1, version, items or {} }
   reply_bytes = reply_bytes + (items and bytes or 0)
   if reply_bytes > 4 * 1024 * 1024 then
     break
