@@ -17,6 +17,7 @@ public sealed class StatusPageLayoutTests
             'admin/status': {
               health: 'healthy', summary: 'Well.', warnings: [], refusals: [], hosts: [], sessions: { summary: '3 sessions' },
               instance: { machine: 'app1', address: 'http://app1/', version: '1', started: at, isInUse: true },
+              instances: [{ machine: '<b>app2</b>', address: '<b>app2:8089</b>', state: 'Serving', version: '1', started: at }],
               move: { summary: '<b>copying</b>', done: 25, total: 100 },
             },
           };
@@ -43,6 +44,7 @@ public sealed class StatusPageLayoutTests
 
         Assert.Contains("data-zeros-at-bottom=\"true\"", page, StringComparison.Ordinal);
         Assert.Matches("""Move</h2><p[^>]*>&lt;b&gt;copying&lt;/b&gt;</p><progress[^>]* max="100" value="25""", page);
+        Assert.Matches("Instances</h2>.*&lt;b&gt;app2", page);
         Assert.Contains("&lt;b&gt;an event&lt;/b&gt;", page, StringComparison.Ordinal);
         Assert.Contains("<title>healthy – Holdfast on app1</title>", page, StringComparison.Ordinal);
     }
