@@ -82,9 +82,10 @@ internal sealed class ServedSite : IAsyncDisposable
         await Cluster.DisposeAsync();
     }
 
+    /// <summary>No load balancer stands before them, so a visitor could not go to the other one if a slow machine took one out of the pool.</summary>
     private static async Task<IReadOnlyList<HoldfastProcess>> StartInstancesAsync(ClusterOnSockets cluster) =>
         await Task.WhenAll(
-            HoldfastProcess.StartOnClusterAsync(cluster, protection: true), HoldfastProcess.StartOnClusterAsync(cluster, protection: true));
+            Enumerable.Range(0, 2).Select(_ => HoldfastProcess.StartOnClusterAsync(cluster, protection: true, ("HOLDFAST__READINESS__LEAVE_POOL", "false"))));
 
     private Task RecoverAsync() => Eventually.TrueAsync(
         async () => await Cluster.IsWellAsync()
