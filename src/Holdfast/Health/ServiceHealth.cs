@@ -18,6 +18,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     private volatile bool _isStorageReady;
     private volatile string _problem = "the store is being opened";
     private volatile bool _hasAnswered;
+    private bool _hasServedRead;
     private ISessionStore? _store;
 
     /// <summary>It only moves forward.</summary>
@@ -43,6 +44,18 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     }
 
     public string? DepoolReason => depooling.Current?.Reason;
+
+    /// <summary>Every request calls this, so it seldom writes.</summary>
+    public void NoteServedRead()
+    {
+        if (!Volatile.Read(ref _hasServedRead))
+        {
+            Volatile.Write(ref _hasServedRead, true);
+        }
+    }
+
+    /// <summary>Returns whether a client's read has succeeded since the last call.</summary>
+    public bool TakeServedRead() => Interlocked.Exchange(ref _hasServedRead, false);
 
     /// <summary>Starts the drain. Returns true the first time.</summary>
     public bool BeginDraining() => Interlocked.Exchange(ref _phase, ServicePhase.Draining) != ServicePhase.Draining;

@@ -29,7 +29,11 @@ internal sealed class Doors
     )
     {
         Metrics = new RequestMetrics(meters);
-        SessionService service = new(options, store, meters, time, logger) { HasLeftPool = () => health.LeftPool is not null };
+        SessionService service = new(options, store, meters, time, logger)
+        {
+            HasLeftPool = () => health.LeftPool is not null,
+            NoteServedRead = health.NoteServedRead,
+        };
         Sessions = service;
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
         RedisServer redis = new(service, health, new CommandMetrics(meters));

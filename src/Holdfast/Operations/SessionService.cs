@@ -38,6 +38,9 @@ internal sealed class SessionService(
     /// <summary>While it is true, requests fail at once, so that their clients go to another instance.</summary>
     public Func<bool> HasLeftPool { get; init; } = () => false;
 
+    /// <summary>Is called after each read that the storage has answered.</summary>
+    public Action? NoteServedRead { get; init; }
+
     public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
 
     public StorageFailures Failures { get; } = new(meters, logger);
@@ -96,6 +99,11 @@ internal sealed class SessionService(
         try
         {
             var read = await calls.ReadAsync(key, cancellationToken);
+            if (read.Status is StoreStatus.Ok or StoreStatus.NotFound)
+            {
+                NoteServedRead?.Invoke();
+            }
+
             return (calls.Judge(StoreOperation.Read, read.Result, key), read.Entry);
         }
         catch (Exception fault) when (fault is not OperationCanceledException || !cancellationToken.IsCancellationRequested)

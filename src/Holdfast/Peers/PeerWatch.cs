@@ -120,9 +120,16 @@ internal sealed class PeerWatch : IDisposable
 
     private Task Judge(CancellationToken stopping)
     {
+        // In a move, the copied sessions can be read although the old store is lost.
+        var hasServed = _health.TakeServedRead() && _health.ReadMove().IsHealthy;
         string? reason;
         lock (_lock)
         {
+            if (hasServed)
+            {
+                _rule.ClientWasServed(_now);
+            }
+
             _rule.Judge(_now += s_tick);
             reason = _mayLeave && _health.Phase != ServicePhase.Starting ? _rule.Reason : null;
         }

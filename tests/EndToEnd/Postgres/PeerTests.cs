@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Acceptance.Move;
 using Xunit;
+using static Holdfast.Sessions.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 
@@ -35,6 +36,31 @@ public sealed class PeerTests
 
         other.Signal(HoldfastProcess.SigTerm);
         await UntilStatesAsync(usual, "Serving");
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task An_instance_whose_own_read_fails_counts_as_serving_while_its_clients_can_read()
+    {
+        await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
+        string url = RealPostgres.UrlOf(postgres.Address);
+        await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(url);
+        await using (var store = await Stores.OpenAsync(url))
+        {
+            await store.Commit(Put(Health.InternalKeys.Probe, "v", long.MaxValue));
+        }
+
+        await postgres.AskAsync($"UPDATE holdfast_entries SET entry = '' WHERE ends_at_ms = {long.MaxValue}");
+        await UntilStatesAsync(holdfast, "NoStorage");
+
+        Task serving = UntilStatesAsync(holdfast, "Serving");
+        await using RedisSocket client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        while (!serving.IsCompleted)
+        {
+            Assert.Equal(Moves.Null, await client.AskAsync("GET", "k"));
+        }
+
+        await serving;
     }
 
     /// <summary>Waits until an instance sees itself and its peers in these states.</summary>

@@ -95,6 +95,19 @@ public sealed class PoolRuleTests
     }
 
     [Fact]
+    public void It_stays_while_it_serves_clients_although_its_own_read_hangs()
+    {
+        Run(10, canRead: true, Serving);
+        for (var second = 0; second < 30; second++)
+        {
+            Assert.Null(Run(1, canRead: false, Serving));
+            _rule.ClientWasServed(_now);
+        }
+
+        Assert.Equal(PoolRule.PeerServes, Run(4, canRead: false, Serving));
+    }
+
+    [Fact]
     public void An_instance_without_peers_stays()
     {
         Run(9, canRead: true, Serving);
