@@ -33,6 +33,9 @@ public sealed record CqlClusterOptions
     /// <summary>Its password: a secret.</summary>
     public string? Password { get; init; }
 
+    /// <summary>Is asked at each login, and replaces <see cref="Password"/>; null for a password that never changes. It must return at once.</summary>
+    public Func<string>? PasswordProvider { get; init; }
+
     /// <summary>TLS; null for none.</summary>
     public CqlTlsOptions? Tls { get; init; }
 

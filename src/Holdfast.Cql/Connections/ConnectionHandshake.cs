@@ -136,14 +136,15 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
         }
 
         Require(response, Opcode.Authenticate);
-        if (options.Cluster.Username is null || options.Cluster.Password is null)
+        string? password = options.Cluster.PasswordProvider?.Invoke() ?? options.Cluster.Password;
+        if (options.Cluster.Username is null || password is null)
         {
             connection.Close("the cluster asks for a password and none is configured");
             return;
         }
 
         // PLAIN (RFC 4616): an authorization identity, here empty, the user and the password, separated by NUL.
-        byte[] token = Encoding.UTF8.GetBytes($"\0{options.Cluster.Username}\0{options.Cluster.Password}");
+        byte[] token = Encoding.UTF8.GetBytes($"\0{options.Cluster.Username}\0{password}");
         HasSentPassword = true;
         Send(Step.Authenticate, (output, version, stream) => RequestWriter.AuthResponse(output, version, stream, token));
     }

@@ -262,6 +262,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         var text = entry.Kind == EntryKind.Variable ? entry.Text.TrimEnd('\r') : entry.Text;
         if (!setting.IsPath)
         {
+            _options.Secrets.Remove(setting.Path);
             return setting.Apply(entry with { Text = text }, _options);
         }
 
@@ -285,15 +286,20 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
 
         var problem = setting.Apply(entry with { Text = path }, _options);
         var hasSecret = problem is null && path.Length > 0 && !_outOfReach.Contains(setting.Path);
-        return hasSecret && setting.Secret is { } secret ? ReadSecret(secret, entry, path) : problem;
+        return hasSecret && setting.Secret is { } secret ? ReadSecret(secret, entry, path, source) : problem;
     }
 
-    private string? ReadSecret(Setting secret, SettingEntry entry, string path)
+    private string? ReadSecret(Setting secret, SettingEntry entry, string path, SettingSource source)
     {
         try
         {
-            return secret.Apply(
-                entry with { Kind = EntryKind.Quoted, Text = File.ReadAllText(path).TrimEnd('\r', '\n') }, _options);
+            var file = _options.Secrets[secret.Path] = new SecretFile(path);
+            if (secret.Path.EndsWith("password", StringComparison.Ordinal) && file.Oddity is { } oddity)
+            {
+                _warnings.Add($"{source.Place}: {secret.Path}_file: {path} {oddity}, and that is part of the password: remove it if the login fails");
+            }
+
+            return secret.Apply(entry with { Kind = EntryKind.Quoted, Text = file.Last }, _options);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -41,6 +41,12 @@ internal sealed class HoldfastOptions
 
     /// <summary>Files that secrets were read from, by the path of the setting that names the file.</summary>
     public Dictionary<string, string?> SecretFiles { get; } = [];
+
+    /// <summary>The secrets that come from a file, by the path of their own setting.</summary>
+    public Dictionary<string, SecretFile> Secrets { get; } = [];
+
+    /// <summary>Returns what reads the current value of a password; null unless it comes from a file.</summary>
+    public Func<string>? ReaderOf(string setting) => Secrets.TryGetValue(setting, out var file) && file.Last.Length > 0 ? file.Read : null;
 }
 
 internal sealed class ServiceOptions

@@ -36,6 +36,7 @@ internal static class CassandraSettings
             Keyspace = cassandra.Keyspace,
             Username = cassandra.Username,
             Password = cassandra.Password,
+            PasswordProvider = options.ReaderOf("cassandra.authentication.password"),
             Tls = cassandra.TlsCaPath is null
                 ? null
                 : new CqlTlsOptions

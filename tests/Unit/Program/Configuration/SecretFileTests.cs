@@ -25,6 +25,36 @@ public sealed class SecretFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("MARKER \n", "ends with a space")]
+    [InlineData(" MARKER", "begins with a space")]
+    [InlineData("MARKER\n# a remark\n", "has several lines")]
+    public void White_space_in_a_password_is_named_at_the_start(string content, string oddity)
+    {
+        var configuration = Reading.Load($"postgres: {{url: 'postgres://db/d', password_file: {_folder.Write("password", content)}}}");
+
+        Assert.Contains(oddity, Assert.Single(configuration.Warnings), StringComparison.Ordinal);
+        Assert.DoesNotContain("MARKER", configuration.Warnings[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_cluster_gets_a_rotated_password_and_keeps_the_last_one_while_the_file_is_gone()
+    {
+        var path = _folder.Write("password", "first\n");
+        var options = Reading.Options($"cassandra: {{authentication: {{username: u, password_file: {path}}}}}");
+        var read = Holdfast.Engines.Cassandra.CassandraSettings.Cluster(options, options.Cassandra!).PasswordProvider!;
+
+        _folder.Write("password", "second\n");
+        Assert.Equal("second", read());
+        File.Delete(path);
+        Assert.Equal("second", read());
+    }
+
+    [Fact]
+    public void A_password_that_overrides_a_file_is_not_replaced_by_it() => Assert.Null(
+        Reading.Options($"postgres: {{url: 'postgres://db/d', password_file: {_folder.Write("password", "a")}}}", ("HOLDFAST__POSTGRES__PASSWORD", "b"))
+            .ReaderOf("postgres.password"));
+
+    [Theory]
     [InlineData("HOLDFAST__ACCESS__FILE")]
     [InlineData("HOLDFAST__TLS__CLIENT_CA")]
     public void An_empty_variable_does_not_turn_access_control_off(string variable) => Assert.StartsWith(
