@@ -12,9 +12,7 @@ namespace Holdfast.Postgres;
 /// <summary>Counts, lists and exports by walking the primary key, in which the entries of a database lie together.</summary>
 /// <param name="ids">Null if no ids are stored.</param>
 /// <param name="nowMs">The time by which entries end.</param>
-internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs)
-    : IKeyListing,
-        ISealedExport
+internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs) : IKeyListing, ISealedExport
 {
     /// <summary>So many rows are read beyond a page, to find where its last position ends.</summary>
     private const int SpareRows = 8;
@@ -140,7 +138,7 @@ internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores
         async Task RunAsync(NpgsqlConnection connection, Primary primary)
         {
             await using NpgsqlBatch transaction = connection.Transaction(
-                Statement($"SELECT {Probe.TimelineSql}"),
+                primary.Guard(),
                 Statement(
                     sql,
                     Value(RowKeys.BoundAt(database, Math.Max(position, 0))),
@@ -152,9 +150,7 @@ internal sealed class KeyListing(HostWatch hosts, Opening opening, Chores chores
             await using NpgsqlDataReader rows = await transaction
                 .ExecuteReaderAsync(CancellationToken.None)
                 .ConfigureAwait(false);
-            await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false);
-            hosts.Confirm(primary, rows.GetInt64(0));
-            await rows.NextResultAsync(CancellationToken.None).ConfigureAwait(false);
+            await primary.ConfirmAsync(rows).ConfigureAwait(false);
             await read(rows).ConfigureAwait(false);
         }
     }

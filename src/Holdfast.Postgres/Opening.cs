@@ -10,6 +10,9 @@ namespace Holdfast.Postgres;
 /// <remarks>That happens only at the start. Tables that vanish later are an error: new ones would say "missing" to everybody.</remarks>
 internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience, TimeProvider time, ILogger logger)
 {
+    private const string Remedy =
+        "Have an administrator run the statements that 'holdfast schema' prints with this --postgres or --config";
+
     private static readonly TimeSpan s_retryPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
@@ -24,15 +27,20 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
     {
         while (!hosts.Stopping.IsCancellationRequested)
         {
-            (int? Format, bool IsNew) tables = default;
+            SchemaState tables = default;
             WriteResult result = await chores
                 .RunAsync(
                     async (connection, _) => tables = await Schema.EnsureAsync(connection).ConfigureAwait(false),
                     CancellationToken.None
                 )
                 .ConfigureAwait(false);
-            if (result.Status == StoreStatus.Ok && tables.Format == Schema.Format)
+            if (result.Status == StoreStatus.Ok && tables.Format == Schema.Format && CanUseFunctions(tables))
             {
+                if (tables.OtherRoles is { } roles)
+                {
+                    logger.OtherRolesCanWrite(roles);
+                }
+
                 logger.TablesReady(tables.IsNew ? "created" : "found", Schema.Format);
                 (_problem, _isDone) = (null, true);
                 return;
@@ -77,8 +85,16 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
         return obstacle ?? (apart.Duration() > s_clocksApartMax ? "the time of PostgreSQL was not known yet" : null);
     }
 
+    private bool CanUseFunctions(SchemaState tables) =>
+        tables.Revision >= Schema.Revision || hosts.PrimaryAnswer is not { Timeline: HostAnswer.NoTimeline };
+
     private string? Explain(WriteResult result, int? format)
     {
+        if (result.Status == StoreStatus.Ok && format == Schema.Format)
+        {
+            return $"the functions are those of Holdfast 0.3, which fail on a server without timelines. {Remedy}";
+        }
+
         if (result.Status == StoreStatus.Ok)
         {
             return $"the tables have format {format ?? 0}, and this Holdfast knows format {Schema.Format}. "
@@ -87,7 +103,6 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
 
         return hosts.FindObstacle() is not null || hosts.Stopping.IsCancellationRequested
             ? null
-            : $"the tables cannot be created or read ({result.Reason}). "
-                + "Have an administrator run the statements that 'holdfast schema' prints with this --postgres or --config";
+            : $"the tables cannot be created or read ({result.Reason}). {Remedy}";
     }
 }

@@ -42,16 +42,32 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     {
         (_options, _time) = (options, time);
         _ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret);
-        Hosts = new HostWatch(Destination.Parse(options.Url ?? ""), options.Password, time, logger);
+        Destination destination = Destination.Parse(options.Url ?? "");
+        Hosts = new HostWatch(
+            destination.Hosts.Select(host => new Server(
+                host,
+                destination.SettingsFor(host, options.Password),
+                options.ReadPassword,
+                time
+            )),
+            connections: (2 * options.Connections) + 1, // readers, writers, and the chores
+            time,
+            logger
+        );
         StoreMetrics metrics = new(meters, Hosts);
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
         _opening = new Opening(Hosts, _chores, options.Timeout, time, logger);
-        _listing = new KeyListing(Hosts, _opening, _chores, _ids, () => NowMs);
+        _listing = new KeyListing(_opening, _chores, _ids, () => NowMs);
         _writeHealth = new WriteHealth(Hosts);
-        _links = [.. Enumerable.Range(0, 2 * options.Connections).Select(_ => new PrimaryLink(Hosts, metrics, time))];
+        _links =
+        [
+            .. Enumerable
+                .Range(0, 2 * options.Connections)
+                .Select(number => new PrimaryLink(Hosts, metrics, time) { Writes = number >= options.Connections }),
+        ];
         _reads = new(
-            _links[..options.Connections].Select(link => new Reader(link, Hosts, metrics, () => NowMs)),
+            _links[..options.Connections].Select(link => new Reader(link, metrics, () => NowMs)),
             options.CompletesInline,
             time
         );
@@ -207,15 +223,9 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     {
         Task draining = Task.WhenAll(_reads.CloseAsync(), _commits.CloseAsync());
         await draining.WaitAsync(_options.Timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Hosts.StopAsync().ConfigureAwait(false);
+        await Hosts.DisposeAsync().ConfigureAwait(false);
         await Task.WhenAll(draining, _background).ConfigureAwait(false);
         await _chores.DisposeAsync().ConfigureAwait(false);
-        foreach (PrimaryLink link in _links)
-        {
-            await link.DisposeAsync().ConfigureAwait(false);
-        }
-
-        await Hosts.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="Opening.WaitForPrimaryAsync"/>
@@ -302,6 +312,7 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     private string ExplainWait(bool isWrite) =>
         Hosts.FindObstacle()
         ?? (isWrite ? _writeHealth.FindProblem() : null)
+        ?? Hosts.Refusal
         ?? _links.Select(link => link.LastFailure).FirstOrDefault(failure => failure is not null)
         ?? "PostgreSQL did not answer within postgres.timeout";
 }

@@ -21,6 +21,9 @@ public sealed class PostgresStoreOptions
     /// <summary>Lets callers continue on the thread that reads PostgreSQL's answer. None of them may block.</summary>
     public bool CompletesInline { get; set; }
 
+    /// <summary>Is asked at each login, and replaces <see cref="Password"/>.</summary>
+    internal Func<string>? ReadPassword { get; set; }
+
     /// <summary>Replaces the database's clock for the ends of entries, so that a test can move it.</summary>
     internal TimeProvider? TestClock { get; set; }
 }

@@ -17,4 +17,15 @@ internal static partial class StoreLog
 
     [LoggerMessage(603, LogLevel.Warning, "Expired sessions cannot be removed, so the table grows: {Problem}")]
     public static partial void SweepFailed(this ILogger logger, string problem);
+
+    [LoggerMessage(
+        604,
+        LogLevel.Warning,
+        "Other roles can delete or prolong sessions: {Roles}. Unless that is wanted, run REVOKE ALL ON holdfast_entries, "
+            + "holdfast_receipts, holdfast_format FROM each of them"
+    )]
+    public static partial void OtherRolesCanWrite(this ILogger logger, string roles);
+
+    [LoggerMessage(605, LogLevel.Error, "{Warning}")]
+    public static partial void WritesLost(this ILogger logger, string warning);
 }

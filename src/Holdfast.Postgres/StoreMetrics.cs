@@ -49,10 +49,13 @@ internal sealed class StoreMetrics
             meter.CreateCounter<long>($"holdfast_postgres_{name}", description: help);
 
         // Without a primary, the value is not known.
-        void Gauge(string name, string help, Func<Replication, int> read) =>
+        void Gauge(string name, string help, Func<Replication, int?> read) =>
             meter.CreateObservableGauge<int>(
                 $"holdfast_postgres_{name}",
-                () => hosts.Replication is { } copies ? [new Measurement<int>(read(copies))] : Array.Empty<Measurement<int>>(),
+                () =>
+                    hosts.Replication is { } copies && read(copies) is { } value
+                        ? [new Measurement<int>(value)]
+                        : Array.Empty<Measurement<int>>(),
                 description: help
             );
     }

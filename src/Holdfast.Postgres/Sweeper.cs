@@ -1,6 +1,7 @@
 using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
 using Holdfast.Postgres.Requests;
+using Holdfast.Postgres.Tables;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
 using Npgsql;
@@ -37,10 +38,12 @@ internal sealed class Sweeper(
         SELECT count(*), count(*) FILTER (WHERE has_ended) FROM due
         """;
 
-    /// <summary>No batch is repeated for that long.</summary>
-    private const string ReceiptsSql = """
+    /// <summary>No batch is repeated for that long. The last logout before that time stays, because an instance may still look for it.</summary>
+    private const string ReceiptsSql = $"""
         DELETE FROM holdfast_receipts WHERE writer IN (
-          SELECT writer FROM holdfast_receipts WHERE written_at < now() - interval '2 hours' LIMIT $1 FOR UPDATE SKIP LOCKED)
+          SELECT writer FROM holdfast_receipts WHERE written_at < now() - interval '2 hours' AND writer IS DISTINCT FROM (
+            SELECT writer FROM holdfast_receipts WHERE written_at < now() - interval '2 hours' AND {Receipt.OfLogoutsSql} LIMIT 1)
+          LIMIT $1 FOR UPDATE SKIP LOCKED)
         """;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
@@ -56,7 +59,12 @@ internal sealed class Sweeper(
                 return;
             }
 
-            // The lack of a primary is reported elsewhere.
+            // The lack of a primary that takes writes is reported elsewhere.
+            if (hosts.PrimaryAnswer is not { IsReadOnly: false })
+            {
+                continue;
+            }
+
             string? problem = (await SweepAsync().ConfigureAwait(false)).Reason;
             if (
                 problem is not null
@@ -89,11 +97,13 @@ internal sealed class Sweeper(
         async Task SweepBatchAsync(NpgsqlConnection connection, Primary primary)
         {
             await using NpgsqlBatch transaction = connection.Transaction(
+                primary.Guard(),
                 Statement("SET LOCAL synchronous_commit = off"),
                 Statement(ReceiptsSql, Value(BatchRows)),
                 Statement(EntriesSql, Value(nowMs() - GraceMs), Value(BatchRows))
             );
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
+            await primary.ConfirmAsync(row).ConfigureAwait(false);
             await row.ReadAsync().ConfigureAwait(false);
             due = row.GetInt64(0);
             metrics.CountRemoved(row.GetInt64(1));

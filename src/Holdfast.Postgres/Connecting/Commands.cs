@@ -19,16 +19,18 @@ internal static class Commands
     /// The statements as one transaction in one round trip, so that no lock waits for this process. A stricter isolation level
     /// of the database would take its snapshot before the locks.
     /// </summary>
-    public static NpgsqlBatch Transaction(this NpgsqlConnection connection, params IEnumerable<NpgsqlBatchCommand> statements)
+    public static NpgsqlBatch Transaction(this NpgsqlConnection connection, params IEnumerable<NpgsqlBatchCommand> statements) =>
+        connection.Batch([new("BEGIN ISOLATION LEVEL READ COMMITTED"), .. statements, new("COMMIT")]);
+
+    /// <summary>The statements in one round trip. They share an implicit transaction, and so a server behind PgBouncer.</summary>
+    public static NpgsqlBatch Batch(this NpgsqlConnection connection, params IEnumerable<NpgsqlBatchCommand> statements)
     {
         NpgsqlBatch batch = new(connection);
-        batch.BatchCommands.Add(new("BEGIN ISOLATION LEVEL READ COMMITTED"));
         foreach (NpgsqlBatchCommand statement in statements)
         {
             batch.BatchCommands.Add(statement);
         }
 
-        batch.BatchCommands.Add(new("COMMIT"));
         return batch;
     }
 

@@ -10,7 +10,7 @@ internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnec
 
     public IReadOnlyList<HostAddress> Hosts => hosts;
 
-    public string User => settings.Username ?? Environment.GetEnvironmentVariable("PGUSER") ?? Environment.UserName;
+    public string User => settings.Username ?? Environment.UserName;
 
     public string Database => settings.Database ?? User;
 
@@ -20,9 +20,13 @@ internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnec
 
     /// <param name="text">A URL as libpq takes it, or a connection string of Npgsql.</param>
     /// <exception cref="FormatException">The message names the mistake, and quotes no value.</exception>
-    public static Destination Parse(string text)
+    public static Destination Parse(string text) => Parse(text, Environment.GetEnvironmentVariable);
+
+    /// <param name="variable">Reads libpq's environment variables, which give what the text leaves out.</param>
+    /// <exception cref="FormatException">The message names the mistake, and quotes no value.</exception>
+    public static Destination Parse(string text, Func<string, string?> variable)
     {
-        (string hostList, NpgsqlConnectionStringBuilder settings) = Split(text);
+        (string hostList, NpgsqlConnectionStringBuilder settings) = Split(text, LibpqParameters.FromEnvironment(variable));
         HostAddress[] hosts = [.. hostList.Split(',').Select(host => HostAddress.Parse(host.Trim(), settings.Port)).Distinct()];
         if (settings.TargetSessionAttributes?.ToLowerInvariant() is not (null or "any" or "primary" or "read-write"))
         {
@@ -42,7 +46,7 @@ internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnec
     {
         try
         {
-            return Split(text).Settings.Password is not null;
+            return Split(text, []).Settings.Password is not null;
         }
         catch (FormatException)
         {
@@ -76,14 +80,20 @@ internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnec
     /// <summary>Has no password.</summary>
     public override string ToString() => $"{User}@{string.Join(',', hosts)}/{Database}";
 
-    private static (string Hosts, NpgsqlConnectionStringBuilder Settings) Split(string text) =>
-        LibpqUrl.IsOne(text) ? LibpqUrl.Parse(text) : ParseNpgsql(text);
+    private static (string Hosts, NpgsqlConnectionStringBuilder Settings) Split(
+        string text,
+        Dictionary<string, string> defaults
+    ) => LibpqUrl.IsOne(text) ? LibpqUrl.Parse(text, defaults) : ParseNpgsql(text, defaults);
 
-    private static (string Hosts, NpgsqlConnectionStringBuilder Settings) ParseNpgsql(string text)
+    private static (string Hosts, NpgsqlConnectionStringBuilder Settings) ParseNpgsql(
+        string text,
+        Dictionary<string, string> defaults
+    )
     {
         try
         {
             NpgsqlConnectionStringBuilder settings = new(text);
+            LibpqParameters.Complete(settings, defaults);
             return (settings.Host ?? throw new FormatException("it has no Host"), settings);
         }
         catch (ArgumentException)

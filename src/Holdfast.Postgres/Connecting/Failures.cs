@@ -13,9 +13,10 @@ internal static class Failures
         failure switch
         {
             PostgresException { SqlState: PostgresErrorCodes.InvalidPassword } error =>
-                $"{error.MessageText}. Correct the password, and restart Holdfast",
+                $"{error.MessageText}. Correct the password. A password_file is read again without a restart",
             PostgresException error => $"{error.MessageText} (SQLSTATE {error.SqlState})",
             OperationCanceledException or TimeoutException => "it does not answer",
+            HopelessException => failure.Message,
             EndOfStreamException => "it has closed the connection",
             NpgsqlException or IOException when failure.InnerException is { } cause => Explain(cause),
             NpgsqlException or SocketException or IOException or AuthenticationException or CryptographicException =>
@@ -31,5 +32,7 @@ internal static class Failures
 
     /// <summary>True if another attempt would fail alike: a missing table or right, invalid data, a limit, a full disk.</summary>
     public static bool IsLasting(Exception failure) =>
-        IsDiskFull(failure) || (failure is PostgresException error && error.SqlState[..2] is "22" or "3F" or "42" or "54");
+        IsDiskFull(failure)
+        || failure is HopelessException
+        || (failure is PostgresException error && error.SqlState[..2] is "22" or "3F" or "42" or "54");
 }

@@ -5,33 +5,13 @@ namespace Holdfast.Postgres.Connecting;
 /// <summary>Reads <c>postgres://user:password@host:port,host:port/database?name=value</c>, which Npgsql does not.</summary>
 internal static class LibpqUrl
 {
-    /// <summary>Npgsql's keyword for each parameter whose value means the same there.</summary>
-    private static readonly Dictionary<string, string> s_keywords = new(StringComparer.Ordinal)
-    {
-        ["dbname"] = "Database",
-        ["user"] = "Username",
-        ["password"] = "Password",
-        ["passfile"] = "Passfile",
-        ["application_name"] = "Application Name",
-        ["options"] = "Options",
-        ["connect_timeout"] = "Timeout",
-        ["channel_binding"] = "Channel Binding",
-        ["target_session_attrs"] = "Target Session Attributes",
-        ["sslmode"] = "SSL Mode",
-        ["sslrootcert"] = "Root Certificate",
-        ["sslcert"] = "SSL Certificate",
-        ["sslkey"] = "SSL Key",
-        ["sslpassword"] = "SSL Password",
-        ["sslnegotiation"] = "SSL Negotiation",
-        ["gssencmode"] = "GSS Encryption Mode",
-    };
-
     public static bool IsOne(string text) =>
         text.StartsWith("postgres://", StringComparison.Ordinal) || text.StartsWith("postgresql://", StringComparison.Ordinal);
 
+    /// <param name="defaults">Parameters that hold unless the URL has them.</param>
     /// <returns>The hosts with commas between them, and the other settings.</returns>
     /// <exception cref="FormatException">The message quotes no value.</exception>
-    public static (string Hosts, NpgsqlConnectionStringBuilder Settings) Parse(string url)
+    public static (string Hosts, NpgsqlConnectionStringBuilder Settings) Parse(string url, Dictionary<string, string> defaults)
     {
         (string beforeQuery, string? query) = Cut(url[(url.IndexOf("://", StringComparison.Ordinal) + 3)..], '?');
         (string authority, string? database) = Cut(beforeQuery, '/');
@@ -52,7 +32,7 @@ internal static class LibpqUrl
         ];
 
         // A later parameter replaces an earlier one.
-        Dictionary<string, string> values = new(StringComparer.Ordinal);
+        Dictionary<string, string> values = new(defaults, StringComparer.Ordinal);
         foreach ((string name, string? value) in parameters.Where(parameter => !string.IsNullOrEmpty(parameter.Value)))
         {
             values[name] = Uri.UnescapeDataString(value!);
@@ -60,7 +40,7 @@ internal static class LibpqUrl
 
         values.Remove("host", out string? hosts);
         values.Remove("port", out string? ports);
-        return (WithPorts(hosts ?? "", ports), SettingsOf(values));
+        return (WithPorts(hosts ?? "", ports), LibpqParameters.ToSettings(values));
     }
 
     private static (string Name, string? Value) ParseParameter(string text) =>
@@ -82,39 +62,6 @@ internal static class LibpqUrl
         }
 
         return string.Join(',', names.Select((name, index) => HostAddress.Parse(name, numbers[index % numbers.Length])));
-    }
-
-    private static NpgsqlConnectionStringBuilder SettingsOf(Dictionary<string, string> values)
-    {
-        NpgsqlConnectionStringBuilder settings = [];
-        foreach ((string name, string value) in values)
-        {
-            if (!s_keywords.TryGetValue(name, out string? keyword))
-            {
-                throw new FormatException($"it has a parameter other than host, port, {string.Join(", ", s_keywords.Keys)}");
-            }
-
-            try
-            {
-                settings[keyword] = name == "sslmode" ? value.Replace("-", "", StringComparison.Ordinal) : value;
-            }
-            catch (ArgumentException)
-            {
-                throw new FormatException($"the parameter {name} has a value that is not possible");
-            }
-        }
-
-        // As in libpq: the system's authorities need the full check, and a named authority is always checked.
-        if (settings.RootCertificate == "system")
-        {
-            (settings.RootCertificate, settings.SslMode) = (null, SslMode.VerifyFull);
-        }
-        else if (settings is { RootCertificate: not null, SslMode: SslMode.Require })
-        {
-            settings.SslMode = SslMode.VerifyCA;
-        }
-
-        return settings;
     }
 
     private static (string Before, string? After) Cut(string text, char separator) =>

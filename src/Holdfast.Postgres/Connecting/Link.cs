@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace Holdfast.Postgres.Connecting;
 
-/// <summary>One connection, which is opened when it is needed and dropped after any failure. One call at a time.</summary>
+/// <summary>One connection, which closes after any failure. One call at a time.</summary>
 /// <remarks>
 /// Npgsql's own way to give up sends a cancel request. That blocks a thread on a frozen host, and it makes a commit visible
 /// that no standby has. So work gets no token, and a link gives up by closing its socket.
@@ -13,25 +13,37 @@ internal sealed class Link : IAsyncDisposable
 {
     private const string ConnectorType = "Npgsql.Internal.NpgsqlConnector, Npgsql";
 
-    private Server? _server;
-    private NpgsqlConnection? _connection;
-    private Socket? _socket;
+    private readonly NpgsqlDataSource _source;
+    private readonly NpgsqlConnection _connection;
+    private readonly Socket _socket;
 
-    /// <exception cref="OperationCanceledException">The work has ended, but the server may still carry it out.</exception>
-    public async Task RunAsync(Server server, Func<NpgsqlConnection, Task> work, CancellationToken giveUp)
+    private Link(NpgsqlDataSource source, NpgsqlConnection connection) =>
+        (_source, _connection, _socket) = (source, connection, SocketOf(ConnectorOf(connection)));
+
+    public bool IsOpen { get; private set; } = true;
+
+    /// <param name="source">Belongs to the link from now on.</param>
+    public static async Task<Link> OpenAsync(NpgsqlDataSource source, CancellationToken cancellationToken)
     {
         try
         {
-            if (_server != server)
-            {
-                await DisposeAsync().ConfigureAwait(false);
-                _connection = await server.ConnectAsync(giveUp).ConfigureAwait(false);
-                (_server, _socket) = (server, SocketOf(ConnectorOf(_connection)));
-            }
+            return new Link(source, await source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false));
+        }
+        catch
+        {
+            await source.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
 
+    /// <exception cref="OperationCanceledException">The work has ended, but the server may still carry it out.</exception>
+    public async Task RunAsync(Func<NpgsqlConnection, Task> work, CancellationToken giveUp)
+    {
+        try
+        {
             using (giveUp.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), _socket))
             {
-                await work(_connection!).ConfigureAwait(false);
+                await work(_connection).ConfigureAwait(false);
             }
 
             giveUp.ThrowIfCancellationRequested();
@@ -44,23 +56,19 @@ internal sealed class Link : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes the connection. The next call opens another.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_connection is not { } connection)
-        {
-            return;
-        }
-
-        (_server, _connection, _socket) = (null, null, null);
+        IsOpen = false;
         try
         {
-            await connection.DisposeAsync().ConfigureAwait(false);
+            await _connection.DisposeAsync().ConfigureAwait(false);
         }
         catch (Exception broken) when (broken is NpgsqlException or ObjectDisposedException)
         {
             // Its socket is closed already.
         }
+
+        await _source.DisposeAsync().ConfigureAwait(false);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Connector")]

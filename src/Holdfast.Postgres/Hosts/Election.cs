@@ -4,8 +4,8 @@ namespace Holdfast.Postgres.Hosts;
 
 /// <summary>Decides from the answers of all hosts which one gets requests. It has no clock and no lock.</summary>
 /// <remarks>
-/// An old primary does not know that it was replaced, and a read from it would undo a logout. So the primary is the host with
-/// the highest timeline that was ever seen. Instances learn of a promotion at different moments. To cover that, each one
+/// An old primary does not know that it was replaced, and a read from it would undo a logout. So the primary is the only host that
+/// takes writes and that no promotion has replaced. Instances learn of a change at different moments. To cover that, each one
 /// serves only while its news of the other hosts is younger than <see cref="Lease"/>, and uses a new primary only after
 /// that time. By then, the others have asked it or are waiting. A host that keeps answering late is not waited for, or a slow
 /// standby would stop all requests.
@@ -13,6 +13,12 @@ namespace Holdfast.Postgres.Hosts;
 internal sealed class Election(IReadOnlyList<HostAddress> addresses)
 {
     public static readonly TimeSpan Lease = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>
+    /// A primary that turns read-only gets no reads for so long. In a blue/green switch, other instances may write to its
+    /// successor already, while DNS still leads this one here. Amazon RDS takes up to 5 s for that.
+    /// </summary>
+    public static readonly TimeSpan ReadOnlyPause = TimeSpan.FromSeconds(10);
 
     /// <summary>One late interval may be a pause of this process.</summary>
     private const int SlowFrom = 2;
@@ -26,26 +32,34 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
 
     /// <summary>For each host, up to when its state is known.</summary>
     private readonly TimeSpan?[] _knownAt = new TimeSpan?[addresses.Count];
-    private TimeSpan _timelineSince;
+    private TimeSpan? _firstPrimaryAt;
 
-    /// <summary>The highest one so far; 0 before any primary has answered.</summary>
-    public long Timeline { get; private set; }
+    public Succession Succession { get; } = new();
 
     public IReadOnlyList<HostReport> Hosts => _hosts;
 
     /// <param name="askedAt">The answer may be as old as its question.</param>
     public void Answered(int host, HostAnswer answer, TimeSpan askedAt, TimeSpan now)
     {
-        _hosts[host] = _hosts[host] with { Answer = answer, Problem = null };
+        if (answer.Timeline == HostAnswer.NoTimeline && _hosts.Length > 1)
+        {
+            const string Problem =
+                "it refuses pg_current_wal_lsn or pg_walfile_name, so an old primary would look like the new one. "
+                + "Allow these functions, or give postgres.url the one name that leads to the primary";
+            Failed(host, HostState.Down, Problem, now);
+            return;
+        }
+
+        _hosts[host] = _hosts[host] with { Answer = answer };
         _knownAt[host] = askedAt;
-        Saw(answer.Timeline ?? 0, now);
+        Saw(answer, now);
     }
 
     public void Failed(int host, HostState state, string? problem, TimeSpan now)
     {
-        _hosts[host] = _hosts[host] with { Answer = null, Problem = problem };
+        _hosts[host] = _hosts[host] with { Answer = null };
         _knownAt[host] = now;
-        Enter(host, state, now);
+        Enter(host, state, problem, now);
         Judge(now);
     }
 
@@ -53,12 +67,12 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
     public void NotePace(int host, bool isLate) =>
         _lateness[host] = Math.Clamp(_lateness[host] + (isLate ? 1 : -1), 0, LatenessMax);
 
-    /// <summary>Notes a timeline from any source, such as the answer to a read.</summary>
-    public void Saw(long timeline, TimeSpan now)
+    /// <summary>Notes a server that any connection has led to. If it was promoted, the server in use ends for good.</summary>
+    public void Saw(HostAnswer answer, TimeSpan now)
     {
-        if (timeline > Timeline)
+        if (Succession.Current is { } current && answer.Replaces(current))
         {
-            (Timeline, _timelineSince) = (timeline, now);
+            Succession.Accept(answer, now);
         }
 
         Judge(now);
@@ -68,7 +82,7 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
     public int? Choose(TimeSpan now)
     {
         int primary = Array.FindIndex(_hosts, host => host.State == HostState.Primary);
-        return primary < 0 || IsNew(now) || FindUnknown(primary, now) is not null ? null : primary;
+        return primary < 0 || IsNew(now) || HasJustTurnedReadOnly(now) || FindUnknown(primary, now) is not null ? null : primary;
     }
 
     /// <summary>Returns why no host gets requests now, or null.</summary>
@@ -85,12 +99,19 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
             return $"{unknown.Address} has not said yet whether it was promoted";
         }
 
+        if (HasJustTurnedReadOnly(now))
+        {
+            return $"{_hosts[primary].Address} has just become read-only, and its name may be moving to another server";
+        }
+
         return IsNew(now) ? $"{_hosts[primary].Address} has just been found as the primary" : null;
     }
 
-    private bool IsNew(TimeSpan now) => _hosts.Length > 1 && now - _timelineSince < Lease;
+    private bool IsNew(TimeSpan now) => now - (Succession.ChangedAt ?? (_hosts.Length > 1 ? _firstPrimaryAt : null)) < Lease;
 
-    /// <summary>The primary needs no recent answer, because each statement checks its timeline.</summary>
+    private bool HasJustTurnedReadOnly(TimeSpan now) => now - Succession.ReadOnlySince < ReadOnlyPause;
+
+    /// <summary>The primary needs no recent answer, because each statement checks which server it has reached.</summary>
     private HostReport? FindUnknown(int primary, TimeSpan now)
     {
         for (int host = 0; host < _hosts.Length; host++)
@@ -107,35 +128,62 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
     /// <summary>Gives each host that answers its state.</summary>
     private void Judge(TimeSpan now)
     {
-        int primaries = _hosts
-            .Where(host => host.Answer?.Timeline == Timeline)
-            .DistinctBy(host => host.Answer!.StartedAt)
-            .Count();
+        List<HostAnswer> contenders = FindContenders();
+        string? objection = contenders is [var only] ? Succession.FindObjection(only) : null;
+        if (contenders.Count == 1 && objection is null)
+        {
+            Succession.Accept(contenders[0], now);
+            _firstPrimaryAt ??= now;
+        }
+
         for (int host = 0; host < _hosts.Length; host++)
         {
-            if (_hosts[host].Answer is { } answer)
+            if (_hosts[host].Answer is not { } answer)
             {
-                Enter(host, StateOf(answer, primaries), now);
+                continue;
             }
+
+            (HostState state, string? problem) = answer switch
+            {
+                { Timeline: null } => (HostState.Standby, null),
+                _ when !contenders.Exists(one => one.StartedAt == answer.StartedAt) => (HostState.Replaced, Advise(answer)),
+
+                // Instances could choose differently between two, so neither is used.
+                _ when contenders.Count > 1 => (HostState.Rival, null),
+                _ => (objection is null ? HostState.Primary : HostState.Behind, objection),
+            };
+            Enter(host, state, problem, now);
         }
+
+        string Advise(HostAnswer old) =>
+            objection is not null ? "it is not used beside a host that takes writes. Keep it, because that host may lack sessions"
+            : contenders.Count > 0 ? "stop it, and make it a standby"
+            : $"this instance has seen timeline {Succession.Current?.Timeline}. Make the newer primary reachable. If this one "
+                + "is a restore that you want to serve, restart all instances of Holdfast. Sessions that were logged out "
+                + $"since it left timeline {old.Timeline} are then back";
     }
 
-    private HostState StateOf(HostAnswer answer, int primaries)
+    /// <summary>The primaries that no promotion has replaced. One that takes writes goes before those that do not.</summary>
+    private List<HostAnswer> FindContenders()
     {
-        if (answer.Timeline != Timeline)
-        {
-            return answer.Timeline is null ? HostState.Standby : HostState.Replaced;
-        }
-
-        // Instances could choose differently between two, so neither is used.
-        return primaries == 1 ? HostState.Primary : HostState.Rival;
+        List<HostAnswer> primaries =
+        [
+            .. _hosts.Select(host => host.Answer).OfType<HostAnswer>().Where(one => one.Timeline is not null),
+        ];
+        List<HostAnswer> contenders =
+        [
+            .. primaries
+                .Where(one => Succession.Current?.Replaces(one) != true && !primaries.Exists(other => other.Replaces(one)))
+                .DistinctBy(one => one.StartedAt),
+        ];
+        return contenders.Exists(one => !one.IsReadOnly) ? contenders.FindAll(one => !one.IsReadOnly) : contenders;
     }
 
-    private void Enter(int host, HostState state, TimeSpan now)
-    {
-        if (_hosts[host].State != state)
+    private void Enter(int host, HostState state, string? problem, TimeSpan now) =>
+        _hosts[host] = _hosts[host] with
         {
-            _hosts[host] = _hosts[host] with { State = state, Since = now };
-        }
-    }
+            State = state,
+            Problem = problem,
+            Since = _hosts[host].State == state ? _hosts[host].Since : now,
+        };
 }

@@ -1,6 +1,34 @@
+using Holdfast.Postgres.Tables;
+
 namespace Holdfast.Postgres.Hosts;
 
 /// <summary>What a host says about itself.</summary>
-/// <param name="Timeline">Null for a standby. Each promotion raises it.</param>
-/// <param name="StartedAt">The start of the server. Two addresses with the same one lead to one server.</param>
-internal sealed record HostAnswer(long? Timeline, DateTimeOffset StartedAt, Replication Replication);
+/// <param name="Timeline">Null for a standby, and <see cref="NoTimeline"/> for a primary that hides it. Each promotion raises it.</param>
+/// <param name="StartedAt">The start of the server, which is its identity. Two addresses with the same one lead to one server.</param>
+internal sealed record HostAnswer(long? Timeline, DateTimeOffset StartedAt, Replication Replication)
+{
+    public const long NoTimeline = 0;
+
+    /// <summary>The system identifier, which a primary shares with its standbys. Null if the server hides it.</summary>
+    public long? Cluster { get; init; }
+
+    /// <summary>True if Holdfast's user cannot write. So it is with the old server of a blue/green switch, or on a full disk.</summary>
+    public bool IsReadOnly { get; init; }
+
+    public bool IsStandby => Timeline is null;
+
+    /// <summary>True if the table of entries is there, and no restore is still filling it.</summary>
+    public bool HasTables { get; init; }
+
+    /// <summary>The receipt that the server was asked for, if it has it; else null.</summary>
+    public Receipt? Holds { get; init; }
+
+    /// <summary>Why it could not be asked for that.</summary>
+    public string? ReceiptProblem { get; init; }
+
+    public bool MayShareClusterWith(HostAnswer other) => Cluster is null || other.Cluster is null || Cluster == other.Cluster;
+
+    /// <summary>True if a promotion lies between the other server and this one.</summary>
+    public bool Replaces(HostAnswer other) =>
+        MayShareClusterWith(other) && other.Timeline > NoTimeline && Timeline > other.Timeline;
+}

@@ -5,21 +5,32 @@ namespace Holdfast.Postgres.Hosts;
 /// <summary>One host as this instance sees it.</summary>
 /// <param name="Since">When its state began, on the steady clock of the <see cref="Election"/>.</param>
 /// <param name="Answer">Null while it gives none.</param>
-/// <param name="Problem">Why it gives none.</param>
+/// <param name="Problem">Why it gives none, or what to do about a primary that is not used.</param>
 internal sealed record HostReport(HostAddress Address, HostState State, TimeSpan Since, HostAnswer? Answer, string? Problem)
 {
     public bool IsInOrder => State is HostState.Primary or HostState.Standby;
+
+    public bool IsReadOnlyPrimary => this is { State: HostState.Primary, Answer.IsReadOnly: true };
+
+    private string OnTimeline => Answer!.Timeline == HostAnswer.NoTimeline ? "" : $", on timeline {Answer.Timeline}";
+
+    /// <summary>True if the log should tell of the change.</summary>
+    public bool DiffersFrom(HostReport earlier) =>
+        State != earlier.State
+        || IsReadOnlyPrimary != earlier.IsReadOnlyPrimary
+        || (State == HostState.Primary && Answer!.StartedAt != earlier.Answer!.StartedAt);
 
     /// <summary>The state in words that can follow the address.</summary>
     public string Describe() =>
         State switch
         {
             HostState.Connecting => "has not answered yet",
-            HostState.Primary => $"is the primary, on timeline {Answer!.Timeline}",
+            HostState.Primary => $"is the primary{OnTimeline}{(IsReadOnlyPrimary ? ", but read-only" : "")}",
             HostState.Standby => "is a standby",
             HostState.Silent => "does not answer",
-            HostState.Replaced => $"is an old primary, on timeline {Answer!.Timeline}: stop it, and make it a standby",
-            HostState.Rival => $"is one of several primaries on timeline {Answer!.Timeline}: stop all but one",
+            HostState.Replaced => $"is an old primary{OnTimeline}: {Problem}",
+            HostState.Rival => $"is one of several primaries{OnTimeline}: stop all but one",
+            HostState.Behind => Problem!,
             _ => $"cannot be used: {Problem}",
         };
 }

@@ -22,6 +22,9 @@ internal enum HostState
     /// <summary>It claims to be the primary, but a standby has been promoted since.</summary>
     Replaced,
 
-    /// <summary>It claims to be the primary, and so does another server on the same timeline.</summary>
+    /// <summary>It claims to be the primary, and so does another server, and no promotion decides between them.</summary>
     Rival,
+
+    /// <summary>It is the only primary, but not the last one, and may lack logouts. A restored backup is such a server.</summary>
+    Behind,
 }

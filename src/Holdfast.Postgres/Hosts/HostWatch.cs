@@ -1,61 +1,92 @@
 using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Tables;
 using Microsoft.Extensions.Logging;
+using Npgsql;
 
 namespace Holdfast.Postgres.Hosts;
 
-/// <summary>Keeps asking all hosts what they are, and gives the answers to the <see cref="Election"/>. Thread-safe.</summary>
+/// <summary>Gives the answers of all hosts to the <see cref="Election"/>, and keeps the connections to its winner. Thread-safe.</summary>
 internal sealed class HostWatch : IAsyncDisposable
 {
-    /// <summary>Intervals are counted, not time, so that a pause of this process does not make a host look silent.</summary>
-    private const int IntervalsUntilSilent = 5;
-
-    /// <summary>After so many intervals, a question is asked again on a new connection.</summary>
-    private const int IntervalsUntilReconnect = 25;
-
-    private const int RoundsPerReplication = 5;
-
-    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_checkTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_lossShownFor = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();
     private readonly Server[] _servers;
+    private readonly HostPoller[] _pollers;
     private readonly Election _election;
-    private readonly DatabaseClock _clock;
+    private readonly int _connections;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly long _started;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _watching;
     private CancellationTokenSource _replaced = new();
+    private (int Host, LinkPool Links)? _pool;
+    private (TimeSpan At, string Warning)? _loss;
     private long _promotions;
 
-    public HostWatch(Destination destination, string? password, TimeProvider time, ILogger logger)
+    /// <param name="servers">One for each host.</param>
+    /// <param name="connections">How many the requests may have.</param>
+    public HostWatch(IEnumerable<Server> servers, int connections, TimeProvider time, ILogger logger)
     {
-        _servers = [.. destination.Hosts.Select(host => new Server(host, destination.SettingsFor(host, password)))];
-        _election = new Election(destination.Hosts);
-        _clock = new DatabaseClock(time.GetUtcNow().ToUnixTimeMilliseconds());
-        (_time, _logger, _started) = (time, logger, time.GetTimestamp());
-        _watching = Task.WhenAll(_servers.Select((_, host) => Task.Run(() => WatchAsync(host))));
+        _servers = [.. servers];
+        _election = new Election([.. _servers.Select(server => server.Address)]);
+        Clock = new DatabaseClock(time.GetUtcNow().ToUnixTimeMilliseconds());
+        (_connections, _time, _logger, _started) = (connections, time, logger, time.GetTimestamp());
+        _pollers = [.. _servers.Select((server, host) => new HostPoller(host, server, this, time))];
+        _watching = Task.WhenAll(_pollers.Select(poller => Task.Run(poller.RunAsync)));
     }
 
     /// <summary>The steady clock of the reports.</summary>
     public TimeSpan Now => _time.GetElapsedTime(_started);
 
+    public DatabaseClock Clock { get; }
+
     /// <summary>The time of the primary; that of this machine until one has answered.</summary>
-    public long NowMs => _clock.NowMs(Now);
+    public long NowMs => Clock.NowMs(Now);
 
     public CancellationToken Stopping => _stopping.Token;
 
     /// <summary>How often a primary was replaced while this instance watched.</summary>
     public long Promotions => Volatile.Read(ref _promotions);
 
-    /// <summary>What the primary says about its standbys; null without a primary.</summary>
-    public Replication? Replication => Read().FirstOrDefault(host => host.State == HostState.Primary)?.Answer!.Replication;
+    /// <summary>The last answer of the primary; null without one.</summary>
+    public HostAnswer? PrimaryAnswer => Read().FirstOrDefault(host => host.State == HostState.Primary)?.Answer;
 
-    public IReadOnlyList<HostReport> Read()
+    /// <summary>What the primary says about its standbys; null without a primary.</summary>
+    public Replication? Replication => PrimaryAnswer?.Replication;
+
+    /// <inheritdoc cref="Succession.LastLogout"/>
+    public Receipt? LastLogout => Locked(() => _election.Succession.LastLogout);
+
+    /// <summary>Why the primary gets no further connections; null if it does.</summary>
+    public string? Refusal => Locked(() => _pool?.Links.Refusal);
+
+    public IReadOnlyList<HostReport> Read() => Locked<IReadOnlyList<HostReport>>(() => [.. _election.Hosts]);
+
+    /// <inheritdoc cref="Election.FindObstacle"/>
+    public string? FindObstacle() => Locked(() => _election.FindObstacle(Now));
+
+    /// <summary>For an hour after the primary was found to lack a write: what that means, in sentences. Else null.</summary>
+    public string? Loss => Locked(() => Now - _loss?.At < s_lossShownFor ? _loss?.Warning : null);
+
+    /// <summary>The connections of the requests, if they lead to this host.</summary>
+    public LinkPool? PoolOf(int host) => Locked(() => _pool?.Host == host ? _pool.Value.Links : null);
+
+    /// <summary>Tells the operator if the primary lacks a write that it was asked for. Call it within <see cref="Update"/>.</summary>
+    public void NoteLoss(Receipt? sought, HostAnswer primary)
     {
-        lock (_lock)
+        // Holdfast 0.3 removes every old receipt.
+        bool mayBeSwept = NowMs - sought?.WrittenAt.ToUnixTimeMilliseconds() > 2 * TimeSpan.MillisecondsPerHour;
+        if (sought is not null && primary.Holds is null && !mayBeSwept)
         {
-            return [.. _election.Hosts];
+            _loss = (
+                Now,
+                $"PostgreSQL has lost writes up to {sought.WrittenAt.UtcDateTime:u}, by a failover, a crash or a restore. Sessions that were "
+                    + "logged out before then may be back. To end all sessions, run 'holdfast sessions end-all'."
+            );
+            _logger.WritesLost(_loss.Value.Warning);
         }
     }
 
@@ -64,150 +95,105 @@ internal sealed class HostWatch : IAsyncDisposable
     {
         lock (_lock)
         {
-            return _election.Choose(Now) is { } host ? new Primary(_servers[host], _election.Timeline, _replaced.Token) : null;
+            if (_stopping.IsCancellationRequested || _election.Choose(Now) is not { } host)
+            {
+                return null;
+            }
+
+            HostAnswer answer = _election.Succession.Current!;
+            if (_pool?.Host != host)
+            {
+                ClosePool();
+                _pool = (host, new LinkPool(closing => ConnectAsync(host, answer.StartedAt, closing), _connections, _time));
+            }
+
+            return new Primary(_servers[host].Address, answer, _pool.Value.Links, _replaced.Token);
         }
     }
 
-    /// <inheritdoc cref="Election.FindObstacle"/>
-    public string? FindObstacle()
+    /// <summary>Notes a write that may be a logout. A server that lacks it will not be used.</summary>
+    public void Acknowledged(Receipt receipt)
     {
         lock (_lock)
         {
-            return _election.FindObstacle(Now);
+            _election.Succession.Acknowledged(receipt, Now);
         }
-    }
-
-    /// <summary>Checks the timeline that a statement has returned. One name can lead to different servers.</summary>
-    /// <exception cref="IOException">It is not that of the primary.</exception>
-    public void Confirm(Primary primary, long timeline)
-    {
-        if (timeline != primary.Timeline)
-        {
-            Update(election => election.Saw(timeline, Now));
-            throw new IOException("the server is on another timeline");
-        }
-    }
-
-    /// <summary>Ends all waits for a host.</summary>
-    public async Task StopAsync()
-    {
-        await _stopping.CancelAsync().ConfigureAwait(false);
-        await _watching.ConfigureAwait(false);
-        await _replaced.CancelAsync().ConfigureAwait(false);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync().ConfigureAwait(false);
-        Array.ForEach(_servers, server => server.Dispose());
-    }
-
-    private async Task WatchAsync(int host)
-    {
-        await using Link link = new();
-        for (long round = 0; !_stopping.IsCancellationRequested; round++)
-        {
-            using CancellationTokenSource giveUp = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
-            Task asking = AskAsync(host, link, withReplication: round % RoundsPerReplication == 0, giveUp.Token);
-            int intervals = 1;
-            for (; await PauseAsync().ConfigureAwait(false) && !asking.IsCompleted; intervals++)
-            {
-                Update(election => NoteWaiting(election, host, intervals));
-                if (intervals == IntervalsUntilReconnect)
-                {
-                    await giveUp.CancelAsync().ConfigureAwait(false);
-                }
-            }
-
-            await asking.ConfigureAwait(false);
-            if (intervals == 1)
-            {
-                Update(election => election.NotePace(host, isLate: false));
-            }
-        }
-    }
-
-    /// <summary>Returns false at the stop.</summary>
-    private async Task<bool> PauseAsync()
-    {
-        await Task.Delay(s_interval, _time, Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return !_stopping.IsCancellationRequested;
-    }
-
-    private void NoteWaiting(Election election, int host, int intervals)
-    {
-        election.NotePace(host, isLate: true);
-        if (intervals >= IntervalsUntilSilent)
-        {
-            election.Failed(host, HostState.Silent, null, Now);
-        }
-    }
-
-    private async Task AskAsync(int host, Link link, bool withReplication, CancellationToken giveUp)
-    {
-        try
-        {
-            await link.RunAsync(_servers[host], AskOnAsync, giveUp).ConfigureAwait(false);
-            if (Read()[host].State == HostState.Replaced && withReplication)
-            {
-                await link.DisposeAsync().ConfigureAwait(false); // its name may lead to the new primary by now
-            }
-        }
-        catch (OperationCanceledException) when (giveUp.IsCancellationRequested)
-        {
-            // It counts as silent already.
-        }
-        catch (Exception failure)
-        {
-            Update(election => election.Failed(host, StateAfter(failure), Failures.Explain(failure), Now));
-        }
-
-        async Task AskOnAsync(Npgsql.NpgsqlConnection connection)
-        {
-            TimeSpan askedAt = Now;
-            (HostAnswer answer, double clockMs) = await Probe
-                .AskAsync(connection, withReplication ? null : Read()[host].Answer)
-                .ConfigureAwait(false);
-            Update(election =>
-            {
-                election.Answered(host, answer, askedAt, Now);
-                if (election.Hosts[host].State == HostState.Primary)
-                {
-                    _clock.Note(clockMs, askedAt, Now);
-                }
-            });
-        }
-    }
-
-    private static HostState StateAfter(Exception failure)
-    {
-        if (failure is TimeoutException or { InnerException: TimeoutException })
-        {
-            return HostState.Silent;
-        }
-
-        return Failures.IsStarting(failure) ? HostState.Starting : HostState.Down;
     }
 
     /// <summary>Changes the election, logs the hosts that have changed, and ends the requests to a replaced primary.</summary>
-    private void Update(Action<Election> change)
+    public void Update(Action<Election> change)
     {
         lock (_lock)
         {
-            (HostReport[] before, long timeline) = ([.. _election.Hosts], _election.Timeline);
+            (HostReport[] before, HostAnswer? old) = ([.. _election.Hosts], _election.Succession.Current);
             change(_election);
-            if (_election.Timeline != timeline)
+            if (old is not null && !_election.Succession.IsCurrent(old))
             {
                 _ = _replaced.CancelAsync(); // marks the token now, and runs its callbacks outside this lock
                 _replaced = new CancellationTokenSource();
-                _promotions += timeline == 0 ? 0 : 1;
+                ClosePool();
+                HostAnswer successor = _election.Succession.Current!;
+                _promotions += successor.Replaces(old) || !successor.MayShareClusterWith(old) ? 1 : 0;
             }
 
-            foreach (HostReport host in _election.Hosts.Where((host, index) => host.State != before[index].State))
+            foreach (HostReport host in _election.Hosts.Where((host, index) => host.DiffersFrom(before[index])))
             {
-                LogLevel level = host.IsInOrder ? LogLevel.Information : LogLevel.Warning;
+                LogLevel level = host is { IsInOrder: true, IsReadOnlyPrimary: false } ? LogLevel.Information : LogLevel.Warning;
                 string state = host.Describe();
                 _logger.HostChanged(level, host.Address, state);
+            }
+        }
+    }
+
+    /// <summary>Ends all waits for a host, and closes the connections.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _watching.ConfigureAwait(false);
+        await Locked(() => _replaced).CancelAsync().ConfigureAwait(false);
+        lock (_lock)
+        {
+            ClosePool();
+        }
+    }
+
+    private T Locked<T>(Func<T> read)
+    {
+        lock (_lock)
+        {
+            return read();
+        }
+    }
+
+    private void ClosePool()
+    {
+        _pool?.Links.Dispose();
+        _pool = null;
+    }
+
+    /// <summary>Opens a connection for requests. The name may have moved, so it is kept only if it leads to the same server.</summary>
+    private async Task<Link> ConnectAsync(int host, DateTimeOffset startedAt, CancellationToken closing)
+    {
+        Link link = await _servers[host].ConnectAsync(closing).ConfigureAwait(false);
+        using CancellationTokenSource timeout = new(s_checkTimeout, _time);
+        await link.RunAsync(CheckAsync, timeout.Token).ConfigureAwait(false);
+        return link;
+
+        async Task CheckAsync(NpgsqlConnection connection)
+        {
+            (HostAnswer role, _) = await Probe.AskRoleAsync(connection).ConfigureAwait(false);
+            if (role.StartedAt != startedAt)
+            {
+                (HostAnswer other, _) = await new Probe().AskDetailsAsync(connection, role, null).ConfigureAwait(false);
+                Update(election => election.Saw(other, Now));
+                _servers[host].TryAnotherAddress();
+                throw new IOException(other.IsStandby ? "the name leads to a standby" : Primary.OtherServer);
+            }
+
+            // ALTER DATABASE changes only new connections.
+            if (role.IsReadOnly)
+            {
+                _pollers[host].Reconnect();
             }
         }
     }

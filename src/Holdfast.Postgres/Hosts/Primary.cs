@@ -1,7 +1,38 @@
+using System.Globalization;
 using Holdfast.Postgres.Connecting;
+using Npgsql;
 
 namespace Holdfast.Postgres.Hosts;
 
-/// <summary>The host that gets requests.</summary>
-/// <param name="Replaced">Is cancelled when a higher timeline is seen. No answer of this host counts after that.</param>
-internal readonly record struct Primary(Server Server, long Timeline, CancellationToken Replaced);
+/// <summary>The server that gets requests. Behind a pooler, one connection can lead to several, so each statement checks it.</summary>
+/// <param name="Replaced">Is cancelled when another server takes over. No answer of this one counts after that.</param>
+internal readonly record struct Primary(HostAddress Address, HostAnswer Answer, LinkPool Pool, CancellationToken Replaced)
+{
+    public const string OtherServer = "the connection leads to another server than the one that gets the requests";
+
+    /// <summary>How long the server may work on a guarded statement.</summary>
+    public TimeSpan StatementTimeout { get; init; }
+
+    /// <summary>
+    /// Must precede a statement that can wait for a lock. A backend that waits does not notice that its client has left, so the
+    /// server must end the wait.
+    /// </summary>
+    public NpgsqlBatchCommand Guard() =>
+        Commands.Statement(
+            "SELECT pg_postmaster_start_time(), set_config('statement_timeout', $1, true)",
+            Commands.Value(((long)StatementTimeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture))
+        );
+
+    /// <summary>Reads the result of <see cref="Guard"/>, and moves on to the next one.</summary>
+    /// <exception cref="IOException">Another server has answered.</exception>
+    public async Task ConfirmAsync(NpgsqlDataReader results)
+    {
+        await results.ReadAsync().ConfigureAwait(false);
+        if (results.GetDateTime(0) != Answer.StartedAt)
+        {
+            throw new IOException(OtherServer);
+        }
+
+        await results.NextResultAsync().ConfigureAwait(false);
+    }
+}

@@ -1,62 +1,165 @@
 using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Tables;
 using Npgsql;
+using static Holdfast.Postgres.Connecting.Commands;
 
 namespace Holdfast.Postgres.Hosts;
 
-/// <summary>The questions to a host. Every user may ask them.</summary>
-internal static class Probe
+/// <summary>The questions to a host. Only the first must be answered, because providers refuse some of the others. One call at a time.</summary>
+internal sealed class Probe
 {
+    private const string RoleSql = """
+        SELECT pg_postmaster_start_time(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on',
+          extract(epoch FROM clock_timestamp())::float8 * 1000,
+          current_setting('synchronous_standby_names'), current_setting('synchronous_commit')
+        """;
+
     /// <summary>The timeline in the control file changes only with the first checkpoint after a promotion.</summary>
-    public const string TimelineSql = "('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint";
+    private const string TimelineSql = "SELECT ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint";
 
-    private const string RoleSql = $"""
-        SELECT CASE WHEN NOT pg_is_in_recovery() THEN {TimelineSql} END, pg_postmaster_start_time(),
-          extract(epoch FROM clock_timestamp())::float8 * 1000
-        """;
+    private const string ClusterSql = "SELECT system_identifier FROM pg_control_system()";
 
-    private const string ReplicationSql = """
-        SELECT current_setting('synchronous_standby_names'), current_setting('synchronous_commit'),
-          (SELECT count(*)::integer FROM pg_stat_replication),
+    private const string StandbysSql = """
+        SELECT (SELECT count(*)::integer FROM pg_stat_replication),
           CASE WHEN pg_has_role('pg_read_all_stats', 'USAGE') THEN
-            ARRAY(SELECT application_name FROM pg_stat_replication WHERE state = 'streaming' AND sync_state <> 'async') END,
-          EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '1 second'),
-          (SELECT conninfo FROM pg_stat_wal_receiver WHERE status = 'streaming')
+            ARRAY(SELECT application_name FROM pg_stat_replication WHERE state = 'streaming' AND sync_state <> 'async') END
         """;
 
-    /// <param name="earlier">Lends its replication, unless the role has changed. Null to ask for that too.</param>
+    private const string CommitsWaitSql =
+        "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '1 second')";
+
+    private const string UpstreamSql = "SELECT (SELECT conninfo FROM pg_stat_wal_receiver WHERE status = 'streaming')";
+
+    /// <summary>pg_restore creates the primary key when all rows are in.</summary>
+    private const string ReceiptsSql = $"""
+        SELECT to_regclass('holdfast_entries_pkey') IS NOT NULL,
+          EXISTS (SELECT FROM holdfast_receipts WHERE writer = $1 AND batch >= $2), newest.*
+        FROM (SELECT) one LEFT JOIN (SELECT writer, batch, written_at FROM holdfast_receipts WHERE {Receipt.OfLogoutsSql} LIMIT 1) newest ON true
+        """;
+
+    /// <summary>A locked table must not make the host look silent.</summary>
+    private const string GuardSql = "SELECT pg_postmaster_start_time(), set_config('lock_timeout', '50ms', true)";
+
+    /// <summary>Each refusal is a line in the server's log, so a refused question is left out so many times.</summary>
+    private const int SkipsAfterRefusal = 60;
+
+    private readonly Dictionary<string, int> _skips = [];
+    private DateTimeOffset _startedAt;
+
+    /// <summary>Asks only who the server is. A primary has <see cref="HostAnswer.NoTimeline"/> in the answer.</summary>
     /// <returns>Also the time on the host's clock.</returns>
-    public static async Task<(HostAnswer Answer, double ClockMs)> AskAsync(NpgsqlConnection connection, HostAnswer? earlier)
+    public static async Task<(HostAnswer Answer, double ClockMs)> AskRoleAsync(NpgsqlConnection connection)
     {
-        long? timeline;
-        DateTimeOffset startedAt;
-        double clockMs;
-        await using (NpgsqlCommand command = connection.Command(RoleSql))
-        await using (NpgsqlDataReader row = await command.ExecuteReaderAsync().ConfigureAwait(false))
-        {
-            await row.ReadAsync().ConfigureAwait(false);
-            (timeline, startedAt, clockMs) = (row.GetFieldValue<long?>(0), row.GetDateTime(1), row.GetDouble(2));
-        }
-
-        Replication replication =
-            earlier is not null && earlier.Timeline == timeline
-                ? earlier.Replication
-                : await AskForReplicationAsync(connection).ConfigureAwait(false);
-        return (new HostAnswer(timeline, startedAt, replication), clockMs);
-    }
-
-    private static async Task<Replication> AskForReplicationAsync(NpgsqlConnection connection)
-    {
-        await using NpgsqlCommand command = connection.Command(ReplicationSql);
+        await using NpgsqlCommand command = connection.Command(RoleSql);
         await using NpgsqlDataReader row = await command.ExecuteReaderAsync().ConfigureAwait(false);
         await row.ReadAsync().ConfigureAwait(false);
-        return new Replication
+        Replication settings = new() { StandbyNames = row.GetString(4), CommitLevel = row.GetString(5) };
+        HostAnswer answer = new(row.GetBoolean(1) ? null : HostAnswer.NoTimeline, row.GetDateTime(0), settings)
         {
-            StandbyNames = row.GetString(0),
-            CommitLevel = row.GetString(1),
-            Connected = row.GetInt32(2),
-            Candidates = row.IsDBNull(3) ? null : row.GetFieldValue<string[]>(3),
-            CommitsWait = row.GetBoolean(4),
-            Upstream = row.IsDBNull(5) ? null : row.GetString(5),
+            IsReadOnly = row.GetBoolean(2),
         };
+        return (answer, row.GetDouble(3));
+    }
+
+    /// <summary>Completes the answer about the role.</summary>
+    /// <param name="lastLogout">The answer says whether the server has it.</param>
+    /// <returns>Also the newest receipt that may be a logout, if <see cref="HostAnswer.ReceiptProblem"/> is null.</returns>
+    public async Task<(HostAnswer Answer, Receipt? Newest)> AskDetailsAsync(
+        NpgsqlConnection connection,
+        HostAnswer role,
+        Receipt? lastLogout
+    )
+    {
+        if (role.StartedAt != _startedAt)
+        {
+            _startedAt = role.StartedAt;
+            _skips.Clear();
+        }
+
+        Replication copies = role.Replication;
+        if (role.Timeline is null)
+        {
+            string? upstream = await AskAsync(connection, UpstreamSql, row => row.IsDBNull(0) ? null : row.GetString(0))
+                .ConfigureAwait(false);
+            return (role with { Replication = copies with { Upstream = upstream } }, null);
+        }
+
+        (int? connected, string[]? candidates) = await AskAsync(connection, StandbysSql, ReadStandbys).ConfigureAwait(false);
+        HostAnswer answer = role with
+        {
+            Timeline = await AskAsync(connection, TimelineSql, row => row.GetInt64(0)).ConfigureAwait(false),
+            Cluster = await AskAsync(connection, ClusterSql, row => row.GetFieldValue<long?>(0)).ConfigureAwait(false),
+            Replication = copies with
+            {
+                Connected = connected,
+                Candidates = candidates,
+                CommitsWait = await AskAsync(connection, CommitsWaitSql, row => row.GetBoolean(0)).ConfigureAwait(false),
+            },
+        };
+        try
+        {
+            NpgsqlBatchCommand question = Statement(ReceiptsSql, Value(lastLogout?.Writer ?? 0), Value(lastLogout?.Batch ?? 0));
+            (bool hasTables, bool holds, Receipt? newest) = await RunAsync(connection, question, ReadReceipts)
+                .ConfigureAwait(false);
+            return (answer with { HasTables = hasTables, Holds = holds ? lastLogout : null }, newest);
+        }
+        catch (PostgresException refusal) when (!EndsConnection(refusal))
+        {
+            return (answer with { ReceiptProblem = Failures.Explain(refusal) }, null);
+        }
+
+        static (int?, string[]?) ReadStandbys(NpgsqlDataReader row) =>
+            (row.GetInt32(0), row.IsDBNull(1) ? null : row.GetFieldValue<string[]>(1));
+
+        static (bool, bool, Receipt?) ReadReceipts(NpgsqlDataReader row) =>
+            (
+                row.GetBoolean(0),
+                row.GetBoolean(1),
+                row.IsDBNull(2) ? null : new Receipt(row.GetInt64(2), row.GetInt64(3), row.GetDateTime(4))
+            );
+    }
+
+    private static bool EndsConnection(PostgresException error) => error.InvariantSeverity != "ERROR";
+
+    /// <summary>A cancelled statement, a lock or a lack of memory says nothing about the next attempt.</summary>
+    private static bool IsPassing(PostgresException error) =>
+        error.SqlState[..2] is "40" or "53" or "57" || error.SqlState == PostgresErrorCodes.LockNotAvailable;
+
+    /// <summary>The election needs these answers, unless the server never gives them.</summary>
+    private static bool DecidesRole(string sql) => sql is TimelineSql or ClusterSql;
+
+    /// <summary>Returns the default of the type if the server refuses the question.</summary>
+    private async Task<T?> AskAsync<T>(NpgsqlConnection connection, string sql, Func<NpgsqlDataReader, T> read)
+    {
+        if (_skips.GetValueOrDefault(sql) > 0)
+        {
+            _skips[sql]--;
+            return default;
+        }
+
+        try
+        {
+            return await RunAsync(connection, Statement(sql), read).ConfigureAwait(false);
+        }
+        catch (PostgresException error) when (!EndsConnection(error) && !(IsPassing(error) && DecidesRole(sql)))
+        {
+            _skips[sql] = IsPassing(error) ? 0 : SkipsAfterRefusal;
+            return default;
+        }
+    }
+
+    private async Task<T> RunAsync<T>(NpgsqlConnection connection, NpgsqlBatchCommand question, Func<NpgsqlDataReader, T> read)
+    {
+        await using NpgsqlBatch batch = connection.Batch(Statement(GuardSql), question);
+        await using NpgsqlDataReader rows = await batch.ExecuteReaderAsync().ConfigureAwait(false);
+        await rows.ReadAsync().ConfigureAwait(false);
+        if (rows.GetDateTime(0) != _startedAt)
+        {
+            throw new IOException("one connection leads to several servers");
+        }
+
+        await rows.NextResultAsync().ConfigureAwait(false);
+        await rows.ReadAsync().ConfigureAwait(false);
+        return read(rows);
     }
 }

@@ -12,8 +12,8 @@ internal sealed partial record Replication
     /// <summary>The setting <c>synchronous_commit</c>, as it holds for Holdfast's user.</summary>
     public string CommitLevel { get; init; } = "on";
 
-    /// <summary>The number of standbys that are connected, synchronous or not.</summary>
-    public int Connected { get; init; }
+    /// <summary>The number of standbys that are connected, synchronous or not. Null if the server does not tell.</summary>
+    public int? Connected { get; init; }
 
     /// <summary>The names of the standbys that can confirm commits. Null if the user lacks <c>pg_read_all_stats</c>.</summary>
     public IReadOnlyList<string>? Candidates { get; init; }

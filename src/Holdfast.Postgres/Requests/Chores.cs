@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace Holdfast.Postgres.Requests;
 
-/// <summary>Long work takes turns on a connection of its own, so that it cannot crowd out sessions. Thread-safe.</summary>
+/// <summary>Long work takes turns on one connection, so that it cannot crowd out sessions. Thread-safe.</summary>
 internal sealed class Chores(PrimaryLink link, HostWatch hosts, TimeSpan patience) : IAsyncDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
@@ -16,7 +16,8 @@ internal sealed class Chores(PrimaryLink link, HostWatch hosts, TimeSpan patienc
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            return await link.RunAsync(work, deadline, patience).ConfigureAwait(false);
+            return await link.RunAsync(work, deadline, patience, () => !cancellationToken.IsCancellationRequested)
+                .ConfigureAwait(false);
         }
         finally
         {
@@ -28,7 +29,6 @@ internal sealed class Chores(PrimaryLink link, HostWatch hosts, TimeSpan patienc
     public async ValueTask DisposeAsync()
     {
         await _turn.WaitAsync().ConfigureAwait(false);
-        await link.DisposeAsync().ConfigureAwait(false);
         _turn.Release();
     }
 }

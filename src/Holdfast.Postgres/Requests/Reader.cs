@@ -8,7 +8,7 @@ namespace Holdfast.Postgres.Requests;
 
 /// <summary>Sends batches of reads on one connection.</summary>
 /// <param name="nowMs">The time by which entries end.</param>
-internal sealed class Reader(PrimaryLink link, HostWatch hosts, StoreMetrics metrics, Func<long> nowMs) : ISender<Read>
+internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> nowMs) : ISender<Read>
 {
     public async Task SendAsync(List<Read> batch)
     {
@@ -17,7 +17,8 @@ internal sealed class Reader(PrimaryLink link, HostWatch hosts, StoreMetrics met
         WriteResult sent = await link.RunAsync(
                 (connection, primary) => ReadAsync(connection, primary, batch),
                 last.Deadline,
-                last.Patience
+                last.Patience,
+                () => batch.Exists(read => !read.Task.IsCompleted)
             )
             .ConfigureAwait(false);
 
@@ -34,10 +35,13 @@ internal sealed class Reader(PrimaryLink link, HostWatch hosts, StoreMetrics met
     {
         long now = nowMs();
         byte[][] keys = [.. batch.Select(read => read.RowKey)];
-        await using NpgsqlCommand command = connection.Command("SELECT * FROM holdfast_read($1, $2)", Value(keys), Value(now));
-        await using NpgsqlDataReader rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
-        await rows.ReadAsync().ConfigureAwait(false);
-        hosts.Confirm(primary, rows.GetInt64(2));
+        await using NpgsqlBatch statements = connection.Batch(
+            primary.Guard(),
+            Statement("SELECT * FROM holdfast_read($1, $2)", Value(keys), Value(now))
+        );
+        await using NpgsqlDataReader rows = await statements.ExecuteReaderAsync().ConfigureAwait(false);
+        await primary.ConfirmAsync(rows).ConfigureAwait(false);
+        await rows.ReadAsync().ConfigureAwait(false); // the timeline, for Holdfast 0.3
         while (await rows.ReadAsync().ConfigureAwait(false))
         {
             primary.Replaced.ThrowIfCancellationRequested();

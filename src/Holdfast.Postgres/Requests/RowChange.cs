@@ -21,6 +21,17 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
     /// <summary>The start of the nonce, which is new for each put.</summary>
     public long Version => Entry.Length == 0 ? 0 : EntrySeal.WriteIdOf(Entry);
 
+    /// <summary>True if a user could be logged in again, were this change lost. A new value can be that of an emptied session.</summary>
+    public bool MayLogOut =>
+        Key[0] < Databases.Count
+        && Kind switch
+        {
+            ChangeKind.Check => false,
+            ChangeKind.Put => Condition != Condition.Absent,
+            ChangeKind.Renew => EndsAtMs != 0 && (BasisEndsAtMs == 0 || EndsAtMs < BasisEndsAtMs),
+            _ => true,
+        };
+
     /// <summary>The put of an entry from another store. An end in its header stays there unused, because the tag covers it.</summary>
     public static RowChange Of(int database, SealedEntry entry) =>
         new(ChangeKind.Put, RowKeys.Of(database, entry.Name), Condition.Absent)

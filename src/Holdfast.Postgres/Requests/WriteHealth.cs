@@ -10,6 +10,10 @@ internal sealed class WriteHealth(HostWatch hosts)
         "the primary waits for a synchronous standby that does not confirm commits. "
         + "Start the standby, or clear synchronous_standby_names on the primary";
 
+    private const string ReadOnly =
+        "the primary is read-only for Holdfast's user. Providers do that when its disk is nearly full, and in a blue/green "
+        + "switch. Turn default_transaction_read_only off, or point the name at the new server";
+
     private volatile string? _lastFailure;
 
     /// <param name="hasValues">Deletes succeed on a full disk too, so their success shows nothing.</param>
@@ -21,5 +25,11 @@ internal sealed class WriteHealth(HostWatch hosts)
         }
     }
 
-    public string? FindProblem() => hosts.Replication is { LacksStandby: true } ? NoStandby : _lastFailure;
+    public string? FindProblem() =>
+        hosts.PrimaryAnswer switch
+        {
+            { IsReadOnly: true } => ReadOnly,
+            { Replication.LacksStandby: true } => NoStandby,
+            _ => _lastFailure,
+        };
 }

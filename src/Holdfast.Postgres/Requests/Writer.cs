@@ -24,8 +24,11 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
     /// <summary>Old versions of a receipt stay while a long transaction runs, and each one makes the next update slower.</summary>
     private const int BatchesPerId = 1000;
 
-    private const string Sql =
-        "SELECT holdfast_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17)";
+    /// <summary>Another server than the primary does nothing, and returns no row.</summary>
+    private const string Sql = """
+        SELECT holdfast_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17), clock_timestamp()
+        WHERE pg_postmaster_start_time() = $18
+        """;
 
     private long _id = DrawId();
     private long _batch;
@@ -77,19 +80,25 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
     /// <param name="waiting">The requests whose time it may take.</param>
     private async Task<WriteResult> RunAsync(SentBatch batch, List<Commit> commits, List<Commit> waiting)
     {
-        short[] outcomes = [];
+        (short[] Outcomes, Receipt? Receipt) answer = ([], null);
         WriteResult sent = await link.RunAsync(
                 async (connection, primary) =>
-                    outcomes = await CommitAsync(connection, primary, batch, commits).ConfigureAwait(false),
+                    answer = await CommitAsync(connection, primary, batch, commits).ConfigureAwait(false),
                 waiting.Max(commit => commit.Waiting.Deadline),
-                waiting.Max(commit => commit.Waiting.Patience)
+                waiting.Max(commit => commit.Waiting.Patience),
+                () => waiting.Exists(commit => !commit.Task.IsCompleted)
             )
             .ConfigureAwait(false);
 
         // Not earlier: the answer of a primary that was replaced meanwhile does not count.
         if (sent.Status == StoreStatus.Ok)
         {
-            batch.Resolve(outcomes);
+            if (answer.Receipt!.MayBeLogout)
+            {
+                hosts.Acknowledged(answer.Receipt);
+            }
+
+            batch.Resolve(answer.Outcomes);
         }
 
         return sent;
@@ -107,7 +116,8 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         }
 
         metrics.CountBatch("write", batch.Count);
-        SentBatch numbered = new(_id, ++_batch, batch.Count);
+        bool mayLogOut = batch.Exists(commit => Array.Exists(commit.Changes, change => change.MayLogOut));
+        SentBatch numbered = new(Receipt.WriterOf(_id, mayLogOut), ++_batch, batch.Count);
         WriteResult sent = await RunAsync(numbered, batch, batch).ConfigureAwait(false);
         if (!link.HasRepeated || batch.TrueForAll(commit => commit.Sent is null))
         {
@@ -152,28 +162,42 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
     private static NpgsqlParameter Column<TRow, T>(IEnumerable<TRow> rows, Func<TRow, T> cell) =>
         Value(rows.Select(cell).ToArray());
 
-    private async Task<short[]> CommitAsync(NpgsqlConnection connection, Primary primary, SentBatch batch, List<Commit> commits)
+    private async Task<(short[] Outcomes, Receipt Receipt)> CommitAsync(
+        NpgsqlConnection connection,
+        Primary primary,
+        SentBatch batch,
+        List<Commit> commits
+    )
     {
         bool isUnconfirmed = false;
         void NoteCancelledWait(object sender, NpgsqlNoticeEventArgs notice) =>
             isUnconfirmed |= notice.Notice.Routine == "SyncRepWaitForLSN"; // the text depends on the server's language
 
-        short[] outcomes;
+        (short[], Receipt) answer;
         connection.Notice += NoteCancelledWait;
         try
         {
             await using NpgsqlBatch transaction = connection.Transaction(Statement(Sql, ArgumentsOf(batch, commits, primary)));
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
-            await row.ReadAsync().ConfigureAwait(false);
-            outcomes = row.GetFieldValue<short[]>(0);
+            answer = await row.ReadAsync().ConfigureAwait(false)
+                ? (row.GetFieldValue<short[]>(0), new Receipt(batch.Writer, batch.Number, row.GetDateTime(1)))
+                : throw new IOException(Primary.OtherServer);
             await row.NextResultAsync().ConfigureAwait(false); // the answer to COMMIT
+        }
+        catch (PostgresException error)
+            when (error.SqlState == PostgresErrorCodes.QueryCanceled && commits is [{ Flushes: true }])
+        {
+            throw new HopelessException(
+                $"the flush has deleted nothing: {error.MessageText}. If it needs longer, raise statement_timeout for Holdfast's user",
+                error
+            );
         }
         finally
         {
             connection.Notice -= NoteCancelledWait;
         }
 
-        return isUnconfirmed ? throw new IOException("the wait for the synchronous standby was cancelled") : outcomes;
+        return isUnconfirmed ? throw new IOException("the wait for the synchronous standby was cancelled") : answer;
     }
 
     /// <summary>In the order of the parameters of <c>holdfast_commit</c>.</summary>
@@ -198,7 +222,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         [
             Value(batch.Writer),
             Value(batch.Number),
-            Value(primary.Timeline),
+            Value(primary.Answer.Timeline!.Value),
             Value(nowMs()),
             Value(changes.Select(change => (int)change.Key[0]).Distinct().Order().ToArray()),
             Value(locksDatabases),
@@ -213,6 +237,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
             Column(changes, change => change.EndsAtMs),
             Column(changes, change => change.Version),
             Column(changes, change => change.Entry),
+            Value(primary.Answer.StartedAt.UtcDateTime),
         ];
     }
 }

@@ -1,8 +1,6 @@
-CREATE TABLE holdfast_format (version integer PRIMARY KEY);
+CREATE TABLE IF NOT EXISTS holdfast_format (version integer PRIMARY KEY);
 
-INSERT INTO holdfast_format VALUES (1);
-
-CREATE TABLE holdfast_entries (
+CREATE TABLE IF NOT EXISTS holdfast_entries (
   key bytea PRIMARY KEY,       -- the number of the Redis database, and half of the SHA-512 of the id
   ends_at_ms bigint NOT NULL,  -- 0 for never
   due_at_ms bigint,            -- when to look whether it has ended. A longer life leaves it, and so the indexes, unchanged
@@ -12,24 +10,28 @@ CREATE TABLE holdfast_entries (
 
 ALTER TABLE holdfast_entries ALTER entry SET STORAGE EXTERNAL;
 
-CREATE INDEX holdfast_entries_due ON holdfast_entries (due_at_ms) WHERE due_at_ms IS NOT NULL;
+CREATE INDEX IF NOT EXISTS holdfast_entries_due ON holdfast_entries (due_at_ms) WHERE due_at_ms IS NOT NULL;
 
--- The last batch of each writing connection. A batch that is sent again gets its outcomes from here.
-CREATE TABLE holdfast_receipts (
+-- The last batch of each writer. A batch that is sent again gets its outcomes from here.
+CREATE TABLE IF NOT EXISTS holdfast_receipts (
   writer bigint PRIMARY KEY,
   batch bigint NOT NULL,
   outcomes smallint[] NOT NULL,
   written_at timestamptz NOT NULL
 );
 
--- The first row has the place 0, and the timeline as its version. On a standby, the function fails.
-CREATE FUNCTION holdfast_read(keys bytea[], now_ms bigint)
+-- The first row has the place 0, and the timeline as its version. That is 0 if the server does not tell it.
+CREATE OR REPLACE FUNCTION holdfast_read(keys bytea[], now_ms bigint)
 RETURNS TABLE (place integer, ends_at_ms bigint, version bigint, entry bytea)
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET enable_hashjoin = off SET enable_mergejoin = off
 SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 BEGIN
   place := 0;
-  version := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
+  BEGIN
+    version := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
+  EXCEPTION WHEN OTHERS THEN
+    version := 0;
+  END;
   RETURN NEXT;
   RETURN QUERY
     SELECT asked.place::integer, e.ends_at_ms, e.version, e.entry
@@ -40,7 +42,7 @@ END $$;
 -- Applies a batch of commits in order. Each one is applied whole or not at all.
 -- kinds: 0 check, 1 put, 2 delete, 3 renew, 4 flush. conditions: 0 always, 1 absent, 2 present, 3 same value, 4 unchanged.
 -- Returns for each commit: 0 done, 1 a condition failed on a live entry, 2 on a missing one, 3 too late.
-CREATE FUNCTION holdfast_commit(
+CREATE OR REPLACE FUNCTION holdfast_commit(
   writer_id bigint, batch_number bigint, timeline bigint, now_ms bigint,
   databases integer[], locks_databases boolean, key_locks bigint[],
   last_changes integer[], deadlines_ms bigint[],
@@ -54,8 +56,10 @@ DECLARE
   first_change integer := 1;
   live record;
 BEGIN
-  IF ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint <> timeline THEN
-    RAISE object_not_in_prerequisite_state USING MESSAGE = 'the server is on another timeline';
+  IF timeline <> 0 THEN
+    IF ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint <> timeline THEN
+      RAISE object_not_in_prerequisite_state USING MESSAGE = 'the server is on another timeline';
+    END IF;
   END IF;
 
   -- Only a warning tells that the wait for a standby was cancelled.
@@ -63,7 +67,7 @@ BEGIN
 
   -- A repeated batch writes too. So its commit waits until the standby has the first one.
   PERFORM pg_advisory_xact_lock(writer_id);
-  UPDATE holdfast_receipts SET written_at = now() WHERE writer = writer_id AND batch >= batch_number
+  UPDATE holdfast_receipts SET written_at = clock_timestamp() WHERE writer = writer_id AND batch >= batch_number
     RETURNING outcomes INTO results;
   IF FOUND THEN
     RETURN results;
@@ -114,7 +118,34 @@ BEGIN
     first_change := last_changes[c] + 1;
   END LOOP;
 
-  INSERT INTO holdfast_receipts VALUES (writer_id, batch_number, results, now())
+  INSERT INTO holdfast_receipts VALUES (writer_id, batch_number, results, clock_timestamp())
     ON CONFLICT (writer) DO UPDATE SET batch = excluded.batch, outcomes = excluded.outcomes, written_at = excluded.written_at;
   RETURN results;
+END $$;
+
+COMMENT ON FUNCTION holdfast_commit IS 'revision 2';
+
+-- Default privileges can have given the new tables to other roles, as to "anon" on Supabase.
+DO $$
+DECLARE
+  given record;
+BEGIN
+  IF EXISTS (SELECT FROM holdfast_format) THEN
+    RETURN;
+  END IF;
+
+  FOR given IN
+    SELECT DISTINCT kind, name, grantee FROM (
+      SELECT 'TABLE', oid::regclass::text, relowner, relacl FROM pg_class
+        WHERE oid IN ('holdfast_format'::regclass, 'holdfast_entries'::regclass, 'holdfast_receipts'::regclass)
+      UNION ALL
+      SELECT 'FUNCTION', oid::regprocedure::text, proowner, coalesce(proacl, acldefault('f', proowner)) FROM pg_proc
+        WHERE oid IN ('holdfast_read'::regproc, 'holdfast_commit'::regproc)
+    ) objects (kind, name, owner, rights), aclexplode(rights) WHERE grantee <> owner
+  LOOP
+    EXECUTE format('REVOKE ALL ON %s %s FROM %s', given.kind, given.name,
+      CASE given.grantee WHEN 0 THEN 'PUBLIC' ELSE given.grantee::regrole::text END);
+  END LOOP;
+
+  INSERT INTO holdfast_format VALUES (1);
 END $$;

@@ -17,7 +17,10 @@ internal static class EngineChoice
             {
                 Schedule = options.Backup,
             },
-            StorageEngine.Postgres => new PostgresEngine(options.Storage.Postgres, options.ListingKeyFile, time),
+            StorageEngine.Postgres => new PostgresEngine(options.Storage.Postgres, options.ListingKeyFile, time)
+            {
+                ReadPassword = options.ReaderOf("postgres.password"),
+            },
             StorageEngine.Cassandra => new CassandraEngine(options, time),
             _ => throw new UnreachableException($"The engine {options.Storage.Engine} has no class."),
         };

@@ -75,11 +75,7 @@ internal sealed class RealPostgres : IAsyncDisposable
     /// <summary>Runs statements as the superuser, and returns the first cell as text.</summary>
     public static async Task<string?> AskAsync(int port, string sql, string database = "sessions")
     {
-        await using NpgsqlConnection connection = new(
-            $"Host=127.0.0.1;Port={port};Username=admin;Database={database};Pooling=false;Timeout=600;Command Timeout=600;"
-                + "GSS Encryption Mode=Disable;Options=-c synchronous_commit=local"
-        );
-        await connection.OpenAsync();
+        await using NpgsqlConnection connection = await ConnectAsync(port, database);
         await using NpgsqlCommand command = new(sql, connection);
         return Convert.ToString(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture);
     }
@@ -125,6 +121,23 @@ internal sealed class RealPostgres : IAsyncDisposable
         await WaitUntilAsync("SELECT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'sync')");
         return standby;
     }
+
+    /// <summary>Returns a new cluster with what pg_dump finds here now.</summary>
+    public async Task<RealPostgres> CopyByDumpAsync()
+    {
+        RealPostgres copy = await StartPrimaryAsync();
+        string dump = copy._folder.Combine("dump.sql");
+        await copy.RunAsync("pg_dump", "-f", dump, UrlOf(Address));
+        await copy.RunAsync("psql", "-v", "ON_ERROR_STOP=1", "-f", dump, UrlOf(copy.Address));
+        return copy;
+    }
+
+    /// <summary>Ends the backends of the user "holdfast".</summary>
+    public Task DropConnectionsAsync() =>
+        AskAsync("SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = 'holdfast'");
+
+    /// <summary>Returns a connection of the superuser.</summary>
+    public Task<NpgsqlConnection> ConnectAsync() => ConnectAsync(Port, "sessions");
 
     public async Task SetAsync(string setting, string value)
     {
@@ -175,6 +188,16 @@ internal sealed class RealPostgres : IAsyncDisposable
 
         _server?.Dispose();
         _folder.Dispose();
+    }
+
+    private static async Task<NpgsqlConnection> ConnectAsync(int port, string database)
+    {
+        NpgsqlConnection connection = new(
+            $"Host=127.0.0.1;Port={port};Username=admin;Database={database};Pooling=false;Timeout=600;Command Timeout=600;"
+                + "GSS Encryption Mode=Disable;Options=-c synchronous_commit=local -c default_transaction_read_only=off"
+        );
+        await connection.OpenAsync();
+        return connection;
     }
 
     private async Task<bool> TryStartAsync()

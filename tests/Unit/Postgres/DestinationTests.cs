@@ -52,6 +52,43 @@ public sealed class DestinationTests
         Assert.DoesNotContain("sec", message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("postgres://db/d", "PGSSLMODE=verify-full", SslMode.VerifyFull)]
+    [InlineData("Host=db", "PGSSLMODE=verify-full", SslMode.VerifyFull)]
+    [InlineData("postgres://db/d?sslmode=disable", "PGSSLMODE=verify-full", SslMode.Disable)]
+    [InlineData("Host=db;SslMode=Disable", "PGSSLMODE=verify-full", SslMode.Disable)]
+    [InlineData("postgres://db/d?sslmode=require", "PGSSLROOTCERT=ca.pem", SslMode.VerifyCA)]
+    [InlineData("postgres://db/d", "PGSSLMODE=", SslMode.Prefer)]
+    public void A_variable_of_libpq_gives_what_the_text_leaves_out(string text, string variable, SslMode mode)
+    {
+        Destination destination = ParseWith(text, variable);
+
+        Assert.Equal(mode, destination.SettingsFor(destination.Hosts[0], null).SslMode);
+    }
+
+    [Fact]
+    public void Variables_can_name_the_whole_destination() =>
+        Assert.Equal("u@a:7,b:7/d", ParseWith("postgres://", "PGHOST=a,b", "PGPORT=7", "PGUSER=u", "PGDATABASE=d").ToString());
+
+    [Theory]
+    [InlineData("PGSERVICE=secret")]
+    [InlineData("PGSSLCRL=secret")]
+    [InlineData("PGSSLMODE=secret")]
+    [InlineData("PGSSLROOTCERT=system")]
+    public void A_variable_that_cannot_be_honoured_is_refused_by_name(string variable)
+    {
+        string message = Assert.Throws<FormatException>(() => ParseWith("postgres://db/d", variable)).Message;
+
+        Assert.Contains(variable.Split('=')[0], message, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", message, StringComparison.Ordinal);
+    }
+
+    private static Destination ParseWith(string text, params string[] variables) =>
+        Destination.Parse(
+            text,
+            variables.Select(one => one.Split('=')).ToDictionary(one => one[0], one => one[1]).GetValueOrDefault
+        );
+
     private static NpgsqlConnectionStringBuilder SettingsOf(string url, string? password = null)
     {
         Destination destination = Destination.Parse(url);

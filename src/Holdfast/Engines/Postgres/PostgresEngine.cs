@@ -18,6 +18,9 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
 {
     private PostgresSessionStore? _store;
 
+    /// <summary>Null unless the password comes from a file.</summary>
+    public Func<string>? ReadPassword { get; init; }
+
     public string Name => "PostgreSQL";
 
     public bool NeverBlocks => true;
@@ -34,6 +37,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
         options.CompletesInline = true;
+        options.ReadPassword = ReadPassword;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);
         return _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
     }
@@ -53,9 +57,11 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     {
         var storage = await Store.CheckHealthAsync(cancellationToken);
         var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
-        return PrimaryStatus.Of(storage, Store.Hosts.Read(), time.GetUtcNow() - Store.Hosts.Now) with
+        var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, time.GetUtcNow() - Store.Hosts.Now);
+        return status with
         {
             MayHostStop = mayHostStop,
+            Warnings = Store.Hosts.Loss is { } loss ? [.. status.Warnings, new(loss, LosesWrites: false)] : status.Warnings,
         };
     }
 
@@ -67,7 +73,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
 
     public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
     {
-        var named = options.Url is null ? [] : Destination.Parse(options.Url).Files;
+        var named = options.Url is null ? [] : Destination.Parse(options.Url, variable: _ => null).Files;
         return
         [
             .. ListingSecret.Check(configuration, dataFolder: null),

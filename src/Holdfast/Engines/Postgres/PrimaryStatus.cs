@@ -9,8 +9,14 @@ internal static class PrimaryStatus
     public const string StatisticsHidden =
         "Holdfast cannot see which standbys are synchronous. Grant its user the role pg_read_all_stats.";
 
+    /// <param name="refusal">Why the primary gets no further connections; null if it does.</param>
     /// <param name="watchedSince">The zero of the steady clock in the reports.</param>
-    public static EngineStatus Of(StoreHealth storage, IReadOnlyList<HostReport> hosts, DateTimeOffset watchedSince)
+    public static EngineStatus Of(
+        StoreHealth storage,
+        IReadOnlyList<HostReport> hosts,
+        string? refusal,
+        DateTimeOffset watchedSince
+    )
     {
         var copies = hosts.FirstOrDefault(host => host.State == HostState.Primary)?.Answer!.Replication;
         var status = EngineStatus.Of(storage) with
@@ -18,7 +24,7 @@ internal static class PrimaryStatus
             Hosts = [.. hosts.Select(host => ViewOf(host, copies, watchedSince))],
             WriteProblem = storage.CanRead ? storage.Reason : null,
             Copies = copies is null ? null : DescribeLoss(copies),
-            Warnings = [.. FindWarnings(hosts, copies)],
+            Warnings = [.. FindWarnings(hosts, copies, refusal)],
         };
         return storage.IsHealthy && hosts.FirstOrDefault(host => !host.IsInOrder) is { } sick
             ? status with
@@ -42,6 +48,11 @@ internal static class PrimaryStatus
             return $"{Loss} lose no session: a synchronous standby has every acknowledged write.";
         }
 
+        if (copies.Connected is null)
+        {
+            return "The server does not show its standbys, so Holdfast cannot say what its loss would cost. Ask your provider.";
+        }
+
         if (copies.Connected == 0)
         {
             return $"{Loss} lose all sessions, unless its disk survives: no standby is connected.";
@@ -57,7 +68,11 @@ internal static class PrimaryStatus
     {
         var reason = host.State switch
         {
-            HostState.Primary => $"timeline {host.Answer!.Timeline}",
+            HostState.Primary when host.IsReadOnlyPrimary => "read-only",
+            HostState.Primary => host.Answer!.Timeline == HostAnswer.NoTimeline
+                ? "no timeline"
+                : $"timeline {host.Answer.Timeline}",
+            HostState.Replaced => host.Describe(),
             HostState.Standby => DescribeStandby(host.Answer!.Replication, copies),
             _ => host.Problem ?? host.Describe(),
         };
@@ -79,9 +94,39 @@ internal static class PrimaryStatus
         return copies.Required > 0 && candidates.Contains(standby.OwnName) ? "can confirm commits" : "asynchronous";
     }
 
-    private static IEnumerable<EngineWarning> FindWarnings(IReadOnlyList<HostReport> hosts, Replication? copies)
+    private static IEnumerable<EngineWarning> FindWarnings(IReadOnlyList<HostReport> hosts, Replication? copies, string? refusal)
     {
-        foreach (var old in hosts.Where(host => host.State == HostState.Replaced))
+        if (hosts.FirstOrDefault(host => host.State == HostState.Primary) is not { } primary)
+        {
+            yield break;
+        }
+
+        if (refusal == Primary.OtherServer)
+        {
+            yield return new(
+                $"The name of {primary.Address} leads to another server now, but the old one still takes writes, so this instance "
+                    + "stays there. An instance that starts uses the other one, and misses logouts. Stop the wrong server, or make it read-only and end its connections.",
+                LosesWrites: true
+            );
+        }
+        else if (refusal is not null)
+        {
+            yield return new(
+                $"{primary.Address} serves over the open connections, but new ones fail: {refusal}.",
+                LosesWrites: false
+            );
+        }
+
+        if (primary.Answer!.Timeline == HostAnswer.NoTimeline)
+        {
+            yield return new(
+                $"{primary.Address} does not tell its timeline. So a failover that loses writes looks like a restore, and needs a restart "
+                    + "of Holdfast. If your provider lets you, allow pg_current_wal_lsn and pg_walfile_name.",
+                LosesWrites: false
+            );
+        }
+
+        foreach (var old in hosts.Where(host => host is { State: HostState.Replaced, Answer.IsReadOnly: false }))
         {
             yield return new(
                 $"{old.Address} still runs as a primary. An instance that cannot reach the new one uses it, and undoes logouts. Stop it.",

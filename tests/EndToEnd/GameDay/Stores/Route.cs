@@ -10,14 +10,19 @@ internal sealed class Route : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _accepting;
     private volatile TaskCompletionSource? _healed;
+    private volatile int _port;
 
     public Route(int port)
     {
+        _port = port;
         _listener.Start();
-        _accepting = Task.Run(() => AcceptAsync(port));
+        _accepting = Task.Run(AcceptAsync);
     }
 
     public string Address => $"{_listener.LocalEndpoint}";
+
+    /// <summary>New connections go to another port, and the open ones stay, as when a name moves in DNS.</summary>
+    public void MoveTo(int port) => _port = port;
 
     public void Cut() => _healed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -32,14 +37,14 @@ internal sealed class Route : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task AcceptAsync(int port)
+    private async Task AcceptAsync()
     {
         List<Task> connections = [];
         try
         {
             while (true)
             {
-                connections.Add(RelayAsync(await _listener.AcceptSocketAsync(_stop.Token), port));
+                connections.Add(RelayAsync(await _listener.AcceptSocketAsync(_stop.Token), _port));
             }
         }
         catch (OperationCanceledException)

@@ -1,0 +1,76 @@
+using Holdfast.Postgres.Tables;
+
+namespace Holdfast.Postgres.Hosts;
+
+/// <summary>Remembers the server in use, and decides whether another one may take its place without undoing a logout.</summary>
+internal sealed class Succession
+{
+    private TimeSpan _acknowledgedAt = TimeSpan.MinValue;
+
+    /// <summary>The last answer of the server in use; null before any primary has answered.</summary>
+    public HostAnswer? Current { get; private set; }
+
+    /// <summary>The newest write on that server that may be a logout, by any instance.</summary>
+    public Receipt? LastLogout { get; private set; }
+
+    /// <summary>When it took the place of another; null if it is the first.</summary>
+    public TimeSpan? ChangedAt { get; private set; }
+
+    /// <summary>Null while it takes writes.</summary>
+    public TimeSpan? ReadOnlySince { get; private set; }
+
+    public bool IsCurrent(HostAnswer answer) => answer.StartedAt == Current?.StartedAt;
+
+    /// <summary>Returns why a primary that no promotion has replaced cannot be used, or null.</summary>
+    public string? FindObjection(HostAnswer answer)
+    {
+        if (Current is null || IsCurrent(answer) || answer.Replaces(Current))
+        {
+            return null;
+        }
+
+        if (answer.IsReadOnly && !answer.MayShareClusterWith(Current))
+        {
+            return "belongs to another cluster than the last primary, and is read-only. It is used once it takes writes";
+        }
+
+        // With this setting, a crash loses the newest writes, and the operator has accepted that.
+        bool mayHaveCrashed = answer.Cluster == Current.Cluster && Current.Replication.CommitLevel == "off";
+        bool hasLogouts = LastLogout is null || answer.Holds == LastLogout || mayHaveCrashed;
+        bool hasTables = answer.HasTables || !Current.HasTables;
+        return (hasLogouts && hasTables, answer.ReceiptProblem) switch
+        {
+            (true, _) => null,
+            (_, { } problem) => $"is not the last primary, and Holdfast cannot check whether it has all sessions: {problem}",
+            _ when !hasTables =>
+                "is not the last primary, and its tables are not complete. It is used when their restore has ended",
+            _ => $"lacks a write of {LastLogout!.WrittenAt.UtcDateTime:u}, so it could undo logouts. If it is a restore that you "
+                + "want to serve, restart all instances of Holdfast. Sessions that were logged out since its backup are then back",
+        };
+    }
+
+    public void Accept(HostAnswer answer, TimeSpan now)
+    {
+        bool isChange = Current is not null && !IsCurrent(answer);
+        ChangedAt = isChange ? now : ChangedAt;
+        ReadOnlySince = answer.IsReadOnly ? (isChange ? now : ReadOnlySince ?? now) : null;
+        Current = answer;
+    }
+
+    /// <summary>Notes a write of this instance.</summary>
+    public void Acknowledged(Receipt receipt, TimeSpan now)
+    {
+        _acknowledgedAt = now;
+        LastLogout = receipt.WrittenAt < LastLogout?.WrittenAt ? LastLogout : receipt;
+    }
+
+    /// <summary>Notes the newest receipt on the server in use. It can be older than the known one: a failover may lose writes.</summary>
+    public void Found(Receipt? newest, TimeSpan askedAt)
+    {
+        // The answer to an earlier question may lack this instance's last write.
+        if (askedAt > _acknowledgedAt || newest?.WrittenAt > LastLogout?.WrittenAt)
+        {
+            LastLogout = newest;
+        }
+    }
+}
