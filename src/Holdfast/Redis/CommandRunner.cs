@@ -57,6 +57,11 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
         {
             (outcome, reply) = Fail(client, failure);
             client.Database = database;
+            if (client.Pending.Queued is null && UnreadErrors.MustClose(call.Arguments, failure))
+            {
+                client.HasQuit = true;
+            }
+
             if (!hasRun)
             {
                 reply = TransactionCommands.NoteRefused(call, reply);

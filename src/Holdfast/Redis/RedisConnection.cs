@@ -184,7 +184,10 @@ internal sealed class RedisConnection : IDisposable
                         await _pipeline.FinishAsync();
                     }
 
-                    _pipeline.Start(call);
+                    if (!_client.HasQuit) // an error of the command before it can close the connection
+                    {
+                        _pipeline.Start(call);
+                    }
                 }
                 else if (result != RespResult.Empty)
                 {

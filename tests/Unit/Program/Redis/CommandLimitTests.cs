@@ -132,7 +132,12 @@ public sealed class CommandLimitTests
         await AskAsync(client, "AUTH old-token");
         Assert.Equal(Ok, await AskAsync(client, "MSET wiki:1 v shop:1 v"));
         Assert.StartsWith("-NOPERM", await AskAsync(client, "KEYS *"), StringComparison.Ordinal);
-        Assert.StartsWith("-NOPERM", await AskAsync(client, "SCAN 0"), StringComparison.Ordinal);
+        await using (var closed = await server.ConnectAsync())
+        {
+            await AskAsync(closed, "AUTH old-token");
+            Assert.StartsWith("-NOPERM", await AskAsync(closed, "SCAN 0"), StringComparison.Ordinal);
+            await Assert.ThrowsAnyAsync<Exception>(() => AskAsync(closed, "PING"));
+        }
 
         await AskAsync(client, "AUTH wiki-token");
 

@@ -15,11 +15,11 @@ public sealed class CommandTableTests
     {
         using Callers callers = new(("wiki", "read,write,delete", ["wiki:"]));
         await using var server = await RedisCommandTests.StartAsync(callers.ApplyTo(RedisCommandTests.Options()));
-        await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
-        await client.AskAsync("AUTH", "wiki-token");
 
         foreach (var command in CommandTable.All.Where(command => command.Keys != Keys.None))
         {
+            await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!); // some refusals close it
+            await client.AskAsync("AUTH", "wiki-token");
             Assert.NotEqual(Operation.None, command.Operation);
             var reply = await client.AskAsync([command.Name, .. Enumerable.Repeat("1", Math.Abs(command.Arity) - 1)]);
             Assert.Equal((command.Name, "-NOPERM"), (command.Name, reply.Split(' ')[0]));

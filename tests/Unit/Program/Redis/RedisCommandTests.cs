@@ -88,7 +88,6 @@ public sealed class RedisCommandTests
         var otherOption = NotOnKask("the options XX, GET and KEEPTTL");
         await AssertAsync(client,
             ("GET", Arity), ("GET a b", Arity),
-            ("scan 0", "-ERR Cassandra cannot serve SCAN in database 0, or during a move. Give that part of the application another database.\r\n"),
             ("WATCH k", NotOnKask("WATCH")), ("GETDEL k", NotOnKask("GETDEL")), ("INCR k", NotOnKask("INCR")),
             ("zadd k 1 a", "-ERR unknown command 'zadd': Holdfast has no sorted sets\r\n"),
             ($"{new string('x', 99)}\r\n\u00ff k", $"-ERR unknown command '{new string('x', 32)}': Holdfast has only the commands for sessions\r\n"),
@@ -98,7 +97,8 @@ public sealed class RedisCommandTests
             ("SET k v EX 100001", LongTime), ("EXPIRE k 100001", LongTime), ("PSETEX k 100000001 v", LongTime),
             ("SET k v EX", Syntax), ("GETEX k NX", Syntax), ("EXPIRE k 5 NX", NotOnKask("the options of EXPIRE")),
             ("SET k v XX", otherOption), ("SET k v KEEPTTL", otherOption), ("SET k v GET", otherOption),
-            ("GET longer", Missing), ("SET longer v", "-ERR the key is longer than limits.max_key_bytes (5)\r\n"));
+            ("GET longer", Missing), ("SET longer v", "-ERR the key is longer than limits.max_key_bytes (5)\r\n"),
+            ("scan 0", "-ERR Cassandra cannot serve SCAN in database 0, or during a move. Give that part of the application another database.\r\n"));
         Assert.Equal(0, server.Store.Count);
         await Eventually.TrueAsync(() => server.Log.Contains("cannot serve WATCH", StringComparison.Ordinal), "the refusal in the log");
         var metrics = (await server.AdminAsync("/metrics")).Text;
