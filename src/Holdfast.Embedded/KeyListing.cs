@@ -14,9 +14,11 @@ internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals,
 {
     private readonly TaskScheduler _oneAtATime = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
+    private readonly IdSeal _seal = new(secret);
+
     private delegate bool Visit(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry, EntryState state);
 
-    public bool CanList => !secret.IsEmpty;
+    public bool CanList { get; } = !secret.IsEmpty;
 
     public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) =>
         RunAsync(() => Count(new KeyRange(database)), cancellationToken);
@@ -50,7 +52,6 @@ internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals,
 
     private KeyPage List(KeyRange range, long cursor, int count)
     {
-        IdSeal seal = new(secret);
         List<(SessionKey Key, EntryKind Kind)> keys = [];
         int unlisted = 0;
         long last = 0;
@@ -66,7 +67,7 @@ internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals,
             }
 
             last = position;
-            if (seal.Open(storedKey[range.PrefixBytes..], entry[state.Header.SealedId]) is { } id)
+            if (_seal.Open(storedKey[range.PrefixBytes..], entry[state.Header.SealedId]) is { } id)
             {
                 keys.Add((new SessionKey(id), state.Kind));
             }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 
 namespace Holdfast.Sealing;
 
@@ -12,12 +13,15 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
     private const int NonceBytes = Cipher.NonceBytes;
     private const int TagBytes = Cipher.TagBytes;
 
-    private readonly byte[] _key = HKDF.DeriveKey(
-        HashAlgorithmName.SHA256,
-        secret.ToArray(),
-        32,
-        info: "holdfast listing"u8.ToArray()
-    );
+    /// <summary>The first one seals. The others are those of the same file with other line ends, as an editor or a secret store leaves it.</summary>
+    private readonly byte[][] _keys =
+    [
+        .. Spellings(Encoding.Latin1.GetString(secret.Span))
+            .Distinct(StringComparer.Ordinal)
+            .Select(text =>
+                HKDF.DeriveKey(HashAlgorithmName.SHA256, Encoding.Latin1.GetBytes(text), 32, info: "holdfast listing"u8.ToArray())
+            ),
+    ];
 
     /// <summary>Returns 0 for an id that is too long for the header.</summary>
     public static ushort SealedBytes(int idBytes) =>
@@ -26,7 +30,7 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
     public void Seal(ReadOnlySpan<byte> hash, ReadOnlySpan<byte> id, Span<byte> sealedId)
     {
         id.CopyTo(sealedId);
-        Cipher.Fastest.Encrypt(_key, hash[..NonceBytes], [], sealedId[..^TagBytes], sealedId[^TagBytes..]);
+        Cipher.Fastest.Encrypt(_keys[0], hash[..NonceBytes], [], sealedId[..^TagBytes], sealedId[^TagBytes..]);
     }
 
     /// <summary>Returns null if there is no id, or if it was sealed with another secret.</summary>
@@ -38,8 +42,27 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
         }
 
         byte[] id = new byte[sealedId.Length - TagBytes];
-        return Cipher.Fastest.TryDecrypt(_key, hash[..NonceBytes], [], sealedId[..^TagBytes], sealedId[^TagBytes..], id)
-            ? id
-            : null;
+        foreach (byte[] key in _keys)
+        {
+            if (Cipher.Fastest.TryDecrypt(key, hash[..NonceBytes], [], sealedId[..^TagBytes], sealedId[^TagBytes..], id))
+            {
+                return id;
+            }
+        }
+
+        return null;
+    }
+
+    /// <param name="file">A character is a byte.</param>
+    private static string[] Spellings(string file)
+    {
+        const string ByteOrderMark = "\u00EF\u00BB\u00BF";
+        string bare = (file.StartsWith(ByteOrderMark, StringComparison.Ordinal) ? file[ByteOrderMark.Length..] : file).TrimEnd(
+            '\r',
+            '\n'
+        );
+        string unix = bare.Replace("\r\n", "\n", StringComparison.Ordinal);
+        string windows = unix.Replace("\n", "\r\n", StringComparison.Ordinal);
+        return [file, bare, $"{bare}\n", $"{bare}\r\n", unix, $"{unix}\n", windows, $"{windows}\r\n"];
     }
 }

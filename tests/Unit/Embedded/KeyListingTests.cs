@@ -40,6 +40,27 @@ public sealed class KeyListingTests : IDisposable
     }
 
     [Theory]
+    [InlineData("{0}\n", "{0}")]
+    [InlineData("{0}", "{0}\r\n")]
+    [InlineData("{0}\n{0}\n", "\uFEFF{0}\r\n{0}\r\n")]
+    [InlineData("{0}\r\n{0}\r\n", "{0}\n{0}")]
+    public async Task A_key_file_with_other_line_ends_lists_the_same_keys(string written, string later)
+    {
+        await using (var store = _folder.Open(change: options => options.ListingSecret = BytesOf(written)))
+        {
+            await store.Commit(Put(Key("first"), "v"));
+        }
+
+        await using var reopened = _folder.Open(change: options => options.ListingSecret = BytesOf(later));
+        await reopened.Commit(Put(Key("second"), "v"));
+
+        Assert.Equal(["first", "second"], (await reopened.List(0)).Item1);
+
+        static byte[] BytesOf(string file) =>
+            System.Text.Encoding.UTF8.GetBytes(file.Replace("{0}", new string('k', 32), StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(0, EntryKind.Hash, false)]
     [InlineData(1, EntryKind.Bytes, false)]
     [InlineData(0, EntryKind.Bytes, true)]
