@@ -60,6 +60,15 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>The end that is put or renewed; 0 for never.</summary>
     public long EndsAtMs { get; init; }
 
+    /// <summary>True for a small put without which a delete would not hold. A store that keeps space for deletes takes it from there.</summary>
+    internal bool IsTombstone { get; init; }
+
+    /// <summary>True for the delete of a key that seemed missing. To its clients, it changes nothing.</summary>
+    internal bool IsPrecaution { get; init; }
+
+    /// <summary>True for a renewal to a time that the client has named. It must not end later, even after a crash.</summary>
+    internal bool IsAbsolute { get; init; }
+
     /// <summary>Whether the condition holds for a live entry.</summary>
     public bool Accepts(long version, long endsAtMs) =>
         Condition switch

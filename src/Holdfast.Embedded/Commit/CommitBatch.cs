@@ -58,9 +58,9 @@ internal sealed class CommitBatch(
                     Put(change.Key, change.EntryKind, change.Value, change.EndsAtMs);
                     break;
                 case ChangeKind.Renew:
-                    Renew(change.Key, change.EndsAtMs, nowMs);
+                    Renew(change, nowMs);
                     break;
-                case ChangeKind.Delete:
+                case ChangeKind.Delete when !IsNowhere(change):
                     Delete(change.Key);
                     break;
                 case ChangeKind.Flush:
@@ -210,10 +210,11 @@ internal sealed class CommitBatch(
     }
 
     /// <summary>The value is written again, because the entry's tag covers its end.</summary>
-    private void Renew(SessionKey id, long endsAtMs, long nowMs)
+    private void Renew(in Change change, long nowMs)
     {
+        (SessionKey id, long endsAtMs) = (change.Key, change.EndsAtMs);
         (EntryState earlier, ReadOnlySequence<byte>? value) = _entries[id];
-        long storedEndMs = endsAtMs > nowMs ? Renewal.WithMargin(endsAtMs, nowMs) : endsAtMs;
+        long storedEndMs = endsAtMs > nowMs && !change.IsAbsolute ? Renewal.WithMargin(endsAtMs, nowMs) : endsAtMs;
         EntryState state = Put(id, earlier.Kind, value!.Value, storedEndMs);
         if (endsAtMs > nowMs)
         {
@@ -224,6 +225,11 @@ internal sealed class CommitBatch(
             _entries[id] = (state with { Renewal = renewal }, value);
         }
     }
+
+    /// <summary>True if the check of its condition has found not even an expired entry. Its delete then needs no write.</summary>
+    private bool IsNowhere(in Change delete) =>
+        delete.Condition == Condition.Absent && _entries.TryGetValue(delete.Key, out (EntryState State, ReadOnlySequence<byte>? Value) found)
+        && found.State == EntryState.Absent;
 
     private void Delete(SessionKey id)
     {

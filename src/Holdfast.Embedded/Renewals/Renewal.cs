@@ -4,7 +4,8 @@ namespace Holdfast.Embedded.Renewals;
 
 /// <summary>
 /// The exact end of a renewed entry. The disk has an end that is up to a tenth of the life later, so the next renewals change only this
-/// object. After a crash the entry lives until the end on the disk, which is never too early. Thread-safe.
+/// object. After a crash the entry lives until the end on the disk, which is never too early. An absolute time gets no such margin.
+/// Thread-safe.
 /// </summary>
 /// <param name="key">Its bytes belong to this object.</param>
 /// <param name="writeId">Of the entry on the disk that this is about.</param>
@@ -39,7 +40,8 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
         long end = change.EndsAtMs;
         lock (_lock)
         {
-            bool isCovered = end > nowMs && end <= storedEndMs && (end >= _endsAtMs || WithMargin(end, nowMs) >= storedEndMs);
+            bool isNear = change.IsAbsolute ? end == storedEndMs : end >= _endsAtMs || WithMargin(end, nowMs) >= storedEndMs;
+            bool isCovered = end > nowMs && end <= storedEndMs && isNear;
             if (_isFrozen || _endsAtMs <= nowMs || !isCovered || !change.Accepts(version, _endsAtMs))
             {
                 return false;

@@ -21,6 +21,12 @@ internal sealed class KeySlot(SessionKey key)
 
     public ChangeKind Change { get; set; } = ChangeKind.Check;
 
+    /// <summary>Whether a command has deleted the key, although it seemed missing.</summary>
+    public bool StaysMissing { get; set; }
+
+    /// <summary>Whether the last renewal has named a time, and not a TTL.</summary>
+    public bool IsExpiryAbsolute { get; set; }
+
     /// <summary>All that the commands so far have asked.</summary>
     public Intent Intent { get; set; }
 
@@ -31,8 +37,11 @@ internal sealed class KeySlot(SessionKey key)
     public Change ToChange(bool isPlain)
     {
         var condition = Basis is null ? Condition.Absent : Condition.Unchanged;
-        return new(Change, key, IsRead && !isPlain ? condition : Condition.Always)
+        var isPrecaution = Change == ChangeKind.Check && StaysMissing;
+        return new(isPrecaution ? ChangeKind.Delete : Change, key, IsRead && !isPlain ? condition : Condition.Always)
         {
+            IsPrecaution = isPrecaution,
+            IsAbsolute = IsExpiryAbsolute,
             Basis = Basis ?? default,
             EntryKind = Current?.Kind ?? default,
             Value = Change == ChangeKind.Put ? new(Current!.Bytes) : default,

@@ -74,9 +74,11 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
     /// <summary>Gives another end to an entry that <see cref="ReadAsync"/> has found. An end in the past deletes it.</summary>
     /// <param name="isOptional">True if the client must get the value that it read, even if the renewal fails.</param>
-    public void Renew(SessionKey key, long endsAtMs, bool isOptional = false)
+    /// <param name="isAbsolute">True if the client has named the time, and not a TTL.</param>
+    public void Renew(SessionKey key, long endsAtMs, bool isOptional = false, bool isAbsolute = false)
     {
         var slot = _slots[key];
+        slot.IsExpiryAbsolute = isAbsolute;
         var neededCommit = _needsCommit;
         Done |= Operation.Renew;
         Change(
@@ -88,6 +90,10 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     }
 
     /// <summary>Returns whether the key had an entry. For a plain key the store is not asked, so that a logout needs no read, and the answer is true.</summary>
+    /// <remarks>
+    /// A key that seems missing gets its delete too. It could come back: after a crash with the later expiry of a renewal, from a write
+    /// that has failed, or by a failover that undoes an earlier delete.
+    /// </remarks>
     public async ValueTask<bool> DeleteAsync(SessionKey key)
     {
         if (IsTooLong(key))
@@ -98,8 +104,9 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _hasDelete = true;
         if (!service.Store.IsPlainKey(key) && !await ExistsAsync(key))
         {
-            // The logout that is repeated after an error must not succeed by a delete that can still be undone.
-            _needsCommit |= service.Store.MayReadUnconfirmed;
+            // A plain store applies changes one by one, so a further one could meet a key that another client has created meanwhile.
+            _slots[key].StaysMissing = !service.Store.IsPlain;
+            _needsCommit |= !service.Store.IsPlain || service.Store.MayReadUnconfirmed;
             return false;
         }
 

@@ -43,7 +43,11 @@ internal sealed class Watches
         {
             foreach (ref readonly var change in changes)
             {
-                if (change.Kind is not (ChangeKind.Check or ChangeKind.Flush) && _byKey.TryGetValue(change.Key, out var watches))
+                if (
+                    change.Kind is not (ChangeKind.Check or ChangeKind.Flush)
+                    && !change.IsPrecaution
+                    && _byKey.TryGetValue(change.Key, out var watches)
+                )
                 {
                     foreach (var watch in watches)
                     {

@@ -65,6 +65,21 @@ public sealed class FailingLogTests : IDisposable
         await AssertAllThereAsync(http, later, acknowledged);
     }
 
+    /// <summary>The recovery can still apply the failed write.</summary>
+    [Fact]
+    public async Task After_a_failed_write_the_delete_of_its_key_is_not_acknowledged_before_the_recovery()
+    {
+        ForeignProgram.Require(File.Exists("/usr/bin/prlimit"), "needs prlimit");
+        await using HoldfastProcess server = await HoldfastProcess.StartAsync(
+            Path.Combine(_folder.FullName, "data"),
+            environment: [("HOLDFAST__REDIS__LISTEN_PORT", "0"), ("HOLDFAST__REDIS__STORAGE_WAIT", "0s")]);
+        await using RedisSocket client = await RedisSocket.ConnectAsync(server.Redis!);
+        await LimitAsync(server, "0");
+
+        Assert.StartsWith("-LOADING", await client.AskAsync("SET", "k", "v"), StringComparison.Ordinal);
+        Assert.StartsWith("-LOADING", await client.AskAsync("DEL", "k"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_Redis_command_waits_until_the_log_works_again_and_takes_effect_once()
     {

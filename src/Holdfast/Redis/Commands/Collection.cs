@@ -21,7 +21,7 @@ internal sealed record Collection(Call Call, SessionKey Key, EntryKind Kind, Lis
         return new(call, key, kind, items ?? throw Errors.WrongKind(), item?.EndsAtMs ?? 0);
     }
 
-    /// <summary>Writes these items in place of those that were read. Without items, the key goes.</summary>
+    /// <summary>Writes these items in place of those that were read. Without items, the key is deleted, also if it seemed missing.</summary>
     public async ValueTask WriteAsync(IReadOnlyCollection<ReadOnlyMemory<byte>> items)
     {
         if (items.Count == 0)

@@ -123,7 +123,7 @@ internal static class HashCommands
     {
         var hash = await ReadAsync(call);
         var removed = new Fields(hash.Items).Remove(call.Arguments.From(2));
-        if (removed > 0)
+        if (removed > 0 || hash.IsMissing)
         {
             await hash.WriteAsync();
         }

@@ -43,7 +43,7 @@ internal static class LifeCommands
         var options = ParseOptions(call);
         var end = Lives.EndAt(call, 2, unit, mustBePositive: false);
         var transaction = call.Transaction;
-        if (options is null && end <= transaction.NowMs)
+        if (end <= transaction.NowMs && (options is null || !await transaction.ExistsAsync(call.Key)))
         {
             return Reply.Integer(await transaction.DeleteAsync(call.Key));
         }
@@ -56,7 +56,7 @@ internal static class LifeCommands
             return Reply.Integer(0);
         }
 
-        transaction.Renew(call.Key, end);
+        transaction.Renew(call.Key, end, isAbsolute: !unit.IsFromNow);
         return Reply.Integer(1);
     }
 

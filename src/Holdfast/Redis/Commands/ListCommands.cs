@@ -183,7 +183,7 @@ internal static class ListCommands
         var places = PlacesOf(call.Arguments[3], list, count < 0 ? Side.Right : Side.Left)
             .Take(count == 0 ? int.MaxValue : int.CreateSaturating(Int128.Abs(count)))
             .ToHashSet();
-        if (places.Count > 0)
+        if (places.Count > 0 || list.IsMissing)
         {
             await list.WriteAsync([.. list.Items.Where((_, place) => !places.Contains(place))]);
         }

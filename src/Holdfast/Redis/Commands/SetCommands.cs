@@ -59,7 +59,7 @@ internal static class SetCommands
         var set = await ReadAsync(call, key);
         var members = MembersOf(set);
         combine(members, call.Arguments.From(1 + call.KeyCount));
-        if (members.Count != set.Items.Count)
+        if (members.Count != set.Items.Count || set.IsMissing)
         {
             await set.WriteAsync(members);
         }

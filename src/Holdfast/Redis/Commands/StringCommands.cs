@@ -41,7 +41,7 @@ internal static class StringCommands
         var item = await call.ReadAsync(call.Key, EntryKind.Bytes);
         if (item is not null && (options.Persists && item.EndsAtMs != 0 ? 0 : options.EndIn(call)) is { } end)
         {
-            call.Transaction.Renew(call.Key, end, isOptional: true);
+            call.Transaction.Renew(call.Key, end, isOptional: true, isAbsolute: options.Unit is { IsFromNow: false });
         }
 
         return Reply.StringOrNull(item?.Bytes);
