@@ -21,6 +21,7 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
     private readonly CurrentDatabase _current;
     private readonly EntryReader _reader;
     private readonly KeyListing _listing;
+    private readonly FreeSpace _freeSpace;
     private readonly WriteQueue _queue;
     private readonly DiskSpaceMonitor _space;
     private readonly CommitThread _commitThread;
@@ -45,6 +46,7 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
         _listing = new KeyListing(_current, renewals, options.ListingSecret, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
         _space = new DiskSpaceMonitor(options.MinFreeBytes);
+        _freeSpace = new FreeSpace(folder.Path, options.MinFreeBytes);
         _minFreeBytes = options.MinFreeBytes;
         _metrics = new StoreMetrics(meters, () => FreeBytes, () => SizeBytes, Property);
         DatabaseRecovery recovery = new(
@@ -137,7 +139,7 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
 
     /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()
-        where TFeature : class => _listing as TFeature;
+        where TFeature : class => _listing as TFeature ?? _freeSpace as TFeature;
 
     /// <inheritdoc/>
     public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) => this.GetSessionAsync(key, cancellationToken);

@@ -22,7 +22,7 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
         {
             foreach (ref readonly Change change in Changes)
             {
-                if (change.Kind is ChangeKind.Put or ChangeKind.Renew)
+                if (change.Kind is ChangeKind.Put or ChangeKind.Renew && !change.IsTombstone)
                 {
                     return false;
                 }

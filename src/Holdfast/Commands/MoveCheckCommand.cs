@@ -56,8 +56,12 @@ internal static class MoveCheckCommand
         var intake = Intake.Of(options, engine.IsPlain, engine.IsPlainKey);
         try
         {
-            await using OldStore old = new(RedisUrl.Parse(url), options.Move, intake.MostValueBytes, () =>
-                time.GetUtcNow().ToUnixTimeMilliseconds()
+            await using OldStore old = new(
+                RedisUrl.Parse(url),
+                options.Move,
+                intake.MostValueBytes,
+                () => time.GetUtcNow().ToUnixTimeMilliseconds(),
+                time
             );
             var report = await new MoveCheck(old, intake, hasListing: options.ListingKeyFile is not null).RunAsync();
             Write(terminal.Output, report, engine.Name);

@@ -152,13 +152,23 @@ internal static class ConfigurationRules
             return mistake;
         }
 
-        if (!url.UsesTls && (move.TlsCaPath ?? move.TlsCertificatePath) is not null)
+        if (!url.UsesTls && (move.TlsCaPath ?? move.TlsCertificatePath ?? move.TlsFingerprint) is not null)
         {
             return "move.tls is set, but redis:// does not use TLS: write rediss://";
         }
 
-        var isOwn = url.Port == redis.ListenPort
-            && (url.Host == redis.ListenAddress || (url.Host is "localhost" or "127.0.0.1" && Overlap(url.Host, redis.ListenAddress)));
+        if (move.TlsFingerprint?.Replace(":", "", StringComparison.Ordinal) is { } digits && (digits.Length != 64 || !digits.All(char.IsAsciiHexDigit)))
+        {
+            return "move.tls.fingerprint needs the 64 hexadecimal digits of a SHA-256 fingerprint, with or without colons";
+        }
+
+        if (move is { TlsFingerprint: not null, TlsCaPath: not null })
+        {
+            return "move.tls.fingerprint replaces the check by move.tls.ca: remove one of them";
+        }
+
+        var isOwn = url.Servers is [System.Net.DnsEndPoint { Host: var host, Port: var port }] && port == redis.ListenPort
+            && (host == redis.ListenAddress || (host is "localhost" or "127.0.0.1" && Overlap(host, redis.ListenAddress)));
         return isOwn ? $"{url} is this server's own Redis listener: while both run, give Holdfast another port" : null;
     }
 

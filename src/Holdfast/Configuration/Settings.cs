@@ -201,13 +201,17 @@ internal static class Settings
     private static IEnumerable<Setting> Move() =>
     [
         Create("move.from", NonEmptyText($"a URL such as {RedisUrl.Example}"), o => ref o.Move.From,
-            "The Redis, Valkey or other Holdfast whose sessions [move in](move.md). `rediss://` uses TLS.") with { IsSecret = true },
+            "The Redis, Valkey or other Holdfast whose sessions [move in](move.md). `rediss://` uses TLS, `redis+sentinel://` names Sentinels, and `unix://` a socket.") with { IsSecret = true },
         Create("move.password", OptionalText("a password"), o => ref o.Move.Password,
             "The password of the old store, or the token of another Holdfast.") with { IsSecret = true },
+        Create("move.sentinel_password", OptionalText("a password"), o => ref o.Move.SentinelPassword,
+            "The password of the Sentinels, if they ask for one.") with { IsSecret = true },
         Create("move.timeout", Duration(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(5)), o => ref o.Move.Timeout,
             "How long a command waits for the old store."),
         Create("move.tls.ca", OptionalText("a PEM file's path").AsPath(), o => ref o.Move.TlsCaPath,
             "The authority that signed the old store's certificate. Without it, those of the system are trusted."),
+        Create("move.tls.fingerprint", OptionalText("the SHA-256 fingerprint of a certificate"), o => ref o.Move.TlsFingerprint,
+            "Accepts only this certificate of the old store, also a self-signed one. Its name and its dates are then not checked."),
         Create("move.tls.cert", OptionalText("a PEM file's path").AsPath(), o => ref o.Move.TlsCertificatePath,
             "The client's certificate, if the old store asks for one; together with its key."),
         Create("move.tls.key", OptionalText("a PEM file's path").AsPath(), o => ref o.Move.TlsKeyPath,

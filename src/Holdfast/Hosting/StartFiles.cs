@@ -35,7 +35,7 @@ internal static class StartFiles
                     new("move.tls.cert", move.TlsCertificatePath),
                     new("move.tls.key", move.TlsKeyPath),
                 ],
-                () => OldTls.Read(host: "", move)
+                () => _ = new OldTls(move)
             )
         );
         errors.AddRange(engine.GetFeature<IFileCheck>()?.CheckFiles(configuration) ?? []);

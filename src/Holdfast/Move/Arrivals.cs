@@ -17,12 +17,32 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
 
     private readonly Marks _marks = new(move.Id);
 
+    public CopyTicket Ticket => new(_marks.Ticket, store);
+
     /// <summary>Lets the new store alone decide about these keys from now on. Call it before a change, and after a miss.</summary>
     public Task SettleAsync(IEnumerable<SessionKey> keys) =>
         Parallel.ForEachAsync(keys, s_together, (key, _) => SettleAsync(key));
 
     /// <summary>Copies keys of a database. Returns those that the new store cannot hold.</summary>
-    public async Task<List<NotTaken>> CopyAsync(int database, IReadOnlyList<byte[]> names)
+    public Task<List<NotTaken>> CopyAsync(int database, IReadOnlyList<byte[]> names) =>
+        Ticket.RunAsync(ticket => CopyAsync(database, names, ticket));
+
+    /// <summary>Returns the old entry of a key, unless the new store alone decides about it. It stores nothing.</summary>
+    public async Task<OldEntry?> PeekAsync(SessionKey key) =>
+        await IsSettledAsync(key) || await FetchAsync(key, needsVersion: true) is not { } entry
+            ? null
+            : entry with
+            {
+                Content = intake.FindObstacle(key, entry) is null ? entry.Content : null,
+            };
+
+    public async Task<bool> IsSettledAsync(SessionKey key) =>
+        await ExistsAsync(_marks.Of(key)) || await IsClosedAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value);
+
+    /// <summary>The change that hides an old entry, for the commit that deletes its key.</summary>
+    public Change MarkOf(SessionKey key, OldEntry entry) => Marks.Put(_marks.Of(key), entry.EndsAtMs) with { IsTombstone = true };
+
+    private async Task<List<NotTaken>> CopyAsync(int database, IReadOnlyList<byte[]> names, Change[] ticket)
     {
         List<NotTaken> notTaken = [];
         await foreach (var entries in old.ReadAllAsync(database, names, needsFence: true))
@@ -48,21 +68,26 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
 
         ValueTask<WriteResult> CommitAsync(Change[] puts, Change isOpen) =>
             store.CommitAsync(
-                (Change[])[isOpen, .. puts, .. puts.Select(put => Marks.Absent(_marks.Of(put.Key)))],
+                (Change[])[isOpen, .. ticket, .. puts, .. puts.Select(put => Marks.Absent(_marks.Of(put.Key)))],
                 CancellationToken.None
             );
     }
 
-    /// <summary>Copies entries without their keys.</summary>
-    public Task CopyAsync(int database, IReadOnlyList<SealedEntry> entries, ISealedImport import) =>
-        CopyAsync(database, [.. entries], (some, isOpen) =>
-            import.ImportAsync(
-                database,
-                some,
-                [isOpen, .. some.Select(entry => Marks.Absent(_marks.Of(database, entry.Name)))],
-                CancellationToken.None
-            )
-        );
+    /// <summary>Copies a page of entries without their keys, and returns it.</summary>
+    public Task<SealedPage> CopySealedAsync(int database, long cursor, ISealedImport import) =>
+        Ticket.RunAsync(async ticket =>
+        {
+            var page = await old.ExportAsync(database, cursor);
+            await CopyAsync(database, [.. page.Entries], (some, isOpen) =>
+                import.ImportAsync(
+                    database,
+                    some,
+                    [isOpen, .. ticket, .. some.Select(entry => Marks.Absent(_marks.Of(database, entry.Name)))],
+                    CancellationToken.None
+                )
+            );
+            return page;
+        });
 
     /// <inheritdoc cref="Marks.Close"/>
     public Change Close(int database) => _marks.Close(database);
@@ -79,18 +104,21 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
 
     private async ValueTask SettleAsync(SessionKey key)
     {
-        var (database, mark) = (Databases.DatabaseOf(key.Utf8.Span)!.Value, _marks.Of(key));
-        if (await ExistsAsync(mark) || await IsClosedAsync(database))
+        if (!await IsSettledAsync(key))
         {
-            return;
+            await Ticket.RunAsync(ticket => SettleAsync(key, ticket));
+        }
+    }
+
+    /// <summary>Returns whether it has written anything.</summary>
+    private async Task<bool> SettleAsync(SessionKey key, Change[] ticket)
+    {
+        if (await FetchAsync(key, needsVersion: false) is not { } entry)
+        {
+            return false;
         }
 
-        var name = Databases.NameOf(key).ToArray();
-        if (await old.ReadAllAsync(database, [name], needsFence: true).SingleAsync() is not [var (_, entry)])
-        {
-            return;
-        }
-
+        var (isOpen, mark) = (IsOpen(Databases.DatabaseOf(key.Utf8.Span)!.Value), _marks.Of(key));
         var isTaken = intake.FindObstacle(key, entry) is null;
         if (isTaken && store.IsPlain)
         {
@@ -98,13 +126,21 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
         }
         else if (
             isTaken
-            && await TryCommitAsync(PutOf(key, entry), Marks.Put(mark, entry.EndsAtMs, Condition.Absent), IsOpen(database))
+            && await TryCommitAsync([PutOf(key, entry), Marks.Put(mark, entry.EndsAtMs, Condition.Absent), isOpen, .. ticket])
         )
         {
-            return;
+            return true;
         }
 
-        await TryCommitAsync(Marks.Put(mark, entry.EndsAtMs));
+        return await TryCommitAsync([Marks.Put(mark, entry.EndsAtMs), .. ticket]);
+    }
+
+    private async Task<OldEntry?> FetchAsync(SessionKey key, bool needsVersion)
+    {
+        var (database, name) = (Databases.DatabaseOf(key.Utf8.Span)!.Value, Databases.NameOf(key).ToArray());
+        return await old.ReadAllAsync(database, [name], needsFence: true, needsVersion).SingleAsync() is [var (_, entry)]
+            ? entry
+            : null;
     }
 
     /// <summary>Commits all at once. If one of them is there already or has a mark, each goes alone.</summary>
@@ -137,9 +173,9 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
     private async Task<bool> TryCommitAsync(params Change[] changes) =>
         StoreFailedException.IsOk(await store.CommitAsync(changes, CancellationToken.None));
 
-    private async Task<bool> ExistsAsync(SessionKey mark)
+    public async Task<bool> ExistsAsync(SessionKey key)
     {
-        var read = await store.ReadAsync(mark, CancellationToken.None);
+        var read = await store.ReadAsync(key, CancellationToken.None);
         read.Entry?.Value.Dispose();
         return StoreFailedException.IsOk(read.Status, read.Reason);
     }

@@ -11,7 +11,7 @@ namespace Holdfast.Move;
 internal sealed class CommandCheck(Intake intake, bool hasAtomicKeys, bool hasListing)
 {
     /// <summary>Only a check or a move sends these.</summary>
-    private static readonly string[] s_own = ["RANDOMKEY", "EXPORTKEYS", "EXPORTSEALED"];
+    private static readonly string[] s_own = ["RANDOMKEY", "EXPORTKEYS", "EXPORTSEALED", "HPEXPIRETIME"];
 
     /// <summary>Replicas, monitoring and operators send these, and client libraries that work without them.</summary>
     private static readonly string[] s_ofTools =

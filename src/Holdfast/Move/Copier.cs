@@ -117,8 +117,7 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
 
         if (import is not null)
         {
-            var (_, entries, cursor) = await old.ExportAsync(database, progress.Cursor);
-            await arrivals.CopyAsync(database, entries, import);
+            var (_, entries, cursor) = await arrivals.CopySealedAsync(database, progress.Cursor, import);
             return progress.After(cursor, entries.Count, unlisted: 0, []);
         }
 

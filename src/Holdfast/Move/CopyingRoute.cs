@@ -6,6 +6,8 @@ namespace Holdfast.Move;
 /// <summary>Serves from the new store, and first fetches what that still lacks from the old one.</summary>
 internal sealed class CopyingRoute(Arrivals arrivals, OldStore old, IEntryStore store) : IRoute
 {
+    private readonly FullDiskRoute _onFullDisk = new(arrivals, old, store);
+
     private IKeyListing Listing => store.GetFeature<IKeyListing>()!;
 
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
@@ -16,16 +18,20 @@ internal sealed class CopyingRoute(Arrivals arrivals, OldStore old, IEntryStore 
             return read;
         }
 
-        await arrivals.SettleAsync([key]);
-        return await store.ReadAsync(key, cancellationToken);
+        return await TrySettleAsync([key], mayDoWithout: true)
+            ? await store.ReadAsync(key, cancellationToken)
+            : await _onFullDisk.ReadAsync(key, cancellationToken);
     }
 
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {
         var byFlush = changes.Where(change => !MovingStore.IsOwn(change)).ToLookup(change => change.Kind == ChangeKind.Flush);
-        await arrivals.SettleAsync(byFlush[false].Select(change => change.Key));
-        var closes = byFlush[true].Select(flush => arrivals.Close(Databases.DatabaseOf(flush.Key.Utf8.Span)!.Value));
-        return await store.CommitAsync((Change[])[.. changes, .. closes], cancellationToken);
+        var onlyDeletes = Array.TrueForAll(changes, change => change.Kind is not (ChangeKind.Put or ChangeKind.Renew));
+        var closes = byFlush[true]
+            .Select(flush => arrivals.Close(Databases.DatabaseOf(flush.Key.Utf8.Span)!.Value) with { IsTombstone = true });
+        return await TrySettleAsync(byFlush[false].Select(change => change.Key), mayDoWithout: onlyDeletes)
+            ? await store.CommitAsync((Change[])[.. changes, .. closes], cancellationToken)
+            : await _onFullDisk.DeleteAsync([.. changes, .. closes], cancellationToken);
     }
 
     /// <summary>An estimate: the larger of both counts.</summary>
@@ -58,5 +64,19 @@ internal sealed class CopyingRoute(Arrivals arrivals, OldStore old, IEntryStore 
 
         var page = await new DirectRoute(store).ListAsync(database, cursor, count, cancellationToken);
         return page with { Unlisted = page.Unlisted + unlisted };
+    }
+
+    /// <summary>Returns false if the disk is full and the caller may do without.</summary>
+    private async Task<bool> TrySettleAsync(IEnumerable<SessionKey> keys, bool mayDoWithout)
+    {
+        try
+        {
+            await arrivals.SettleAsync(keys);
+            return true;
+        }
+        catch (StoreFailedException failure) when (mayDoWithout && failure.Result.Status == StoreStatus.OutOfSpace)
+        {
+            return false;
+        }
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
@@ -27,15 +26,7 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
         return read.Entries[0] switch
         {
             null => new(StoreStatus.NotFound),
-            { Content: { } content, EndsAtMs: var endsAtMs } => new(
-                StoreStatus.Ok,
-                new Entry(
-                    content.Kind,
-                    new Fetched(content.Bytes, SessionTtl.Until(endsAtMs, store.NowMs).Seconds),
-                    endsAtMs,
-                    content.Version
-                )
-            ),
+            { Content: not null } entry => new(StoreStatus.Ok, entry.ToEntry(store.NowMs)),
             var entry => EntryResult.Failed(
                 WriteResult.Permanent($"the old store has the key, but {intake.FindObstacle(key, entry)}")
             ),
@@ -140,18 +131,5 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
                 .Select(change => change with { Condition = Condition.Always }),
         ];
         return own.Length > 0 ? store.CommitAsync(own, cancellationToken) : new(WriteResult.Ok);
-    }
-
-    private sealed class Fetched(ReadOnlyMemory<byte> bytes, int secondsLeft) : SessionValue
-    {
-        public override int Length => bytes.Length;
-
-        public override int TtlSecondsLeft => secondsLeft;
-
-        public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(bytes.Span);
-
-        public override ReadOnlyMemory<byte> ToMemory() => bytes;
-
-        protected override void Dispose(bool disposing) { }
     }
 }

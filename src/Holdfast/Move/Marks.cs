@@ -19,6 +19,9 @@ internal sealed class Marks(string moveId)
 
     public SessionKey OfDatabase(int database) => Create($"{database}");
 
+    /// <summary>The key of the <see cref="CopyTicket"/>.</summary>
+    public SessionKey Ticket => Create("ticket");
+
     /// <summary>The change after which nothing more comes into a database.</summary>
     public Change Close(int database) => Put(OfDatabase(database));
 

@@ -16,6 +16,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
     private const int DrawsPerKey = 20;
 
     private bool _hasAtomicKeys;
+    private long _neededBytes;
 
     public async Task<CheckReport> RunAsync()
     {
@@ -35,12 +36,21 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
         report.Notes.Add(
             $"The commands are those since its start, {server["uptime_in_days"]} days ago, or since CONFIG RESETSTAT."
         );
-        if ((await old.ReadInfoAsync("replication"))["role"] != "master")
+        if (await old.FindForbiddenCommandsAsync() is [_, ..] forbidden)
         {
-            report.Problems.Add("This is a replica. Name its primary.");
+            report.Problems.Add($"The old store {OldFailures.Forbids(string.Join(", ", forbidden))}.");
         }
 
-        if (await old.ReadInfoAsync("stats") is var stats && stats["evicted_keys"] is not (null or "0"))
+        if ((await old.ReadInfoAsync("replication")).Replicas is > 0 and var replicas)
+        {
+            var advice = old.Url.SentinelName is null
+                ? "If Sentinel can promote one, give the move the Sentinels: redis+sentinel://HOST:26379/NAME. With this address, "
+                    + "it follows a failover only if the name moves to the new primary."
+                : "The move follows its Sentinels.";
+            report.Notes.Add(Invariant($"The old store has {replicas} {(replicas == 1 ? "replica" : "replicas")}. {advice}"));
+        }
+
+        if ((await old.ReadInfoAsync("stats")).EvictedKeys > 0)
         {
             report.Notes.Add("The old store evicts keys when its memory is full. Holdfast never does, so give each key a life.");
         }
@@ -58,11 +68,13 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
                 await SampleAsync(
                     report,
                     database,
+                    keys,
                     server.IsHoldfast ? await ListSomeAsync(report, database) : await DrawAsync(database, keys)
                 );
             }
         }
 
+        report.Notes.Add($"The copy needs about {SpaceCheck.Describe(_neededBytes)} of disk space.");
         new CommandCheck(intake, _hasAtomicKeys, hasListing).AddTo(report, commands);
         return report;
     }
@@ -103,8 +115,10 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
         return names;
     }
 
-    private async Task SampleAsync(CheckReport report, int database, List<byte[]> names)
+    private async Task SampleAsync(CheckReport report, int database, long keys, List<byte[]> names)
     {
+        List<long> sizes = [];
+        var withFieldTtls = 0;
         List<NotTaken> notTaken = [];
         await foreach (var entries in old.ReadAllAsync(database, names, needsFence: false))
         {
@@ -113,11 +127,24 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
                 report.Types[entry.Type] = report.Types.GetValueOrDefault(entry.Type) + 1;
                 _hasAtomicKeys |= !intake.IsPlainKey(Databases.KeyOf(database, name));
                 report.LargestBytes = Math.Max(report.LargestBytes, entry.Bytes);
+                sizes.Add(entry.Content is null ? 0 : entry.Bytes);
+                withFieldTtls += entry.HasFieldTtls ? 1 : 0;
                 if (intake.FindObstacle(Databases.KeyOf(database, name), entry) is { } obstacle)
                 {
                     notTaken.Add(new(database, obstacle));
                 }
             }
+        }
+
+        _neededBytes += SpaceCheck.Estimate(keys, sizes);
+        if (withFieldTtls > 0)
+        {
+            NotTaken hashes = new(
+                database,
+                "fields of the hash have TTLs, which Holdfast lacks. They would live as long as their hash",
+                withFieldTtls
+            );
+            notTaken.Add(hashes);
         }
 
         if (names.Count > MostDraws / DrawsPerKey)
@@ -127,6 +154,6 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
             );
         }
 
-        report.Problems.AddRange(NotTaken.Sum(notTaken).Select(keys => Invariant($"In a sample of {names.Count:N0}, {keys}.")));
+        report.Problems.AddRange(NotTaken.Sum(notTaken).Select(alike => Invariant($"In a sample of {names.Count:N0}, {alike}.")));
     }
 }

@@ -15,4 +15,33 @@ internal static partial class MoveLog
         "Something else still writes to the old store {Source}. Point it at Holdfast: its changes may be lost"
     )]
     public static partial void OldStoreIsWritten(this ILogger logger, string source);
+
+    [LoggerMessage(
+        733,
+        LogLevel.Warning,
+        "The old store {Source} has restarted or has a new primary. If it has lost its last writes, so have its clients: logins may be "
+            + "gone, and logouts undone"
+    )]
+    public static partial void OldPrimaryChanged(this ILogger logger, string source);
+
+    [LoggerMessage(
+        734,
+        LogLevel.Warning,
+        "The old store {Source} has evicted the move's own key, and has got it again. Sessions that it evicts before they are copied are "
+            + "lost: raise its maxmemory"
+    )]
+    public static partial void FenceRestored(this ILogger logger, string source);
+
+    [LoggerMessage(735, LogLevel.Warning, "{Warning}")]
+    public static partial void FieldTtlsFound(this ILogger logger, string warning);
+
+    [LoggerMessage(
+        736,
+        LogLevel.Warning,
+        "The copy of the move needs about {Size}. Holdfast cannot see the disks of its storage: watch them"
+    )]
+    public static partial void SpaceUnknown(this ILogger logger, string size);
+
+    [LoggerMessage(737, LogLevel.Warning, "A failover of the old store would go unnoticed, because {Problem}")]
+    public static partial void SentinelsSilent(this ILogger logger, string problem);
 }

@@ -9,6 +9,10 @@ internal static class MoveReport
 {
     public const string NoMove = "no move has begun: 'holdfast serve --from URL' begins one";
 
+    public const string FieldTtls =
+        "Fields of some hashes have TTLs of their own, which Holdfast lacks. From 'move finish' on, such a field lives as long as its hash: "
+        + "give these hashes a TTL.";
+
     /// <param name="from">This instance's <c>move.from</c>.</param>
     public static MoveView Describe(MoveState? move, RedisUrl? from, string? problem, DateTimeOffset now)
     {
@@ -92,13 +96,23 @@ internal static class MoveReport
             ) + "They may be lost. Point that program at Holdfast; CLIENT LIST on a Redis shows its address.";
         }
 
+        if (move.HasLostFence)
+        {
+            yield return "The old store has evicted keys during the copy, even the move's own. Users whose sessions it has evicted are logged out.";
+        }
+
+        if (move.HasFieldTtls)
+        {
+            yield return FieldTtls;
+        }
+
         if (move.ForeignWrites is { LastCount: null })
         {
             yield return "The old store does not count its changes, so Holdfast cannot tell whether something else still writes to it. "
                 + "Look at its own metrics.";
         }
 
-        if (move.Phase == MovePhase.Done && from is not null && from.ToString() != move.Source)
+        if (move.Phase == MovePhase.Done && from is not null && !move.IsFrom(from.ToString()))
         {
             yield return $"Nothing is taken from {from}: a store has only one move. Use a new store for another one.";
         }

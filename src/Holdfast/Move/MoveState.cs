@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Move.Old;
 
 namespace Holdfast.Move;
 
@@ -7,6 +8,21 @@ namespace Holdfast.Move;
 /// <param name="Source">The URL of the old store, without a password.</param>
 internal sealed record MoveState(string Id, string Source, MovePhase Phase, long BeganMs)
 {
+    /// <summary>The primary of the old store as it was last seen; null before the first look.</summary>
+    public OldServer? Server { get; init; }
+
+    /// <summary>Other URLs under which the move has found its old store; null if there are none.</summary>
+    public IReadOnlyList<string>? EarlierSources { get; init; }
+
+    /// <summary>The old store's count of evicted keys at the change-over.</summary>
+    public long EvictedBefore { get; init; }
+
+    /// <summary>True if the old store has evicted the fence.</summary>
+    public bool HasLostFence { get; init; }
+
+    /// <summary>True if a hash was met whose fields have TTLs.</summary>
+    public bool HasFieldTtls { get; init; }
+
     /// <summary>When the new store became the truth.</summary>
     public long ChangedOverMs { get; init; }
 
@@ -27,6 +43,8 @@ internal sealed record MoveState(string Id, string Source, MovePhase Phase, long
     /// <summary>The key in the old store that stops all instances from using it as the truth.</summary>
     [JsonIgnore]
     public string Fence => $"holdfast:moved:{Id}";
+
+    public bool IsFrom(string url) => url == Source || EarlierSources?.Contains(url) == true;
 }
 
 /// <summary>A move only goes forward.</summary>

@@ -23,10 +23,11 @@ internal sealed class Mover : IAsyncDisposable
     private readonly OldStore? _old;
     private readonly MovingStore _moving;
     private readonly MoveRecord _record;
+    private readonly SourceWatch? _source;
     private readonly Copier? _copier;
     private readonly TimeSpan _firstPatience;
     private readonly Lock _lock = new();
-    private (string? Id, MovePhase? Phase)? _routed;
+    private (string? Id, MovePhase? Phase, string? OtherSource)? _routed;
     private volatile string? _oldProblem;
     private volatile CopyProblem? _copyProblem;
 
@@ -35,11 +36,14 @@ internal sealed class Mover : IAsyncDisposable
     {
         (_store, _time, _logger) = (store, time, logger);
         _intake = Intake.Of(options, store.IsPlain, store.IsPlainKey);
+        options.Move.ReadPassword = options.ReaderOf("move.password");
+        options.Move.ReadSentinelPassword = options.ReaderOf("move.sentinel_password");
         _old = options.Move.From is { } url
-            ? new(RedisUrl.Parse(url), options.Move, _intake.MostValueBytes, () => store.NowMs)
+            ? new(RedisUrl.Parse(url), options.Move, _intake.MostValueBytes, () => store.NowMs, time)
             : null;
         _moving = new(store, _old);
         _record = new(store, Follow);
+        _source = _old is null ? null : new(_old, _record, time, logger);
         _copier = _old is null ? null : new(_record, _old, store, _intake, time);
         _firstPatience = _old is null ? s_interval : options.Move.Timeout;
     }
@@ -82,6 +86,18 @@ internal sealed class Mover : IAsyncDisposable
         }
     }
 
+    /// <summary>Follows the Sentinels until the service stops. A request to a dead primary can hold up <see cref="WatchAsync"/>.</summary>
+    public async Task FollowSentinelsAsync(CancellationToken stopping)
+    {
+        while (_old is { Url.SentinelName: not null } && _moving.Route is not DirectRoute)
+        {
+            await _source!.AskSentinelsAsync(stopping);
+            await Task.Delay(s_shortInterval, _time, stopping);
+        }
+
+        await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping);
+    }
+
     /// <summary>Copies whenever the state asks for it, until the service stops.</summary>
     public async Task CopyAsync(CancellationToken stopping)
     {
@@ -91,6 +107,7 @@ internal sealed class Mover : IAsyncDisposable
             {
                 if (_record.Current is { } move && await _copier.RunAsync(move, stopping))
                 {
+                    await _source!.NoteFieldTtlsAsync(stopping);
                     await EndAsync(move, isAbandoned: false, stopping);
                 }
 
@@ -124,6 +141,12 @@ internal sealed class Mover : IAsyncDisposable
         if (move is { Phase: MovePhase.Forwarding })
         {
             await _copier!.RehearseAsync();
+            await SpaceCheck.DemandAsync(_old!, _intake, _store.GetFeature<IFreeSpace>(), _logger);
+
+            // A copy of the state is written even if it is equal. So a store that cannot see its disk shows that it takes a write.
+            await _record.UpdateAsync(state => state is null ? null : state with { }, cancellationToken);
+            await _source!.FollowAsync(move, cancellationToken);
+            await _source.NoteFieldTtlsAsync(cancellationToken);
             await _old!.FenceAsync();
             await ChangeOverAsync();
         }
@@ -163,7 +186,7 @@ internal sealed class Mover : IAsyncDisposable
             var move = await _record.ReadAsync(stopping);
             if (_old is not null)
             {
-                await WatchOldStoreAsync(_old, move ?? await BeginAsync(_old, stopping), stopping);
+                await WatchOldStoreAsync(_old, _source!, move ?? await BeginAsync(_old, stopping), stopping);
             }
         }
         catch (StoreFailedException failure)
@@ -192,11 +215,14 @@ internal sealed class Mover : IAsyncDisposable
             old.Url.ToString(),
             MovePhase.Forwarding,
             _store.NowMs
-        );
+        )
+        {
+            Server = old.LastSeen,
+        };
         return (await _record.UpdateAsync(state => state ?? first, stopping))!;
     }
 
-    private async Task WatchOldStoreAsync(OldStore old, MoveState move, CancellationToken stopping)
+    private async Task WatchOldStoreAsync(OldStore old, SourceWatch source, MoveState move, CancellationToken stopping)
     {
         try
         {
@@ -205,40 +231,25 @@ internal sealed class Mover : IAsyncDisposable
                 case ForwardingRoute when await old.IsFencedAsync():
                     await ChangeOverAsync(); // the instance that set the fence may have been killed
                     break;
-                case CopyingRoute:
-                    await old.DemandFenceAsync();
-                    await CountForeignWritesAsync(old, move, stopping);
+                case ForwardingRoute or RefusingRoute when move.Phase == MovePhase.Forwarding:
+                    await source.FollowAsync(move, stopping);
                     break;
-                case DirectRoute when old.Url.ToString() == move.Source:
-                    await CountForeignWritesAsync(old, move, stopping);
+                case CopyingRoute:
+                    await source.GuardFenceAsync(move, stopping);
+                    await source.CountForeignWritesAsync(move, stopping);
+                    break;
+                case DirectRoute when move.IsFrom(old.Url.ToString()):
+                    await source.CountForeignWritesAsync(move, stopping);
                     break;
             }
 
+            await source.NoteFieldTtlsAsync(stopping);
             _oldProblem = null;
         }
         catch (StoreFailedException failure)
         {
-            _oldProblem = failure.Message;
-        }
-    }
-
-    private async Task CountForeignWritesAsync(OldStore old, MoveState move, CancellationToken stopping)
-    {
-        var before = move.ForeignWrites;
-        var after = before?.Observe((await old.ReadInfoAsync("persistence")).Changes, _time.GetUtcNow());
-        if (after == before)
-        {
-            return;
-        }
-
-        // If another instance has saved a count meanwhile, that may be the later one.
-        await _record.UpdateAsync(
-            state => state?.ForeignWrites == before ? state! with { ForeignWrites = after } : state,
-            stopping
-        );
-        if (before!.Writes == 0 && after!.Writes > 0)
-        {
-            _logger.OldStoreIsWritten(move.Source);
+            // On a full disk, the state cannot be saved. That is no fault of the old store, and the engine reports it.
+            _oldProblem = failure.Result.Status == StoreStatus.OutOfSpace ? null : failure.Message;
         }
     }
 
@@ -248,6 +259,7 @@ internal sealed class Mover : IAsyncDisposable
         if (_moving.Route is ForwardingRoute)
         {
             var changes = (await _old!.ReadInfoAsync("persistence")).Changes;
+            var evicted = _old.IsPlain ? 0 : (await _old.ReadInfoAsync("stats")).EvictedKeys;
             await _record.UpdateAsync(
                 state =>
                     state is { Phase: MovePhase.Forwarding }
@@ -256,6 +268,7 @@ internal sealed class Mover : IAsyncDisposable
                             Phase = MovePhase.Copying,
                             ChangedOverMs = _store.NowMs,
                             ForeignWrites = new(changes),
+                            EvictedBefore = evicted,
                         }
                         : state,
                 CancellationToken.None
@@ -299,13 +312,20 @@ internal sealed class Mover : IAsyncDisposable
     {
         lock (_lock)
         {
-            if ((move is null && _old is not null) || _routed == (move?.Id, move?.Phase))
+            _old?.Known = move?.Server;
+
+            // After the change-over, the fence tells the right store under any address.
+            var otherSource =
+                move is { Phase: MovePhase.Forwarding } && _old is not null && !move.IsFrom(_old.Url.ToString())
+                    ? move.Source
+                    : null;
+            if ((move is null && _old is not null) || _routed == (move?.Id, move?.Phase, otherSource))
             {
                 return;
             }
 
-            _routed = (move?.Id, move?.Phase);
-            _moving.Route = RouteFor(move);
+            _routed = (move?.Id, move?.Phase, otherSource);
+            _moving.Route = RouteFor(move, isWrongSource: otherSource is not null);
         }
 
         if (Describe() is { IsShown: true } view)
@@ -314,7 +334,7 @@ internal sealed class Mover : IAsyncDisposable
         }
     }
 
-    private IRoute RouteFor(MoveState? move)
+    private IRoute RouteFor(MoveState? move, bool isWrongSource)
     {
         if (move is null or { Phase: MovePhase.Done })
         {
@@ -328,16 +348,20 @@ internal sealed class Mover : IAsyncDisposable
             );
         }
 
-        // After the change-over, the fence tells the right store under any address.
-        if (move.Phase == MovePhase.Forwarding && _old.Url.ToString() != move.Source)
+        _old.Fence = move.Fence;
+        if (isWrongSource)
         {
             return new RefusingRoute(
                 $"the move has begun from {move.Source}, but this instance names {_old.Url}: correct --from. "
+                    + (
+                        move.Server is null
+                            ? "Once this version has run with the first URL, it also takes that of the store's Sentinels. "
+                            : "It may also name the Sentinels of that store, or the replica that was promoted in its place. "
+                    )
                     + "For another old store, first start without --from and run 'holdfast move abandon'"
             );
         }
 
-        _old.Fence = move.Fence;
         return move.Phase == MovePhase.Forwarding
             ? new ForwardingRoute(_old, _store, _intake, ChangeOverAsync)
             : new CopyingRoute(new Arrivals(move, _old, _store, _intake), _old, _store);

@@ -59,16 +59,29 @@ public sealed class CheckTests
         Assert.Equal(0, (await CheckAsync(redis, ("HOLDFAST__CASSANDRA__ATOMIC_KEYS", "*"))).ExitCode);
     }
 
-    private static async Task<(int ExitCode, string Output)> CheckAsync(RealRedis redis, params (string, string)[] settings)
+    [Theory]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    [InlineData("~* +@all -@write", "forbids SET, DEL, PEXPIREAT, PERSIST, HSET, SADD, RPUSH")]
+    [InlineData("%R~* +@all", "forbids some keys")]
+    [InlineData("~sess:* +@all", "forbids some keys")]
+    [InlineData("~* +@all -info", "forbids INFO")]
+    [InlineData("~* +@all -@scripting", "forbids (EVAL|SCRIPT)")]
+    [InlineData("~* +@read +@write", "forbids (ECHO|PING|INFO|CLIENT)")]
+    public async Task A_missing_right_is_named(string rights, string cause)
     {
-        using TemporaryFolder folder = new();
-        string[] arguments = ["move", "check", $"redis://{redis.Address.Authority}"];
-        var (exitCode, output, error) = await Testing.HoldfastProcess.RunAsync(
-            folder.Path,
-            arguments,
-            [.. settings, HoldfastProcess.LongMoveTimeout]
+        using var redis = await RealRedis.StartAsync();
+        await redis.Address.AskAsync($"ACL SETUSER mover on >secret {rights}");
+
+        var (exitCode, output) = await Moves.CheckAsync(
+            $"redis://mover:secret@{redis.Address.Authority}",
+            ("HOLDFAST__MOVE__TIMEOUT", "20s")
         );
-        Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
-        return (exitCode, output + error);
+
+        Assert.Equal(1, exitCode);
+        Assert.Matches(cause, output);
+        Assert.DoesNotContain("secret", output);
     }
+
+    private static Task<(int ExitCode, string Output)> CheckAsync(RealRedis redis, params (string, string)[] settings) =>
+        Moves.CheckAsync($"redis://{redis.Address.Authority}", settings);
 }

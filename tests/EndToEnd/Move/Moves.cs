@@ -28,6 +28,31 @@ internal static class Moves
     public static Task<HoldfastProcess> StartEmbeddedAsync(TemporaryFolder folder, Uri? from, params (string, string)[] more) =>
         HoldfastProcess.StartAsync(folder.Combine("data"), environment: [.. Settings(from), .. more]);
 
+    /// <param name="url">Any URL of an old store.</param>
+    public static Task<HoldfastProcess> StartEmbeddedAsync(TemporaryFolder folder, string url, params (string, string)[] more) =>
+        StartEmbeddedAsync(folder, from: null, [("HOLDFAST__MOVE__FROM", url), HoldfastProcess.LongMoveTimeout, .. more]);
+
+    /// <summary>Runs <c>move check</c>. The output has both streams.</summary>
+    public static async Task<(int ExitCode, string Output)> CheckAsync(string url, params (string, string)[] settings)
+    {
+        using TemporaryFolder folder = new();
+        var (exitCode, output, error) = await Testing.HoldfastProcess.RunAsync(
+            folder.Path,
+            ["move", "check", url],
+            [HoldfastProcess.LongMoveTimeout, .. settings]
+        );
+        Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
+        return (exitCode, output + error);
+    }
+
+    public static Task UntilProblemAsync(this HoldfastProcess holdfast, string text) =>
+        Eventually.TrueAsync(
+            async () =>
+                (await holdfast.ReadMoveAsync()).TryGetProperty("problem", out var problem)
+                && problem.ToString().Contains(text, StringComparison.Ordinal),
+            text
+        );
+
     /// <summary>Runs a command of <c>holdfast</c> against it. The output has both streams.</summary>
     public static async Task<(int ExitCode, string Output)> RunAsync(this HoldfastProcess holdfast, params string[] arguments)
     {

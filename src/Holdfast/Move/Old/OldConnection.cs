@@ -1,31 +1,40 @@
-using Holdfast.Configuration;
+using System.Net;
+using System.Net.Sockets;
 using Holdfast.Sessions;
 using StackExchange.Redis;
+using StackExchange.Redis.Configuration;
 
 namespace Holdfast.Move.Old;
 
-/// <summary>The connection to an old store. It is opened at the first command. Each failure is a <see cref="StoreFailedException"/>.</summary>
+/// <summary>The connection to one address. It is opened at the first command. Each failure is a <see cref="StoreFailedException"/>.</summary>
 internal sealed class OldConnection : IAsyncDisposable
 {
-    /// <summary>What the library sends by itself. It would show in the statistics that <c>move check</c> reads.</summary>
-    private static readonly HashSet<string> s_unwanted = ["SUBSCRIBE", "PUBLISH", "CONFIG", "CLUSTER", "SENTINEL"];
+    /// <summary>What the library sends by itself. It would show in the statistics that <c>move check</c> reads, and a Sentinel lacks ECHO.</summary>
+    private static readonly HashSet<string> s_unwanted = ["SUBSCRIBE", "PUBLISH", "CONFIG", "CLUSTER", "ECHO"];
 
     private readonly ConfigurationOptions _options;
+    private readonly string _name;
     private readonly Lock _lock = new();
     private Task<ConnectionMultiplexer>? _connecting;
+    private bool _isDisposed;
 
-    /// <exception cref="IOException">A file of <c>move.tls</c> cannot be used.</exception>
-    public OldConnection(RedisUrl url, MoveOptions options)
+    /// <param name="name">Begins the message of a failure, as in "the old store redis://old:6379".</param>
+    public OldConnection(EndPoint server, string name, OldLogin login, TimeSpan timeout)
     {
-        Url = url;
-        var timeoutMs = (int)options.Timeout.TotalMilliseconds;
+        (Server, _name) = (server, name);
+        var timeoutMs = (int)timeout.TotalMilliseconds;
+        var host = (server as DnsEndPoint)?.Host;
         _options = new()
         {
-            EndPoints = { { url.Host, url.Port } },
-            User = url.User,
-            Password = options.Password ?? url.Password,
-            Ssl = url.UsesTls,
-            SslHost = url.UsesTls ? url.Host : null,
+            EndPoints =
+            {
+                IPAddress.TryParse(host, out var address) ? new IPEndPoint(address, ((DnsEndPoint)server).Port) : server,
+            },
+            User = login.User,
+            Defaults = new CurrentPassword(login.ReadPassword),
+            Ssl = login.Tls is not null,
+            SslHost = login.Tls is null ? null : host,
+            SslClientAuthenticationOptions = login.Tls is null ? null : _ => login.Tls.OptionsFor(host!),
             ClientName = "holdfast-move",
             Protocol = RedisProtocol.Resp2,
             CommandMap = CommandMap.Create(s_unwanted, available: false),
@@ -40,17 +49,18 @@ internal sealed class OldConnection : IAsyncDisposable
             ReconnectRetryPolicy = new LinearRetry(500),
             IncludeDetailInExceptions = false,
         };
-        if (url.UsesTls)
-        {
-            var tls = OldTls.Read(url.Host, options);
-            _options.SslClientAuthenticationOptions = _ => tls;
-        }
     }
 
-    public RedisUrl Url { get; }
+    public EndPoint Server { get; }
 
     public Task<RedisResult> ExecuteAsync(int database, string command, params object[] arguments) =>
         RunAsync(command, redis => redis.GetDatabase(database).ExecuteAsync(command, arguments));
+
+    /// <summary>For a command that needs no database. It also reaches a replica or a Sentinel.</summary>
+    public Task<RedisResult> AskServerAsync(string command, params object[] arguments) =>
+        RunAsync(command, redis => redis.GetServers()[0].ExecuteAsync(command, arguments));
+
+    public async Task<OldInfo> ReadInfoAsync(string section) => new((string?)await AskServerAsync("INFO", section) ?? "");
 
     public Task<RedisResult> EvaluateAsync(string script, RedisKey[] keys, RedisValue[] arguments) =>
         RunAsync("EVAL", redis => redis.GetDatabase(0).ScriptEvaluateAsync(script, keys, arguments));
@@ -67,16 +77,23 @@ internal sealed class OldConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether database 0 has a key.</summary>
-    public async Task<bool> ExistsAsync(string key) => (long)await ExecuteAsync(0, "EXISTS", key) == 1;
+    /// <summary>Whether database 0 has a string. Unlike EXISTS, the question counts as a use, which keeps the key from being evicted.</summary>
+    public async Task<bool> ExistsAsync(string key) => !(await ExecuteAsync(0, "GET", key)).IsNull;
 
+    /// <summary>Fails the commands that are under way.</summary>
     public async ValueTask DisposeAsync()
     {
+        lock (_lock)
+        {
+            _isDisposed = true;
+        }
+
         if (_connecting is { } connecting)
         {
             await ((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (connecting.IsCompletedSuccessfully)
             {
+                await (await connecting).CloseAsync(allowCommandsToComplete: false);
                 await (await connecting).DisposeAsync();
             }
         }
@@ -90,12 +107,11 @@ internal sealed class OldConnection : IAsyncDisposable
         {
             return await send(await ConnectAsync());
         }
-        catch (Exception failure)
-            when (failure is RedisException or RedisTimeoutException or RedisCommandException or ObjectDisposedException)
+        catch (Exception failure) when (OldFailures.IsOfLibrary(failure))
         {
             var isFull = failure is RedisServerException && failure.Message.StartsWith("OOM", StringComparison.Ordinal);
             throw new StoreFailedException(
-                $"the old store {Url} {OldFailures.Explain(failure, command)}",
+                $"{_name} {OldFailures.Explain(failure, command)}",
                 isFull ? StoreStatus.OutOfSpace : StoreStatus.Unavailable
             );
         }
@@ -106,9 +122,29 @@ internal sealed class OldConnection : IAsyncDisposable
     {
         lock (_lock)
         {
-            return _connecting is null or { IsFaulted: true }
-                ? _connecting = ConnectionMultiplexer.ConnectAsync(_options)
-                : _connecting;
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            return _connecting is null or { IsFaulted: true } ? _connecting = OpenAsync() : _connecting;
         }
+    }
+
+    /// <summary>The library's exception does not tell a missing right from a closed port, but its log does.</summary>
+    private async Task<ConnectionMultiplexer> OpenAsync()
+    {
+        await using StringWriter log = new();
+        try
+        {
+            return await ConnectionMultiplexer.ConnectAsync(_options, log);
+        }
+        catch (RedisConnectionException failure)
+            when (OldFailures.ExplainHandshake(failure, log.ToString(), Server is UnixDomainSocketEndPoint) is { } cause)
+        {
+            throw new StoreFailedException($"{_name} {cause}");
+        }
+    }
+
+    /// <summary>The library asks this at each login, also when it connects again by itself.</summary>
+    private sealed class CurrentPassword(Func<string?> read) : DefaultOptionsProvider
+    {
+        public override string? Password => read();
     }
 }

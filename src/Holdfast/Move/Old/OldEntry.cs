@@ -8,7 +8,15 @@ namespace Holdfast.Move.Old;
 /// <param name="Bytes">Its size in Holdfast. For a collection far beyond the limit, a lower bound.</param>
 /// <param name="EndsAtMs">By the clock of the new store; 0 for never.</param>
 /// <param name="Content">Null for a type that Holdfast lacks, and for a value beyond its limit.</param>
-internal sealed record OldEntry(string Type, long Bytes, long EndsAtMs, OldContent? Content);
+internal sealed record OldEntry(string Type, long Bytes, long EndsAtMs, OldContent? Content)
+{
+    /// <summary>True for a hash in which a field has a TTL of its own.</summary>
+    public bool HasFieldTtls { get; init; }
+
+    /// <summary>It must have a content.</summary>
+    public Entry ToEntry(long nowMs) =>
+        new(Content!.Kind, new FetchedValue(Content.Bytes, SessionTtl.Until(EndsAtMs, nowMs).Seconds), EndsAtMs, Content.Version);
+}
 
 /// <summary>A value of the old store in the form in which Holdfast stores it.</summary>
 internal sealed record OldContent(EntryKind Kind, ReadOnlyMemory<byte> Bytes, long Version = 0)

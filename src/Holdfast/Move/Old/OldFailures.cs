@@ -1,13 +1,22 @@
 using System.Security.Authentication;
+using System.Text.RegularExpressions;
 using StackExchange.Redis;
 
 namespace Holdfast.Move.Old;
 
 /// <summary>Puts the failures of an old store into words. Its own texts are not passed on, because they can quote keys.</summary>
-internal static class OldFailures
+internal static partial class OldFailures
 {
     private const string Password =
         "refuses the login: check the user in the URL, and the password in move.password_file or the URL";
+
+    public static bool IsOfLibrary(Exception failure) =>
+        failure
+            is RedisException
+                or RedisTimeoutException
+                or RedisCommandException
+                or ObjectDisposedException
+                or TaskCanceledException;
 
     /// <summary>Returns the rest of a sentence that begins with the store.</summary>
     public static string Explain(Exception failure, string command) =>
@@ -19,16 +28,41 @@ internal static class OldFailures
             RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } => Password,
             RedisConnectionException =>
                 "cannot be reached: check that it runs, that this port speaks the Redis protocol, and whether it needs TLS (rediss://)",
-            RedisCommandException => $"does not take {command}: name the primary, and not a replica or a sentinel",
+            RedisCommandException => $"does not take {command}: name the primary, and not a replica",
+            ObjectDisposedException or TaskCanceledException => "has changed its primary while a command was under way",
             _ => "does not answer within move.timeout",
         };
+
+    /// <summary>The same for a connection that was never ready. Returns null if the exception tells enough.</summary>
+    /// <param name="log">What the library has noted meanwhile.</param>
+    public static string? ExplainHandshake(RedisConnectionException failure, string log, bool isSocket)
+    {
+        if (RefusedRight().Match($"{log}\n{failure}") is { Success: true } refusal)
+        {
+            return ExplainReply(refusal.Value, "a command that each connection sends");
+        }
+
+        return isSocket && failure.FailureType != ConnectionFailureType.AuthenticationFailure
+            ? "cannot be reached: check that it runs, and that Holdfast's user may open its socket"
+            : null;
+    }
+
+    /// <param name="what">A command, or several.</param>
+    public static string Forbids(string what) => $"forbids {what}: the move needs a user with all keys and all commands";
 
     private static string ExplainReply(string error, string command) =>
         error.Split(' ')[0] switch
         {
             "NOAUTH" or "WRONGPASS" => Password,
-            "NOPERM" => $"forbids {command}: the move needs a user with all keys and all commands",
-            "READONLY" => "is a replica: name its primary",
+            _ when RefusedCommand().Match(error) is { Success: true } refused => Forbids(
+                refused.Groups[1].Value.ToUpperInvariant()
+            ),
+            "NOPERM" => Forbids(error.Contains("key", StringComparison.Ordinal) ? "some keys" : command),
+            _ when error.Contains("The user executing the script", StringComparison.Ordinal)
+                    || error.Contains("ACL failure", StringComparison.Ordinal) => Forbids(
+                "a command or a key in the move's script"
+            ),
+            "READONLY" or "MASTERDOWN" => "is a replica: name its primary",
             "OOM" => "has no memory for more: raise its maxmemory",
             "LOADING" => "is still loading its data",
             "BUSY" => "is busy with a script",
@@ -39,5 +73,11 @@ internal static class OldFailures
         };
 
     private static AuthenticationException? FindTlsFailure(Exception? failure) =>
-        failure is null ? null : failure as AuthenticationException ?? FindTlsFailure(failure.InnerException);
+        failure is null ? null : FindTlsFailure(failure.InnerException) ?? failure as AuthenticationException;
+
+    [GeneratedRegex("NOPERM [^\r\n]*")]
+    private static partial Regex RefusedRight();
+
+    [GeneratedRegex("has no permissions to run the '([a-z|]{1,40})' command")]
+    private static partial Regex RefusedCommand();
 }

@@ -36,6 +36,28 @@ internal sealed class OldInfo(string text)
     /// <summary>Changes when a Redis restarts, which makes its cursors worthless. Those of a Holdfast stay valid, and it has none.</summary>
     public string Run => this["run_id"] ?? "";
 
+    public long? UptimeSeconds => NumberIn(this["uptime_in_seconds"]);
+
+    public bool IsReplica => this["role"] is not (null or "master");
+
+    /// <summary>The replicas that are connected.</summary>
+    public long Replicas => NumberIn(this["connected_slaves"]) ?? 0;
+
+    /// <summary>For a primary: true if it was a replica since its start.</summary>
+    public bool WasPromoted => Commands.Any(command => command.Name is "REPLICAOF" or "SLAVEOF");
+
+    public long EvictedKeys => NumberIn(this["evicted_keys"]) ?? 0;
+
+    public long? UsedMemory => NumberIn(this["used_memory"]);
+
+    /// <summary>True from Redis 7.4 and Valkey 9 on.</summary>
+    public bool HasFieldTtls =>
+        !IsHoldfast
+        && (
+            NumberIn(this["valkey_version"]?.Split('.')[0]) >= 9
+            || (Version.TryParse(this["redis_version"], out var version) && version >= new Version(7, 4))
+        );
+
     /// <summary>Grows with each write, and falls with a snapshot or a restart; null if the store does not say.</summary>
     public long? Changes => NumberIn(this["rdb_changes_since_last_save"]);
 

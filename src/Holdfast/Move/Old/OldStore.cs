@@ -9,30 +9,73 @@ namespace Holdfast.Move.Old;
 /// <summary>The Redis, Valkey or other Holdfast from which sessions move in. Each failure is a <see cref="StoreFailedException"/>.</summary>
 /// <param name="mostBytes">Larger values are not fetched.</param>
 /// <param name="nowMs">The clock of the new store. All ends that go in and out are by this clock.</param>
-internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes, Func<long> nowMs) : IAsyncDisposable
+internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes, Func<long> nowMs, TimeProvider time)
+    : IAsyncDisposable
 {
     private const int KeysPerPage = 250;
+
+    private const string FenceText = "Holdfast has taken over these sessions.";
 
     /// <summary>The longest life of a cookie. Sessions that come over on use can need so long.</summary>
     private static readonly TimeSpan s_fenceLife = TimeSpan.FromDays(400);
 
-    private readonly OldConnection _connection = new(url, options);
+    private readonly OldPrimary _primary = new(url, options, time);
     private readonly OldClock _clock = new();
     private volatile Introduction? _introduction;
+    private long _ownWrites;
 
     public RedisUrl Url => url;
 
     /// <summary>The key that tells all instances that this store is no longer the truth. Counts and lists leave it out.</summary>
     public string Fence { get; set; } = "holdfast:moved";
 
-    /// <summary>Whether it has only the commands for plain sessions; false until it has answered.</summary>
-    public bool IsPlain => _introduction?.Server.IsPlain ?? false;
+    /// <inheritdoc cref="OldPrimary.Known"/>
+    public OldServer? Known
+    {
+        get => _primary.Known;
+        set => _primary.Known = value;
+    }
 
-    /// <summary>The section <c>server</c> of its first <c>INFO</c>.</summary>
-    public async ValueTask<OldInfo> DescribeAsync() => (await IntroduceAsync()).Server;
+    /// <summary>The primary that this instance has used last; null until one has answered.</summary>
+    public OldServer? LastSeen => _introduction?.Primary.Identity;
+
+    /// <summary>Whether it has only the commands for plain sessions; false until it has answered.</summary>
+    public bool IsPlain => _introduction?.Primary.Server.IsPlain ?? false;
+
+    /// <summary>Whether any read has met a hash whose fields have TTLs.</summary>
+    public bool HasSeenFieldTtls { get; private set; }
+
+    /// <summary>The changes that this instance has made since the change-over, and that are not accounted for yet.</summary>
+    public long OwnWrites => Volatile.Read(ref _ownWrites);
+
+    public void ForgetOwnWrites(long count) => Interlocked.Add(ref _ownWrites, -count);
+
+    /// <summary>The section <c>server</c> of the primary's first <c>INFO</c>.</summary>
+    public async ValueTask<OldInfo> DescribeAsync() => (await IntroduceAsync()).Primary.Server;
 
     public async Task<OldInfo> ReadInfoAsync(string section) =>
-        new((string?)await _connection.ExecuteAsync(0, "INFO", section) ?? "");
+        await (await _primary.GetAsync()).Connection.ReadInfoAsync(section);
+
+    /// <summary>Returns the primary as it is now, and leaves one that has restarted or changed its role.</summary>
+    public Task<CheckedPrimary> LookAsync() =>
+        OnPrimaryAsync(async introduction =>
+        {
+            var primary = introduction.Primary;
+            var replication = primary.Server.IsHoldfast
+                ? primary.Replication
+                : await primary.Connection.ReadInfoAsync("replication");
+            CheckedPrimary now = new(primary.Connection, primary.Server, replication);
+            return replication.IsReplica || now.Identity.ReplicationId != primary.Identity.ReplicationId
+                ? throw new PrimaryChangedException()
+                : now;
+        });
+
+    /// <inheritdoc cref="OldPrimary.FollowSentinelsAsync"/>
+    public Task FollowSentinelsAsync() => _primary.FollowSentinelsAsync();
+
+    /// <inheritdoc cref="IOldEntries.FindForbiddenCommandsAsync"/>
+    public Task<IReadOnlyList<string>> FindForbiddenCommandsAsync() =>
+        OnPrimaryAsync(known => known.Entries.FindForbiddenCommandsAsync(Fence));
 
     /// <summary>The databases that have keys. A plain store cannot say, and names none.</summary>
     public async Task<List<(int Database, long Keys, long Expiring)>> CountAsync()
@@ -44,30 +87,40 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
         }
 
         var fences = await CountFencesAsync(0);
+        var expiringFences = fences > 0 && (long)await ExecuteAsync(0, "TTL", Fence) > 0 ? 1 : 0;
         return
         [
             .. info.Keyspace.Select(count =>
-                count.Database == 0 ? (0, count.Keys - fences, Math.Max(0, count.Expiring - fences)) : count
+                count.Database == 0 ? (0, count.Keys - fences, Math.Max(0, count.Expiring - expiringFences)) : count
             ),
         ];
     }
 
     /// <inheritdoc cref="IOldEntries.ReadAsync"/>
-    public async Task<OldRead> ReadAsync(int database, IReadOnlyList<byte[]> names, bool needsVersions = false) =>
-        await (await IntroduceAsync()).Entries.ReadAsync(Fence, database, names, needsVersions);
+    public async Task<OldRead> ReadAsync(int database, IReadOnlyList<byte[]> names, bool needsVersions = false)
+    {
+        var read = await OnPrimaryAsync(known => known.Entries.ReadAsync(Fence, database, names, needsVersions));
+        if (read.Entries.Any(entry => entry is { HasFieldTtls: true }))
+        {
+            HasSeenFieldTtls = true;
+        }
+
+        return read;
+    }
 
     /// <summary>Reads all keys, in as many steps as their size needs. Missing ones are left out.</summary>
     /// <param name="needsFence">True after the change-over. See <see cref="DemandFenceAsync"/>.</param>
     public async IAsyncEnumerable<List<(byte[] Name, OldEntry Entry)>> ReadAllAsync(
         int database,
         IReadOnlyList<byte[]> names,
-        bool needsFence
+        bool needsFence,
+        bool needsVersions = false
     )
     {
         for (var done = 0; done < names.Count; )
         {
             List<byte[]> asked = [.. names.Skip(done).Take(KeysPerPage)];
-            var read = await ReadAsync(database, asked);
+            var read = await ReadAsync(database, asked, needsVersions);
             done += read.IsFenced || !needsFence ? read.Entries.Count : throw FenceLost();
             yield return
             [
@@ -77,21 +130,26 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     }
 
     /// <inheritdoc cref="IOldEntries.CommitAsync"/>
-    public async Task<WriteResult?> CommitAsync(IReadOnlyList<Change> changes) =>
-        await (await IntroduceAsync()).Entries.CommitAsync(Fence, changes);
+    /// <remarks>If it throws, the changes may have been applied.</remarks>
+    public async Task<WriteResult?> CommitAsync(IReadOnlyList<Change> changes)
+    {
+        var introduction = await IntroduceAsync();
+        try
+        {
+            return await introduction.Entries.CommitAsync(Fence, changes);
+        }
+        catch (PrimaryChangedException)
+        {
+            _primary.Drop(introduction.Primary);
+            return PrimaryChanged().Result;
+        }
+    }
 
     /// <inheritdoc cref="OldConnection.WaitUntilConnectedAsync"/>
-    public async Task WaitUntilConnectedAsync(CancellationToken cancellationToken)
-    {
-        await IntroduceAsync();
-        await _connection.WaitUntilConnectedAsync(cancellationToken);
-    }
+    public async Task WaitUntilConnectedAsync(CancellationToken cancellationToken) =>
+        await (await IntroduceAsync()).Primary.Connection.WaitUntilConnectedAsync(cancellationToken);
 
-    public async Task<bool> IsFencedAsync()
-    {
-        await IntroduceAsync();
-        return await _connection.ExistsAsync(Fence);
-    }
+    public async Task<bool> IsFencedAsync() => (await ReadAsync(0, [])).IsFenced;
 
     /// <summary>Without its fence, the store is not in the state of the change-over: it may lack sessions, or have deleted ones again.</summary>
     public async Task DemandFenceAsync()
@@ -102,14 +160,31 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
         }
     }
 
-    public Task FenceAsync() =>
-        _connection.ExecuteAsync(
-            0,
-            "SET",
-            Fence,
-            "Holdfast has taken over these sessions.",
-            "EX",
-            (long)s_fenceLife.TotalSeconds
+    /// <summary>A Redis gets the fence without a TTL, because hosted ones evict keys that have one. A Holdfast could add its default TTL.</summary>
+    public async Task FenceAsync()
+    {
+        object[] ttl = (await LookAsync()).Server.IsHoldfast ? ["EX", (long)s_fenceLife.TotalSeconds] : [];
+        await ExecuteAsync(0, "SET", [Fence, FenceText, .. ttl]);
+    }
+
+    /// <summary>For a fence that a Redis has evicted.</summary>
+    public async Task RestoreFenceAsync()
+    {
+        try
+        {
+            Interlocked.Add(ref _ownWrites, (await ExecuteAsync(0, "SET", Fence, FenceText, "NX")).IsNull ? 0 : 1);
+        }
+        catch (StoreFailedException failure)
+        {
+            throw new StoreFailedException(failure.Message); // its lack of memory must not pass for a full disk of the new store
+        }
+    }
+
+    /// <summary>Deletes a key although the fence is there.</summary>
+    public async Task EraseAsync(SessionKey key) =>
+        Interlocked.Add(
+            ref _ownWrites,
+            (long)await ExecuteAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value, "DEL", Databases.NameOf(key).ToArray())
         );
 
     /// <summary>Returns the next keys, as SCAN does. A key can come twice.</summary>
@@ -122,8 +197,8 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
         }
 
         var reply = server.IsHoldfast
-            ? await _connection.ExecuteAsync(database, "EXPORTKEYS", cursor)
-            : await _connection.ExecuteAsync(database, "SCAN", cursor, "COUNT", KeysPerPage);
+            ? await ExecuteAsync(database, "EXPORTKEYS", cursor)
+            : await ExecuteAsync(database, "SCAN", cursor, "COUNT", KeysPerPage);
         if (reply[1].IsNull)
         {
             return new([], Cursor: 0, Math.Max(0, (long)reply[2] - await CountFencesAsync(database)));
@@ -138,7 +213,7 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     public async Task<SealedPage> ExportAsync(int database, long cursor)
     {
         await IntroduceAsync();
-        var reply = await _connection.ExecuteAsync(database, "EXPORTSEALED", cursor);
+        var reply = await ExecuteAsync(database, "EXPORTSEALED", cursor);
         var entries = ((RedisResult[])reply[1]!).Select(entry => new SealedEntry(
             (byte[])entry[0]!,
             _clock.ToNew((long)entry[1]),
@@ -149,13 +224,12 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     }
 
     /// <summary>What TYPE answers.</summary>
-    public async Task<string> TypeOfAsync(int database, byte[] name) =>
-        (string)(await _connection.ExecuteAsync(database, "TYPE", name))!;
+    public async Task<string> TypeOfAsync(int database, byte[] name) => (string)(await ExecuteAsync(database, "TYPE", name))!;
 
     /// <summary>A random key of a Redis; null if the database has none.</summary>
-    public async Task<byte[]?> DrawKeyAsync(int database) => (byte[]?)await _connection.ExecuteAsync(database, "RANDOMKEY");
+    public async Task<byte[]?> DrawKeyAsync(int database) => (byte[]?)await ExecuteAsync(database, "RANDOMKEY");
 
-    public ValueTask DisposeAsync() => _connection.DisposeAsync();
+    public ValueTask DisposeAsync() => _primary.DisposeAsync();
 
     private static long CursorOf(RedisResult page) => long.Parse((string)page[0]!, CultureInfo.InvariantCulture);
 
@@ -165,36 +239,57 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
                 + "bring back the one that has it, or do without the rest by 'holdfast move abandon'"
         );
 
-    private async Task<int> CountFencesAsync(int database) => database == 0 && await _connection.ExistsAsync(Fence) ? 1 : 0;
+    private StoreFailedException PrimaryChanged() => new($"the old store {url} has just restarted or changed its primary");
 
-    /// <summary>Finds out what the store is. Until that has succeeded once, each caller tries it.</summary>
+    private async Task<int> CountFencesAsync(int database) => database == 0 && await IsFencedAsync() ? 1 : 0;
+
+    private async Task<RedisResult> ExecuteAsync(int database, string command, params object[] arguments) =>
+        await (await _primary.GetAsync()).Connection.ExecuteAsync(database, command, arguments);
+
+    /// <summary>Asks once more if the primary has changed.</summary>
+    private async Task<T> OnPrimaryAsync<T>(Func<Introduction, Task<T>> ask, bool isRepeat = false)
+    {
+        var introduction = await IntroduceAsync();
+        try
+        {
+            return await ask(introduction);
+        }
+        catch (PrimaryChangedException)
+        {
+            _primary.Drop(introduction.Primary);
+            return isRepeat ? throw PrimaryChanged() : await OnPrimaryAsync(ask, isRepeat: true);
+        }
+    }
+
+    /// <summary>Finds out how to talk to the primary. Until that has succeeded once for it, each caller tries it.</summary>
     private async ValueTask<Introduction> IntroduceAsync()
     {
-        if (_introduction is { } known)
+        var primary = await _primary.GetAsync();
+        if (_introduction is { } known && ReferenceEquals(known.Primary, primary))
         {
             return known;
         }
 
-        var server = await ReadInfoAsync("server");
-        if (server.IsPlain)
+        if (primary.Server.IsPlain)
         {
-            return _introduction = new(server, new PlainEntries(_connection, nowMs));
+            return _introduction = new(primary, new PlainEntries(primary.Connection, nowMs));
         }
 
-        if (server.Mode != "standalone" || server.RedisMajor < 5)
+        try
         {
-            throw new StoreFailedException(
-                $"the old store {url} is {server.Product} in the mode '{server.Mode}': a move needs a single primary of version 5 or later"
-            );
+            // A read of no keys shows that scripts are allowed, and sets the clock before the first write.
+            ScriptedEntries entries = new(primary, _clock, mostBytes, nowMs);
+            await entries.ReadAsync(Fence, 0, [], needsVersions: false);
+            return _introduction = new(primary, entries);
         }
-
-        // A read of no keys shows that scripts are allowed, and sets the clock before the first write.
-        ScriptedEntries entries = new(_connection, server, _clock, mostBytes, nowMs);
-        await entries.ReadAsync(Fence, 0, [], needsVersions: false);
-        return _introduction = new(server, entries);
+        catch (PrimaryChangedException)
+        {
+            _primary.Drop(primary);
+            throw PrimaryChanged();
+        }
     }
 
-    private sealed record Introduction(OldInfo Server, IOldEntries Entries);
+    private sealed record Introduction(CheckedPrimary Primary, IOldEntries Entries);
 }
 
 /// <param name="Cursor">For the next page; 0 after the last one.</param>

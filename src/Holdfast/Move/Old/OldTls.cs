@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Configuration;
@@ -6,24 +7,23 @@ using Holdfast.Systems;
 
 namespace Holdfast.Move.Old;
 
-/// <summary>Reads the files of <c>move.tls</c>.</summary>
-internal static class OldTls
+/// <summary>The settings of <c>move.tls</c>, with its files read.</summary>
+internal sealed class OldTls
 {
+    private readonly X509Certificate2Collection _authorities = [];
+    private readonly X509Certificate2? _own;
+    private readonly string? _fingerprint;
+
     /// <exception cref="IOException">A file cannot be used.</exception>
-    public static SslClientAuthenticationOptions Read(string host, MoveOptions options)
+    public OldTls(MoveOptions options)
     {
-        SslClientAuthenticationOptions tls = new() { TargetHost = host };
+        _fingerprint = options.TlsFingerprint?.Replace(":", "", StringComparison.Ordinal);
         try
         {
             if (options.TlsCaPath is { } authorities)
             {
-                tls.CertificateChainPolicy = new()
-                {
-                    TrustMode = X509ChainTrustMode.CustomRootTrust,
-                    RevocationMode = X509RevocationMode.NoCheck,
-                };
-                tls.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(authorities);
-                if (tls.CertificateChainPolicy.CustomTrustStore.Count == 0)
+                _authorities.ImportFromPemFile(authorities);
+                if (_authorities.Count == 0)
                 {
                     throw new CryptographicException($"{authorities} has no certificate.");
                 }
@@ -31,15 +31,53 @@ internal static class OldTls
 
             if (options.TlsCertificatePath is { } certificate)
             {
-                tls.ClientCertificates = [Platform.Current.ReadCertificate(certificate, options.TlsKeyPath)];
+                _own = Platform.Current.ReadCertificate(certificate, options.TlsKeyPath);
             }
-
-            return tls;
         }
         catch (Exception failure)
             when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             throw new IOException($"a file of move.tls cannot be used: {failure.Message}", failure);
         }
+    }
+
+    public SslClientAuthenticationOptions OptionsFor(string host)
+    {
+        SslClientAuthenticationOptions tls = new()
+        {
+            TargetHost = host,
+            ClientCertificates = _own is null ? null : [_own],
+            RemoteCertificateValidationCallback = (_, certificate, _, errors) => Accepts(certificate, errors),
+        };
+        if (_authorities.Count > 0)
+        {
+            tls.CertificateChainPolicy = new()
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
+            tls.CertificateChainPolicy.CustomTrustStore.AddRange(_authorities);
+        }
+
+        return tls;
+    }
+
+    /// <summary>A fingerprint replaces all other checks.</summary>
+    /// <exception cref="AuthenticationException">The message has the fingerprint, so that the operator can compare it.</exception>
+    private bool Accepts(X509Certificate? certificate, SslPolicyErrors errors)
+    {
+        var found = certificate?.GetCertHashString(HashAlgorithmName.SHA256) ?? "none";
+        if (
+            _fingerprint is null ? errors == SslPolicyErrors.None : _fingerprint.Equals(found, StringComparison.OrdinalIgnoreCase)
+        )
+        {
+            return true;
+        }
+
+        var fault =
+            _fingerprint is not null ? "is not that of move.tls.fingerprint"
+            : errors == SslPolicyErrors.RemoteCertificateNameMismatch ? "names another host"
+            : "has expired, or is not signed by a trusted authority";
+        throw new AuthenticationException($"its certificate {fault}; its SHA-256 fingerprint is {found}");
     }
 }

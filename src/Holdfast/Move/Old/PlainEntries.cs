@@ -16,8 +16,8 @@ internal sealed class PlainEntries(OldConnection connection, Func<long> nowMs) :
 
     public async Task<OldRead> ReadAsync(string fence, int database, IReadOnlyList<byte[]> names, bool needsVersions)
     {
-        var entry = database == 0 && Databases.IsPlainName(names[0]) ? await ReadAsync(names[0]) : null;
-        return new(await connection.ExistsAsync(fence), [entry]);
+        var entry = database == 0 && names.Count > 0 && Databases.IsPlainName(names[0]) ? await ReadAsync(names[0]) : null;
+        return new(await connection.ExistsAsync(fence), names.Count > 0 ? [entry] : []);
     }
 
     public async Task<WriteResult?> CommitAsync(string fence, IReadOnlyList<Change> changes)
@@ -31,6 +31,9 @@ internal sealed class PlainEntries(OldConnection connection, Func<long> nowMs) :
 
         return await connection.ExistsAsync(fence) ? null : first;
     }
+
+    /// <summary>A plain store cannot try a write without making it.</summary>
+    public Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence) => Task.FromResult<IReadOnlyList<string>>([]);
 
     private async Task<OldEntry?> ReadAsync(byte[] name)
     {

@@ -8,19 +8,25 @@ namespace Holdfast.Move.Old;
 /// <summary>The entries of an old store that runs Lua. A script looks at the fence and does its work in one step.</summary>
 /// <param name="mostBytes">Larger values are not fetched.</param>
 /// <param name="nowMs">The clock of the new store.</param>
-internal sealed class ScriptedEntries(OldConnection connection, OldInfo server, OldClock clock, int mostBytes, Func<long> nowMs)
-    : IOldEntries
+internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, int mostBytes, Func<long> nowMs) : IOldEntries
 {
     private static readonly string s_read = Load("entries") + Load("read");
     private static readonly string s_commit = Load("entries") + Load("commit");
+    private static readonly string s_rights = Load("entries") + Load("rights");
 
-    private readonly RedisValue[] _settings = [server.RedisMajor >= 7 ? 1 : 0, mostBytes];
+    private readonly RedisValue[] _settings =
+    [
+        primary.Server.RedisMajor >= 7 ? 1 : 0,
+        primary.Server.HasFieldTtls ? 1 : 0,
+        mostBytes,
+        primary.Identity.ReplicationId,
+    ];
 
     public async Task<OldRead> ReadAsync(string fence, int database, IReadOnlyList<byte[]> names, bool needsVersions)
     {
         RedisKey[] keys = [fence, .. names.Select(name => (RedisKey)name)];
         var askedAtMs = nowMs();
-        var reply = await connection.EvaluateAsync(s_read, keys, [.. _settings, database, needsVersions ? 1 : 0]);
+        var reply = await EvaluateAsync(s_read, keys, [.. _settings, database, needsVersions ? 1 : 0]);
         clock.Observe((long)reply[1], askedAtMs, nowMs());
         return new((long)reply[0] == 1, [.. ((RedisResult[])reply[2]!).Select(ToEntry)]);
     }
@@ -48,8 +54,17 @@ internal sealed class ScriptedEntries(OldConnection connection, OldInfo server, 
             arguments.AddRange(items.Select(item => (RedisValue)item));
         }
 
-        var outcome = (string)(await connection.EvaluateAsync(s_commit, [.. keys], [.. arguments]))!;
+        var outcome = (string)(await EvaluateAsync(s_commit, [.. keys], [.. arguments]))!;
         return outcome == "Fenced" ? null : new WriteResult(Enum.Parse<StoreStatus>(outcome));
+    }
+
+    public async Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence) =>
+        (string[])(await EvaluateAsync(s_rights, [fence, $"{fence}:rights"], _settings))!;
+
+    private async Task<RedisResult> EvaluateAsync(string script, RedisKey[] keys, RedisValue[] arguments)
+    {
+        var reply = await primary.Connection.EvaluateAsync(script, keys, arguments);
+        return reply.Resp2Type != ResultType.Array && (string?)reply == "Changed" ? throw new PrimaryChangedException() : reply;
     }
 
     private static string Load(string name)
@@ -72,6 +87,6 @@ internal sealed class ScriptedEntries(OldConnection connection, OldInfo server, 
         List<ReadOnlyMemory<byte>> items = [.. ((byte[][])entry[4]!).Select(item => new ReadOnlyMemory<byte>(item))];
         var content = items.Count == 0 ? null : OldContent.Of(type, items, version);
         var endsAtMs = (long)entry[2] is >= 0 and var exact ? exact : long.MaxValue;
-        return new(type, (long)entry[1], clock.ToNew(endsAtMs), content);
+        return new(type, (long)entry[1], clock.ToNew(endsAtMs), content) { HasFieldTtls = (long)entry[5] == 1 };
     }
 }

@@ -1,7 +1,17 @@
--- The start of read.lua and commit.lua. KEYS[1] is the fence, which lies in database 0.
--- ARGV[1] is 1 if the server has PEXPIRETIME, and ARGV[2] is the size of the largest value.
-local has_expire_time, most_bytes = ARGV[1] == '1', tonumber(ARGV[2])
-local is_fenced = redis.call('EXISTS', KEYS[1]) == 1
+-- The start of the other scripts. KEYS[1] is the fence, which lies in database 0.
+-- ARGV[1] is 1 if the server has PEXPIRETIME, and ARGV[2] is 1 if fields can have TTLs. ARGV[3] is the size of the largest value.
+-- ARGV[4] is the replication id of the primary that was checked, and empty for a Holdfast.
+local has_expire_time, has_field_ttls, most_bytes, is_redis = ARGV[1] == '1', ARGV[2] == '1', tonumber(ARGV[3]), ARGV[4] ~= ''
+
+-- A server that has no INFO in scripts is only checked once a second.
+local replication = is_redis and redis.pcall('INFO', 'replication')
+if type(replication) == 'string'
+  and not (string.find(replication, 'role:master', 1, true) and string.find(replication, 'master_replid:' .. ARGV[4], 1, true)) then
+  return 'Changed'
+end
+
+-- Unlike EXISTS, GET counts as a use, which keeps the fence from being evicted.
+local is_fenced = redis.call('GET', KEYS[1]) ~= false
 local selected = '0'
 
 local function use(database)
@@ -62,6 +72,21 @@ local function read(key)
     bytes = bytes + 4 + #item
   end
   return kind, bytes, bytes <= most_bytes and items
+end
+
+-- Returns the expiry of each field that has one. items are the fields and values of the hash.
+local function field_expiries(key, items)
+  local expiries = {}
+  for first = 1, has_field_ttls and #items or 0, 2000 do
+    local fields = {}
+    for index = first, math.min(first + 1999, #items), 2 do
+      fields[#fields + 1] = items[index]
+    end
+    for index, expiry in ipairs(redis.call('HPEXPIRETIME', key, 'FIELDS', #fields, unpack(fields))) do
+      expiries[fields[index]] = expiry > 0 and expiry or nil
+    end
+  end
+  return expiries
 end
 
 -- Redis has no versions, so 60 bits of a hash of the content stand in.

@@ -17,6 +17,9 @@ public sealed class MoveRulesTests
     [InlineData("rediss://app:p%40ss:word@[::1]:7000/0", "rediss://[::1]:7000", "app", "p@ss:word")]
     [InlineData("redis://:secret@old:6380/", "redis://old:6380", null, "secret")]
     [InlineData("redis://secret@old", "redis://old:6379", null, "secret")]
+    [InlineData("redis+sentinel://app:secret@one:7,two/main", "redis+sentinel://one:7,two:26379/main", "app", "secret")]
+    [InlineData("rediss+sentinel://[::1]/main", "rediss+sentinel://[::1]:26379/main", null, null)]
+    [InlineData("unix://:secret@/run/redis.sock", "unix:///run/redis.sock", null, "secret")]
     public void A_URL_is_shown_without_its_login(string text, string shown, string? user, string? password)
     {
         var url = RedisUrl.Parse(text);
@@ -29,6 +32,10 @@ public sealed class MoveRulesTests
     [InlineData("redis://:secret@old/2")]
     [InlineData("redis://:secret/x@old")]
     [InlineData("redis://old?password=secret")]
+    [InlineData("redis://:secret@one,two")]
+    [InlineData("redis+sentinel://:secret@one")]
+    [InlineData("redis+sentinel://app:1/secret@one")]
+    [InlineData("unix://secret.sock")]
     public void A_wrong_URL_is_refused_and_not_quoted(string text) =>
         Assert.DoesNotContain("secret", Assert.Throws<FormatException>(() => RedisUrl.Parse(text)).Message);
 

@@ -88,7 +88,8 @@ public sealed class MoverTests : IAsyncLifetime
             Holdfast.Configuration.RedisUrl.Parse(move.Source),
             new() { Timeout = TimeSpan.FromMinutes(5) },
             1000,
-            () => _store.NowMs
+            () => _store.NowMs,
+            TimeProvider.System
         );
         old.Fence = move.Fence;
         await new Arrivals(move, old, _store, new(false, _ => false, 1000, 1000)).CopyAsync(0, ["deleted"u8.ToArray()]);

@@ -1,0 +1,65 @@
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move;
+
+/// <summary>Reads and deletes sessions that are not copied yet, while the new store has no space to take them.</summary>
+/// <remarks>Each failure is a <see cref="StoreFailedException"/>.</remarks>
+internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore store)
+{
+    /// <summary>For a key that the new store has just lacked.</summary>
+    public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+        await arrivals.PeekAsync(key) is { Content: not null } entry && !await arrivals.IsSettledAsync(key)
+            ? new(StoreStatus.Ok, entry.ToEntry(store.NowMs))
+            : await store.ReadAsync(key, cancellationToken);
+
+    /// <param name="changes">None of them may write a value.</param>
+    public async ValueTask<WriteResult> DeleteAsync(Change[] changes, CancellationToken cancellationToken)
+    {
+        List<Change> commit = [];
+        List<(SessionKey Key, OldEntry Entry)> hidden = [];
+        foreach (var change in changes)
+        {
+            if (
+                MovingStore.IsOwn(change)
+                || change.Kind == ChangeKind.Flush
+                || await arrivals.PeekAsync(change.Key) is not { } entry
+            )
+            {
+                commit.Add(change);
+                continue;
+            }
+
+            // Until it is copied, the old entry is the one that a condition is about. Its expiry no longer changes, but may be rounded.
+            var onOldEntry = change.Condition == Condition.Unchanged ? change with { Condition = Condition.SameValue } : change;
+            var isCopied = await arrivals.ExistsAsync(change.Key);
+            if (
+                !isCopied
+                && onOldEntry.Judge(entry.Content is null ? null : entry.ToEntry(store.NowMs))
+                    is { Status: not StoreStatus.Ok } conflict
+            )
+            {
+                return conflict;
+            }
+
+            commit.Add(isCopied || change.Condition == Condition.Always ? change : change with { Condition = Condition.Absent });
+            if (change.Kind == ChangeKind.Delete)
+            {
+                hidden.Add((change.Key, entry));
+            }
+        }
+
+        var marks = hidden.Select(one => arrivals.MarkOf(one.Key, one.Entry));
+        var result = await store.CommitAsync((Change[])[.. commit, .. marks], cancellationToken);
+        if (result.Status != StoreStatus.OutOfSpace || hidden.Count == 0 || store.IsPlain)
+        {
+            return result;
+        }
+
+        // Not even a mark fits. Without their old entries, the keys need none.
+        await Task.WhenAll(hidden.Select(one => old.EraseAsync(one.Key)));
+        var deletes = hidden.Select(one => new Change(ChangeKind.Delete, one.Key));
+        var others = commit.Where(change => !hidden.Exists(one => one.Key == change.Key));
+        return await store.CommitAsync((Change[])[.. others, .. deletes, arrivals.Ticket.Revoke], cancellationToken);
+    }
+}

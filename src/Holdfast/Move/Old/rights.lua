@@ -1,0 +1,22 @@
+-- Returns those commands of a move that the user may not run on KEYS[2], which does not exist. It changes nothing.
+local key, forbidden = KEYS[2], {}
+local harmless = {
+  { 'SET', key, '', 'XX' }, { 'DEL', key }, { 'PEXPIREAT', key, '1' }, { 'PERSIST', key }, { 'HGETALL', key }, { 'SMEMBERS', key },
+  { 'LRANGE', key, '0', '-1' },
+}
+for _, command in ipairs(harmless) do
+  local reply = redis.pcall(unpack(command))
+  if type(reply) == 'table' and reply.err and not string.find(reply.err, 'OOM', 1, true) then
+    forbidden[#forbidden + 1] = command[1]
+  end
+end
+
+-- These would change something. From version 7 on, Redis tells without running them.
+if is_redis and has_expire_time then
+  for _, command in ipairs({ { 'HSET', key, '', '' }, { 'SADD', key, '' }, { 'RPUSH', key, '' }, { 'SELECT', '1' }, { 'SCAN', '0' } }) do
+    if not redis.acl_check_cmd(unpack(command)) then
+      forbidden[#forbidden + 1] = command[1]
+    end
+  end
+end
+return forbidden
