@@ -1,6 +1,7 @@
 using Holdfast.Scripting.Libraries;
 using Lua;
 using Lua.Runtime;
+using static Holdfast.Scripting.Instructions;
 
 namespace Holdfast.Scripting;
 
@@ -45,20 +46,6 @@ internal sealed class Detours
         );
     }
 
-    private static Instruction Make(OpCode code, int a, int b, int c = 0) =>
-        new()
-        {
-            OpCode = code,
-            A = a,
-            B = b,
-            C = c,
-        };
-
-    private static Instruction Jump(int from, int to) =>
-        Math.Abs(to - from) < Instruction.MaxArgSBx
-            ? new() { OpCode = OpCode.Jmp, SBx = to - from - 1 }
-            : throw ScriptLimits.TooLong();
-
     private void Replace(int index)
     {
         var old = _code[index];
@@ -94,12 +81,7 @@ internal sealed class Detours
     private Instruction Load(int register, LuaFunction function)
     {
         _constants.Add(function);
-        return new()
-        {
-            OpCode = OpCode.LoadK,
-            A = register,
-            Bx = _constants.Count - 1,
-        };
+        return LoadConstant(register, _constants.Count - 1);
     }
 
     private void Divert(int index, params ReadOnlySpan<Instruction> detour)

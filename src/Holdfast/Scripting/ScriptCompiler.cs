@@ -24,7 +24,7 @@ internal static class ScriptCompiler
 
         try
         {
-            return Detours.Add(LuaState.Create().Load(Literals.Normalize(source).AsSpan(), chunk).Proto);
+            return Detours.Add(StringOperands.Guard(LuaState.Create().Load(Literals.Normalize(source).AsSpan(), chunk).Proto));
         }
         catch (LuaCompileException error)
         {

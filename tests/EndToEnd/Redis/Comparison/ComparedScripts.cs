@@ -8,6 +8,9 @@ internal static class ComparedScripts
         return 10/2 .. '|' .. 0.1 + 0.2 .. '|' .. 1e100 .. '|' .. 1/0 .. '|' .. -1/0 .. '|' .. 123456789012345 .. '|' .. 2^63
         redis.call('mset', 'a', 0.1, 'b', 1e15, 'c', 2^63, 'd', 10/2) return redis.call('mget', 'a', 'b', 'c', 'd')
         return {5 % 3, -5 % 3, 5 % -3, '10' + 5, '0x10' * 1, ARGV[1] * 2, -ARGV[1], ' 3 ' + 1, ({[0x1]=0xff})[0x1]+0x10;}
+        return {tostring('0x1p99999999999' + 1), tostring(-'0x1p-99999999999'), '0x1.8p1' * 2, tostring(tonumber('0x1p')), tostring(tonumber('0x.'))}
+        local n = 0 for i = '1', '0x5', '2' do for j = i, 1, -1 do n = n + j end end return {n, '7' % '-4', '2' ^ '3', 9 / '3', '5' - 1}
+        local t = setmetatable({}, {__add = function(a, b) return type(a) .. type(b) end}) return {'x' + t, t + '1', t + 1, (pcall(function() return 'x' + 1 end))}
         return {tonumber('1e3'), tonumber(' 0x1F '), tonumber('z', 36), tostring(tonumber('')), tostring(tonumber('1 2')), tonumber('.5') * 2}
         return {math.floor(-1.5), math.ceil(1.2), math.max(1, '9', 3), math.min(4, 2), math.fmod(-7, 3), math.pow(2, 10), math.frexp(8)}
         math.randomseed(12) return {math.random(1000), math.random(5, 500000), tostring(math.random())}

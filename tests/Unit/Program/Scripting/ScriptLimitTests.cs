@@ -31,6 +31,20 @@ public sealed class ScriptLimitTests : IScriptHost
         Assert.Equal(ScriptLimits.TooSlow().Message, await LimitOfAsync(script, time));
     }
 
+    /// <summary>The clock moves only when it is read, so a conversion that nobody counts would never end the script.</summary>
+    [Theory]
+    [InlineData("local n = s + 1")]
+    [InlineData("local n = -s")]
+    [InlineData("for i = 1, s, s do break end")]
+    public async Task The_conversion_of_a_long_string_counts_towards_the_time(string statement)
+    {
+        FakeTimeProvider time = new() { AutoAdvanceAmount = TimeSpan.FromMilliseconds(100) };
+
+        var script = $"local s = ('1'):rep(5000) {string.Join(' ', Enumerable.Repeat($"do {statement} end", 25))}";
+
+        Assert.Equal(ScriptLimits.TooSlow().Message, await LimitOfAsync(script, time));
+    }
+
     [Theory]
     [InlineData("string.rep('x', 2^40)")]
     [InlineData("s = s .. s .. s .. s .. s .. s .. s .. s .. s .. s")]
