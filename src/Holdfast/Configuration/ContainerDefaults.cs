@@ -6,7 +6,8 @@ namespace Holdfast.Configuration;
 /// </summary>
 internal static class ContainerDefaults
 {
-    private const string AllAddresses = "0.0.0.0";
+    /// <summary>Those of IPv4 too.</summary>
+    private const string AllAddresses = "::";
 
     private static readonly SettingSource s_source = SettingSource.Default with { Place = "default of --container" };
 

@@ -27,8 +27,9 @@ internal static class AdminSocket
     }
 
     /// <summary>Listens on the first path that works. Returns null and the reason if none does.</summary>
+    /// <returns><c>Taken</c> is a path that may become free, because it may belong to a predecessor that is stopping.</returns>
     [UnsupportedOSPlatform("windows")]
-    public static (Socket? Socket, string? Problem) Listen(IReadOnlyList<string> paths)
+    public static (Socket? Socket, string? Problem, string? Taken) Listen(IReadOnlyList<string> paths)
     {
         string? problem = null;
         foreach (var path in paths)
@@ -40,13 +41,13 @@ internal static class AdminSocket
                 if (File.Exists(path) && !TryRemoveStale(path))
                 {
                     socket.Dispose();
-                    return (null, $"{path} belongs to another process");
+                    return (null, $"{path} belongs to another process", path);
                 }
 
                 socket.Bind(new UnixDomainSocketEndPoint(path));
                 File.SetUnixFileMode(path, OwnerOnly); // before it listens, so that nobody else can connect
                 socket.Listen();
-                return (socket, null);
+                return (socket, null, null);
             }
             catch (Exception failure) when (failure is SocketException or IOException or UnauthorizedAccessException)
             {
@@ -55,7 +56,7 @@ internal static class AdminSocket
             }
         }
 
-        return (null, problem);
+        return (null, problem, null);
     }
 
     /// <summary>Notes the socket in the data folder, if the engine has one. Sessions are served without the note too.</summary>

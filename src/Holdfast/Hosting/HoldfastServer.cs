@@ -106,7 +106,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
 
         var meters = _app.Services.GetRequiredService<IMeterFactory>();
         _store = _engine.Open(_app.Services.GetRequiredService<ILoggerFactory>(), meters);
-        AdminSocket.Note(_kestrel.SocketPath, _engine.GetFeature<IDataFolder>(), _logger);
+        _kestrel.SocketOpened = () => AdminSocket.Note(_kestrel.SocketPath, _engine.GetFeature<IDataFolder>(), _logger);
+        _kestrel.SocketOpened();
         ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.GetFeature<ICertificates>());
         BackgroundLoops loops = new(meters, _time, _logger);
 
@@ -131,6 +132,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         [
             ("move", mover.WatchAsync),
             ("copy", mover.CopyAsync),
+            ("old primary", mover.FollowSentinelsAsync),
             ("readiness", stopping => _health.WatchAsync(_store, stopping)),
             ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
@@ -36,7 +37,8 @@ internal sealed class KestrelConfiguration
     private readonly ConnectionLimits _mainConnections;
     private readonly ConnectionLimits _adminConnections;
     private readonly TaskCompletionSource<ConnectionDelegate> _serveRedis = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Dictionary<EndPoint, Socket> _bound = new(ReferenceEqualityComparer.Instance);
+    private readonly ConcurrentDictionary<EndPoint, Socket> _bound = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<EndPoint, Func<bool>> _late = new(ReferenceEqualityComparer.Instance);
     private ListenOptions? _main;
     private ListenOptions? _admin;
     private ListenOptions? _redis;
@@ -81,6 +83,9 @@ internal sealed class KestrelConfiguration
 
     /// <summary>The path of the Unix socket; null if the server has none. Known once the server has started.</summary>
     public string? SocketPath { get; private set; }
+
+    /// <summary>Is called when <see cref="SocketPath"/> is set. That is after the start if a predecessor had the socket.</summary>
+    public Action? SocketOpened { get; set; }
 
     /// <summary>Where sessions are served; known once the server has started.</summary>
     public IEnumerable<IPEndPoint> SessionEndPoints => new[] { _main!.IPEndPoint, _redis?.IPEndPoint }.OfType<IPEndPoint>();
@@ -152,7 +157,7 @@ internal sealed class KestrelConfiguration
         // Accepted sockets inherit this size. Without it, Linux keeps up to 4 MiB of an answer for each client that does not read.
         sockets.CreateBoundListenSocket = endpoint =>
         {
-            var socket = _bound.Remove(endpoint, out var bound) ? bound
+            var socket = _bound.TryRemove(endpoint, out var bound) ? bound
                 : InheritedSockets.Find(endpoint) ?? StoredSockets.Current?.Open(endpoint)
                     ?? SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
             socket.SendBufferSize = SendBufferBytes;
@@ -167,7 +172,7 @@ internal sealed class KestrelConfiguration
         var options = services.GetRequiredService<IOptions<SocketTransportOptions>>();
         SocketTransportFactory withPipes = new(options, services.GetRequiredService<ILoggerFactory>());
         return new LimitedSockets(
-            new BareSockets(withPipes, options.Value, endpoint => ReferenceEquals(endpoint, _redis?.EndPoint)),
+            new LateSockets(new BareSockets(withPipes, options.Value, endpoint => ReferenceEquals(endpoint, _redis?.EndPoint)), _late, _time),
             endpoint => endpoint is UnixDomainSocketEndPoint || ReferenceEquals(endpoint, _admin?.EndPoint) ? _adminConnections : _mainConnections);
     }
 
@@ -180,15 +185,7 @@ internal sealed class KestrelConfiguration
     private void ListenForOperators(KestrelServerOptions kestrel)
     {
         var address = ListenAddress.Resolve(_options.Admin.ListenAddress, _options.Admin.ListenPort);
-        if (address.Port != AdminOptions.DefaultPort || TryBind(address))
-        {
-            kestrel.Listen(address, listen =>
-            {
-                _admin = listen;
-                listen.Use(_adminConnections.Count);
-            });
-        }
-
+        var portProblem = address.Port == AdminOptions.DefaultPort ? TryBind(address) : null;
         if (OperatingSystem.IsWindows())
         {
             ListenOnPipe(kestrel);
@@ -197,6 +194,23 @@ internal sealed class KestrelConfiguration
         {
             ListenOnSocket(kestrel);
         }
+
+        // Whoever has this instance's socket is its predecessor, and has the port too.
+        if (portProblem is not null && _late.Count > 0)
+        {
+            _late.Add(address, () => TryBind(address) is null);
+        }
+        else if (portProblem is not null)
+        {
+            Problems.Add(portProblem);
+            return;
+        }
+
+        kestrel.Listen(address, listen =>
+        {
+            _admin = listen;
+            listen.Use(_adminConnections.Count);
+        });
     }
 
     /// <summary>Kestrel lets only the user of the server open a pipe.</summary>
@@ -221,34 +235,50 @@ internal sealed class KestrelConfiguration
     [UnsupportedOSPlatform("windows")]
     private void ListenOnSocket(KestrelServerOptions kestrel)
     {
-        var (socket, problem) = AdminSocket.Listen(AdminSocket.Paths(_options));
-        if (socket is { LocalEndPoint: { } path })
+        var (socket, problem, taken) = AdminSocket.Listen(AdminSocket.Paths(_options));
+        if (problem is not null)
         {
-            _bound.Add(path, socket);
-            SocketPath = path.ToString();
-            kestrel.Listen(path, listen => listen.Use(_adminConnections.Count));
+            Problems.Add(taken is null ? problem : $"{problem}. It is taken over when that process has ended");
         }
-        else if (problem is not null)
+
+        if ((socket?.LocalEndPoint ?? (taken is null ? null : new UnixDomainSocketEndPoint(taken))) is not { } path)
         {
-            Problems.Add(problem);
+            return;
+        }
+
+        kestrel.Listen(path, listen => listen.Use(_adminConnections.Count));
+        if (!TryUse(socket))
+        {
+            _late.Add(path, () => TryUse(AdminSocket.Listen([taken!]).Socket));
+        }
+
+        bool TryUse(Socket? listening)
+        {
+            if (listening is not null)
+            {
+                (_bound[path], SocketPath) = (listening, path.ToString());
+                SocketOpened?.Invoke();
+            }
+
+            return listening is not null;
         }
     }
 
-    private bool TryBind(IPEndPoint address)
+    /// <summary>Returns null, or why the address cannot be had.</summary>
+    private string? TryBind(IPEndPoint address)
     {
         Socket? socket = null;
         try
         {
             socket = SocketTransportOptions.CreateDefaultBoundListenSocket(address);
             socket.Listen(); // Linux lets two programs bind a port until one of them listens
-            _bound.Add(address, socket);
-            return true;
+            _bound[address] = socket;
+            return null;
         }
         catch (SocketException failure) when (failure.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
             socket?.Dispose();
-            Problems.Add($"{address}: {failure.Message}");
-            return false;
+            return $"{address}: {failure.Message}";
         }
     }
 

@@ -6,11 +6,11 @@ namespace Holdfast.Hosting;
 /// <summary>From a configured host name or address to one that can be listened on.</summary>
 internal static class ListenAddress
 {
-    /// <summary>One address, IPv4 where a name has both, as Kask's runtime chooses; an empty name means all of them.</summary>
+    /// <summary>One address, IPv4 where a name has both, as Kask's runtime chooses; an empty name and <c>::</c> mean all of them.</summary>
     public static IPEndPoint Resolve(string host, int port)
     {
         IPAddress[] addresses =
-            host.Length == 0 ? [Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any]
+            host is "" or "::" ? [Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any]
             : IPAddress.TryParse(host, out var address) ? [address]
             : Dns.GetHostAddresses(host);
         return new(
@@ -20,12 +20,13 @@ internal static class ListenAddress
     }
 
     /// <summary>The address for users and clients. They cannot connect to a wildcard address, so loopback replaces it.</summary>
+    /// <remarks>The wildcard of IPv6 takes IPv4 too, and a container often has no <c>::1</c>.</remarks>
     public static Uri ToUri(IPEndPoint endPoint, bool secure)
     {
         var address =
-            endPoint.Address.Equals(IPAddress.Any) ? IPAddress.Loopback
-            : endPoint.Address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback
-            : endPoint.Address;
+            endPoint.Address.Equals(IPAddress.Any) || endPoint.Address.Equals(IPAddress.IPv6Any)
+                ? IPAddress.Loopback
+                : endPoint.Address;
         return new($"{(secure ? "https" : "http")}://{new IPEndPoint(address, endPoint.Port)}");
     }
 }

@@ -89,7 +89,7 @@ internal static partial class Log
     [LoggerMessage(1142, LogLevel.Warning, "A list of keys leaves out entries that were written without listing.key_file, or with another file. Each is listed from its next write on")]
     public static partial void KeysUnlisted(this ILogger logger);
 
-    [LoggerMessage(1116, LogLevel.Warning, "Serving without a listener for operators ({Problem}): set admin.listen_port or admin.socket, or restart once it is free. Commands that change something need the socket")]
+    [LoggerMessage(1116, LogLevel.Warning, "Serving without a listener for operators ({Problem}): if another server keeps it, set admin.listen_port or admin.socket. Commands that change something need the socket")]
     public static partial void NoAdminListener(this ILogger logger, string problem);
 
     [LoggerMessage(1117, LogLevel.Warning, "An operator took this instance out of use ({Reason}): 'holdfast pool' takes it back")]

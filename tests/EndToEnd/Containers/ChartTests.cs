@@ -40,6 +40,20 @@ public sealed class ChartTests
         Assert.DoesNotContain("hunter2", helm.Printed, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("shop.eu", "shop-eu-holdfast")]
+    [InlineData("2nd", "holdfast-2nd")]
+    public async Task Any_release_name_and_any_annotation_give_what_Kubernetes_takes(string release, string name)
+    {
+        const string Values = "image=holdfast:test,openToEveryPod=true,podAnnotations.x=true,podLabels.y=5,nodeSelector.z=false";
+
+        var helm = await Chart.HelmAsync("template", release, Chart.Folder, "--set", Values);
+
+        Assert.All([$"name: {name}\n", "x: \"true\"", "\"y\": \"5\"", "z: \"false\""], text =>
+            Assert.Contains(text, helm.Printed, StringComparison.Ordinal)
+        );
+    }
+
     [Fact]
     public async Task The_embedded_store_has_one_pod_at_a_time_and_a_volume_that_outlives_the_release()
     {

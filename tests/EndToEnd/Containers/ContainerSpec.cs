@@ -22,7 +22,7 @@ internal sealed record ContainerSpec
     public ContainerSpec Beside(string address)
     {
         Dictionary<string, string> environment = new(Environment) { ["HOLDFAST__LISTEN_ADDRESS"] = address };
-        if (environment.GetValueOrDefault("HOLDFAST__ADMIN__LISTEN_ADDRESS") == "0.0.0.0")
+        if (environment.GetValueOrDefault("HOLDFAST__ADMIN__LISTEN_ADDRESS") is "0.0.0.0" or "::")
         {
             environment["HOLDFAST__ADMIN__LISTEN_ADDRESS"] = address;
         }

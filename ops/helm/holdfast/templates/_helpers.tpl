@@ -1,6 +1,17 @@
+{{/* Unlike the name of a release, that of a Service has no dots, and begins with a letter. */}}
 {{- define "holdfast.name" -}}
-{{- $name := contains "holdfast" .Release.Name | ternary .Release.Name (printf "%s-holdfast" .Release.Name) -}}
-{{- $name | trunc 63 | trimSuffix "-" -}}
+{{- $release := replace "." "-" .Release.Name -}}
+{{- $name := contains "holdfast" $release | ternary $release (printf "%s-holdfast" $release) -}}
+{{- regexMatch "^[a-z]" $name | ternary $name (printf "holdfast-%s" $release) | trunc 63 | trimSuffix "-" -}}
+{{- end -}}
+
+{{/* Labels or annotations as YAML. Kubernetes takes only text, and --set makes true and 5 something else. */}}
+{{- define "holdfast.texts" -}}
+{{- $texts := dict -}}
+{{- range $key, $value := . -}}
+  {{- $_ := set $texts $key (kindIs "string" $value | ternary $value (toJson $value)) -}}
+{{- end -}}
+{{- toYaml $texts -}}
 {{- end -}}
 
 {{- define "holdfast.selector" -}}
@@ -62,7 +73,7 @@ labels:
 {{- range $path, $_ := include "holdfast.flatten" .Values.secrets | fromJson -}}
   {{- $_ := set $settings $path (printf "/etc/holdfast/%s" $path) -}}
 {{- end -}}
-{{- merge $settings (include "holdfast.fixedSettings" . | fromJson) (dict "admin.listen_address" "0.0.0.0") | toJson -}}
+{{- merge $settings (include "holdfast.fixedSettings" . | fromJson) (dict "admin.listen_address" "::") | toJson -}}
 {{- end -}}
 
 {{/* The files in /etc/holdfast, each with its SECRET/KEY, as JSON. */}}

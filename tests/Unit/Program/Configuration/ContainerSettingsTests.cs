@@ -11,10 +11,32 @@ public sealed class ContainerSettingsTests
     {
         var options = Load("").Options;
 
-        Assert.Equal(("0.0.0.0", 8080), (options.Service.ListenAddress, options.Service.ListenPort));
-        Assert.Equal(("0.0.0.0", 6379), (options.Redis.ListenAddress, options.Redis.ListenPort));
+        Assert.Equal(("::", 8080), (options.Service.ListenAddress, options.Service.ListenPort));
+        Assert.Equal(("::", 6379), (options.Redis.ListenAddress, options.Redis.ListenPort));
         Assert.Equal("127.0.0.1", options.Admin.ListenAddress);
         Assert.Equal("/data", options.Storage.Embedded.Path);
+    }
+
+    [Fact]
+    public async Task A_container_serves_IPv4_and_IPv6()
+    {
+        using System.Net.Sockets.Socket probe = new(System.Net.Sockets.SocketType.Dgram, System.Net.Sockets.ProtocolType.Udp);
+        Assert.SkipWhen(
+            Record.Exception(() => probe.Bind(new System.Net.IPEndPoint(System.Net.IPAddress.IPv6Loopback, 0))) is not null,
+            "this machine has no ::1"
+        );
+        var container = Load("").Options;
+        await using var server = await Redis.EmbeddedServer.StartAsync(options =>
+            options.Redis.ListenAddress = container.Redis.ListenAddress
+        );
+
+        foreach (var host in new[] { "127.0.0.1", "[::1]" })
+        {
+            await using var client = await RedisSocket.ConnectAsync(
+                new Uri($"redis://{host}:{server.Server.RedisAddress!.Port}")
+            );
+            Assert.Equal("$-1\r\n", await client.AskAsync("GET", "k"));
+        }
     }
 
     [Fact]
@@ -28,7 +50,7 @@ public sealed class ContainerSettingsTests
     [Theory]
     [InlineData("127.0.0.1", "127.0.0.1")]
     [InlineData("::", "::")]
-    [InlineData("", "0.0.0.0")]
+    [InlineData("", "::")]
     public void The_Redis_door_follows_the_address_for_HTTP(string address, string expected) =>
         Assert.Equal(expected, Load("", ("HOLDFAST__LISTEN_ADDRESS", address)).Options.Redis.ListenAddress);
 

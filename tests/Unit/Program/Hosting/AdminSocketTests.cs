@@ -46,7 +46,7 @@ public sealed class AdminSocketTests : IDisposable
         await using var first = await TestServer.StartAsync(_options);
         await using var second = await TestServer.StartAsync(_options);
 
-        await second.LogLineAsync($"Serving without a listener for operators ({_options.Admin.Socket} belongs to another process)");
+        await second.LogLineAsync($"Serving without a listener for operators ({_options.Admin.Socket} belongs to another process");
         Assert.Equal(201, (await second.SendAsync("POST", TestServer.Base + "foo", [1])).Status);
         await second.DisposeAsync();
         Assert.Equal(HttpStatusCode.OK, await AskAsync());
@@ -54,6 +54,18 @@ public sealed class AdminSocketTests : IDisposable
         _options.Admin.Socket = _folder.Write("precious.txt", "mine");
         await using var third = await TestServer.StartAsync(_options);
         Assert.Equal("mine", await File.ReadAllTextAsync(_options.Admin.Socket));
+    }
+
+    [Fact]
+    public async Task A_server_that_starts_before_the_old_one_has_ended_takes_its_socket_over()
+    {
+        await using var old = await TestServer.StartAsync(_options);
+        await using var successor = await TestServer.StartAsync(_options);
+
+        await old.DisposeAsync();
+
+        await Eventually.TrueAsync(() => Holdfast.Hosting.AdminSocket.Connect(_options.Admin.Socket!) == SocketError.Success, "the socket");
+        Assert.Equal(HttpStatusCode.OK, await AskAsync());
     }
 
     [Fact]
