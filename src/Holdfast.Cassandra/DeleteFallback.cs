@@ -31,6 +31,9 @@ internal sealed class DeleteFallback(
 
     public DeleteReach Reach { get; } = new(time, logger);
 
+    /// <summary>With one data centre, a local delete is a complete one, and a failed first attempt shows nothing about others.</summary>
+    private bool HasOthers => cluster.Topology is not { DataCenters.Count: 1 };
+
     private bool TriesEverywhere => time.GetTimestamp() >= Volatile.Read(ref _onlyLocalUntil) && !Reach.IsForbidden;
 
     public ValueTask<CqlResult> ExecuteAsync(ICqlValues key, long timestamp, long began, CancellationToken cancellationToken) =>
@@ -50,7 +53,7 @@ internal sealed class DeleteFallback(
             }
 
             failed = result;
-            if (result.Outcome != CqlOutcome.Refused)
+            if (result.Outcome != CqlOutcome.Refused && HasOthers)
             {
                 NotAnswered(result);
             }
@@ -63,12 +66,12 @@ internal sealed class DeleteFallback(
             return local;
         }
 
-        if (failed is { } first)
+        if (failed is { } first && (first.Outcome == CqlOutcome.Refused || HasOthers))
         {
             Reach.FellBack(first);
         }
 
-        if (Reach.Refusal is null) // a forbidden level does not show that a data centre missed the delete
+        if (Reach.Refusal is null && HasOthers) // a forbidden level does not show that a data centre missed the delete
         {
             Interlocked.Increment(ref _localOnly);
         }
@@ -88,7 +91,7 @@ internal sealed class DeleteFallback(
         result.Rows?.Dispose();
 
         // A cluster may offer the level for writes only, so a refusal says nothing about deletes.
-        if (result.Outcome != CqlOutcome.Refused && Reach.NeedsFallback(result))
+        if (result.Outcome != CqlOutcome.Refused && Reach.NeedsFallback(result) && HasOthers)
         {
             NotAnswered(result);
             Reach.FellBack(result);

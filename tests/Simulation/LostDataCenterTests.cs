@@ -207,18 +207,25 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
     [InlineData(300)]
     public void Reads_that_wait_for_one_dead_replica_send_nothing_to_the_other_data_centre(double rate)
     {
-        using RequestSite site = new();
+        int[] failed = [.. Enumerable.Range(TestRun.Seed, TestRun.Count(3, 40)).Where(seed => CountRemoteAttempts(rate, seed) > 0)];
+
+        Assert.True(failed.Length == 0, $"The data centre changed with the seeds {string.Join(", ", failed)}. {TestRun.Replay}.");
+    }
+
+    private static int CountRemoteAttempts(double rate, int seed)
+    {
+        using RequestSite site = new(seed: seed);
         site.Lab.Fault("kill", "eqiad-1");
         site.Transport.Script = asked => site.Local.Contains(asked.Node) && asked is { Level: ConsistencyLevel.LocalQuorum, Timestamp: null }
             ? Reply.Nothing.Late(5_000) : null;
-        Random random = new(1);
+        Random random = new(seed);
         for (int key = 0; key < rate * 15; key++)
         {
             _ = random.Next(4) == 0 ? site.Write(key, version: 1) : site.Ask(key);
             site.Run(1 / rate);
         }
 
-        Assert.Equal(0, site.Transport.Since(TimeSpan.Zero).Count(asked => !site.Local.Contains(asked.Node)));
+        return site.Transport.Since(TimeSpan.Zero).Count(asked => !site.Local.Contains(asked.Node));
     }
 
     /// <summary>Not a key of the load.</summary>

@@ -36,7 +36,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
         _owner = owner;
         Purpose = purpose;
         _reader = new EnvelopeReader(options.Cluster.EnvelopeBytesMax);
-        _streams = new StreamIdTable<PendingResponse>(options.Cluster.InFlightMax + StreamIdTable<PendingResponse>.OrphansMax);
+        _streams = new StreamIdTable<PendingResponse>(options.Cluster.InFlightMax + StreamIdTable<PendingResponse>.OrphansMax, hasReserve: true);
         Handshake = new ConnectionHandshake(this, options, owner);
         LastHeard = core.Now;
         _preparations = new Preparations(this, core, options);
@@ -77,6 +77,9 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     /// <summary>True while one more request may be written.</summary>
     public bool HasRoom => IsReady && _streams.InFlight < _options.Cluster.InFlightMax && Output.Length < _options.Cluster.OutputBytesMax;
 
+    /// <summary>True while a write that must prove a quorum may be written, also above the in-flight limit.</summary>
+    public bool HasReserve => IsReady && _streams.Free > 0 && Output.Length < _options.Cluster.OutputBytesMax;
+
     /// <summary>Requests are written here, each right after <see cref="TryTake"/>.</summary>
     public OutputBuffer Output { get; } = new();
 
@@ -111,10 +114,10 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     }
 
     /// <summary>Takes a stream id. After a success, the caller writes one request to <see cref="Output"/> and calls <see cref="Flush"/>.</summary>
-    public bool TryTake(PendingResponse request, out short stream)
+    public bool TryTake(PendingResponse request, out short stream, bool mayUseReserve = false)
     {
         stream = -1;
-        return !IsClosed && _streams.TryTake(request, out stream);
+        return !IsClosed && _streams.TryTake(request, out stream, mayUseReserve);
     }
 
     /// <summary>Sends the output after the lock is released.</summary>

@@ -27,17 +27,24 @@ internal sealed class StreamIdTable<T>
     /// <summary>The same limit as in scylla-rust-driver.</summary>
     public const int OrphansMax = 256;
 
+    /// <summary>Further ids, for the writes that must prove a quorum when reads have taken all others.</summary>
+    private const int ReservedIds = 32;
+
     private static readonly object Orphan = new();
 
     private readonly object?[] _slots;
     private readonly short[] _free;
+    private readonly int _reserved;
     private int _freeCount;
 
     /// <param name="capacity">The number of stream ids, 1 to 32,768.</param>
-    public StreamIdTable(int capacity)
+    /// <param name="hasReserve">Whether it has <see cref="ReservedIds"/> more.</param>
+    public StreamIdTable(int capacity, bool hasReserve = false)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(capacity, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(capacity, short.MaxValue + 1);
+        _reserved = hasReserve ? Math.Min(ReservedIds, short.MaxValue + 1 - capacity) : 0;
+        capacity += _reserved;
         _slots = new object?[capacity];
         _free = new short[capacity];
         _freeCount = capacity;
@@ -53,12 +60,14 @@ internal sealed class StreamIdTable<T>
     /// <summary>Ids of requests that were given up and have no response yet.</summary>
     public int Orphans { get; private set; }
 
+    public int Free => _freeCount;
+
     public bool HasManyOrphans => Orphans >= OrphansMax;
 
     /// <summary>False when no id is free.</summary>
-    public bool TryTake(T request, out short stream)
+    public bool TryTake(T request, out short stream, bool mayUseReserve = false)
     {
-        if (_freeCount == 0)
+        if (_freeCount <= (mayUseReserve ? 0 : _reserved))
         {
             stream = -1;
             return false;

@@ -29,7 +29,7 @@ internal sealed class AttemptTable(RequestExecutor executor, ClusterLock core, s
         Attempt attempt = _free.TryPop(out Attempt? free) ? free : new Attempt(executor) { Index = -1 };
         attempt.Begin(request, coordinator, core.Now, nextAt);
         if (attempt.Connection.Prepared[request.StatementNumber] is not { } prepared
-            || !attempt.Connection.TryTake(attempt, out short stream))
+            || !attempt.Connection.TryTake(attempt, out short stream, mayUseReserve: request is { ProvesQuorum: true, Attempts: 0 }))
         {
             Release(attempt);
             return false;

@@ -26,7 +26,7 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
     {
         if (options.RoundRobin)
         {
-            return InTurn(request);
+            return InTurn(request, static candidate => candidate is { Weight: > 0, HasRoom: true });
         }
 
         if (request.Preferred is { TakesMore: true } preferred && !request.WasTried(preferred)
@@ -37,6 +37,12 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
 
         return Healthy(request) ?? LastResort(request) ?? AboveLimit(request);
     }
+
+    /// <summary>
+    /// For a new request whose range no coordinator serves: the coordinator for one of the few writes that go ahead to prove a quorum; else null.
+    /// Reads alone may have failed, and then the data centre is not lost.
+    /// </summary>
+    public Coordinator? AheadOfWaiting(Request request) => dataCenters.Remote.Count > 0 ? AboveLimit(request) : null;
 
     /// <summary>True if a coordinator in service has not been asked yet and has as many requests as it can take.</summary>
     public bool IsAnyFull(Request request)
@@ -164,16 +170,20 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
         }
 
         _aboveLimitAt = core.Now + s_aboveLimitEvery;
-        return InTurn(request);
+        request.ProvesQuorum = true;
+
+        // A connection that the reads have filled is opened anew, and its coordinator is then on probation.
+        return InTurn(request, static candidate => candidate is { Weight: > 0, Connection.HasReserve: true })
+            ?? InTurn(request, static candidate => candidate is { State: CoordinatorState.Probation, Connection.HasReserve: true });
     }
 
-    private Coordinator? InTurn(Request request)
+    private Coordinator? InTurn(Request request, Func<Coordinator, bool> isFit)
     {
         Coordinator[] all = dataCenters.InUse.All;
         for (int i = 0; i < all.Length; i++)
         {
             Coordinator candidate = all[(_roundRobin++ & int.MaxValue) % all.Length];
-            if (candidate is { Weight: > 0, HasRoom: true } && !request.WasTried(candidate))
+            if (isFit(candidate) && !request.WasTried(candidate))
             {
                 return candidate;
             }

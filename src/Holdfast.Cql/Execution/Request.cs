@@ -86,6 +86,9 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
     /// <summary>It is the half-open trial of an open circuit, since <see cref="TrialBegan"/>.</summary>
     public bool IsTrial { get; set; }
 
+    /// <summary>True for a write whose first attempt may exceed the limits of a connection, to show that its data centre is not lost.</summary>
+    public bool ProvesQuorum { get; set; }
+
     public TimeSpan TrialBegan { get; set; }
 
     /// <summary>The last error message of a coordinator.</summary>
@@ -313,6 +316,7 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
         Pauses = 0;
         PausedUntil = default;
         IsTrial = false;
+        ProvesQuorum = false;
         LastError = null;
     }
 }

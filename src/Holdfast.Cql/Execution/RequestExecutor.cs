@@ -80,13 +80,14 @@ internal sealed partial class RequestExecutor
         _policy.Request(now);
         request.Set = SetOf(request);
         request.State = RequestState.Running;
-        if (Waiting.IsOpen(request.Set, request.Statement.Consistency))
+        if (!Waiting.IsOpen(request.Set, request.Statement.Consistency))
+        {
+            Next(request);
+        }
+        else if (_loadBalancing.AheadOfWaiting(request) is not { } coordinator || !TrySend(request, coordinator, isSecond: false))
         {
             Wait(request);
-            return;
         }
-
-        Next(request);
     }
 
     /// <summary>The caller gave up.</summary>

@@ -13,7 +13,8 @@ internal static class Schema
         "CREATE TABLE sessions.values (key text PRIMARY KEY, value blob)",
     ];
 
-    public static void Create(SimulatedLab lab) => Run(lab, s_statements);
+    public static void Create(SimulatedLab lab, bool hasRemote = true) =>
+        Run(lab, s_statements.Select(cql => hasRemote ? cql : cql.Replace(", 'codfw': 3", "", StringComparison.Ordinal)));
 
     public static void Run(SimulatedLab lab, IEnumerable<string> statements)
     {

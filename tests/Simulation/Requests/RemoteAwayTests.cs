@@ -1,4 +1,5 @@
 using Holdfast.Cassandra;
+using Holdfast.Cql;
 using Holdfast.Sessions;
 using Holdfast.Simulation.Tests.Health;
 using Xunit;
@@ -52,6 +53,18 @@ public sealed class RemoteAwayTests
 
         Assert.Equal(2, site.Store!.DeletesLocalOnly);
         Assert.Equal(warnings, site.Log.Count(line => line.Contains("Deletes reach only the local data centre", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void With_one_data_centre_a_repeated_delete_is_not_reported_as_local_only()
+    {
+        using RequestSite site = new(store: new CassandraStoreOptions(), hasRemote: false);
+        site.Transport.Script = asked => asked.Level == ConsistencyLevel.EachQuorum ? Reply.Silence : null;
+
+        Assert.Equal(WriteResult.Ok, site.Await(site.Store!.DeleteAsync(s_deleted, CancellationToken.None).AsTask()).Result);
+
+        Assert.Equal(0, site.Store.DeletesLocalOnly);
+        Assert.DoesNotContain(site.Log, line => line.Contains("only the local data centre", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -26,14 +26,15 @@ internal sealed class RequestSite : IDisposable
 
     public RequestSite(
         int nodes = 3, Func<CqlClusterOptions, CqlClusterOptions>? set = null,
-        CassandraStoreOptions? store = null, Statements? statements = null, IMeterFactory? meters = null)
+        CassandraStoreOptions? store = null, Statements? statements = null, IMeterFactory? meters = null, int seed = 20_230_124,
+        bool hasRemote = true)
     {
         _meters = meters;
         _statements = statements ?? new Statements();
-        Lab = new SimulatedLab(20_230_124, new ClusterOptions { Datacenters = [new("eqiad", nodes), new("codfw", 3)] });
+        Lab = new SimulatedLab((ulong)seed, new ClusterOptions { Datacenters = hasRemote ? [new("eqiad", nodes), new("codfw", 3)] : [new("eqiad", nodes)] });
         _log = new SimulationLog(Lab.Scheduler);
         ClientTime = new JumpingTime(Lab.Time);
-        Schema.Create(Lab);
+        Schema.Create(Lab, hasRemote);
         Transport = new ScriptedTransport(new LabTransport(Lab.Clients), Lab.Scheduler);
         CqlClusterOptions options = new()
         {
