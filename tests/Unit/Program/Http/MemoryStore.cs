@@ -35,9 +35,18 @@ internal sealed class MemoryStore(TimeProvider time) : ISessionStore
 
     public IEnumerable<string> Keys => _entries.Keys.Select(key => System.Text.Encoding.UTF8.GetString(Convert.FromHexString(key)));
 
+    /// <summary>The server reads the state of a move every five seconds, whatever its clients do.</summary>
+    private void Report(SessionKey key)
+    {
+        if (!key.Utf8.Span.SequenceEqual("\0holdfast-move"u8))
+        {
+            Asked?.Invoke(key);
+        }
+    }
+
     public async ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken)
     {
-        Asked?.Invoke(key);
+        Report(key);
         if (Intercept is { } intercept && await intercept(cancellationToken) is { Status: not StoreStatus.Ok } answer)
         {
             return ReadResult.Unavailable(answer.Reason!); // a read cannot be out of space
