@@ -45,6 +45,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(27_230_224_090)] // a coordinator that cannot serve the ranges of other nodes is not healthy
     [InlineData(24_785_234_816)] // no request gives up while a host that accepts connections has not answered yet
     [InlineData(24_785_235_217)] // a request that hangs is sent again when half of its time is over, and when its coordinator serves the range again
+    [Trait(TestRun.Trait, TestRun.Long)]
     public void A_schedule_that_once_hurt_somebody_does_so_no_more(ulong seed) => Assert.Empty(Course.Run(seed).Violations);
 
     [Fact]

@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>While the whole cluster is slow, the client serves at least as many requests with protection as without, and sends few more attempts.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class SlowClusterTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan s_lasts = TimeSpan.FromSeconds(20);

@@ -8,6 +8,7 @@ using Xunit;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>A delete has up to three steps with short deadlines. A slow cluster must not get each of them once for every coordinator.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class SlowClusterWithDeletesTests(ITestOutputHelper output)
 {
     private const int Rate = 300;

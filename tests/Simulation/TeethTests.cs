@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>Each protection is needed: an incident hurts somebody when one option turns it off.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class TeethTests(ITestOutputHelper output)
 {
     private static readonly SortedDictionary<string, (string Incident, Func<CqlClusterOptions, CqlClusterOptions> Off)> s_all = new(StringComparer.Ordinal)

@@ -5,6 +5,7 @@ using static Holdfast.Acceptance.Move.Moves;
 namespace Holdfast.Acceptance.Cassandra;
 
 /// <summary>Redis clients on a cluster in which some keys are atomic, and the others are in Kask's table.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class AtomicCommandTests(LabWithAtomicKeys lab) : IClassFixture<LabWithAtomicKeys>
 {
     private const string Patterns = "a:*,*_LOCK";

@@ -10,6 +10,7 @@ namespace Holdfast.Acceptance.Cluster;
 public sealed class LostDataCenterTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task A_lost_data_centre_is_replaced_by_the_next_one_until_it_is_back()
     {
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(13);

@@ -11,6 +11,7 @@ namespace Holdfast.Acceptance.Cluster;
 public sealed class MaintenanceTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task An_operator_drains_one_coordinator_at_a_time_and_gives_it_back()
     {
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(12);

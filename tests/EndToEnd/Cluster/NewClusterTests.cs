@@ -7,6 +7,7 @@ using static Holdfast.Acceptance.Cluster.InstanceCalls;
 namespace Holdfast.Acceptance.Cluster;
 
 /// <summary>A new site: the service starts before its cluster, or with a wrong data centre.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class NewClusterTests
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace Holdfast.Tests.Commands;
 /// A store that belongs to another user, as after a restore by root: it is not called damaged, incomplete or foreign, and opens with
 /// all that is in it once its owner is put right.
 /// </summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class ForeignOwnerTests : IDisposable
 {
     private const UnixFileMode Everything = (UnixFileMode)0x1FF;

@@ -3,6 +3,7 @@ using Xunit;
 namespace Holdfast.Tests.Commands;
 
 /// <summary>A data folder that cannot be served as it is: the program names it, changes nothing and ends with exit code 1.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class RefusedFolderTests(FilledFolder filled) : IClassFixture<FilledFolder>, IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();

@@ -51,6 +51,7 @@ public sealed class StoredSecretLeakTests(StoredSecretLeakTests.Filled filled) :
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Not_when_a_backup_or_a_restore_fails()
     {
         await filled.CopyTablesToAsync(_folder);

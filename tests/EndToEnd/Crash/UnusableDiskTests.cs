@@ -7,6 +7,7 @@ namespace Holdfast.Acceptance.Crash;
 /// A store that cannot be opened though nothing is wrong with it: the program says what is, calls nothing damaged, ends with exit
 /// code 1, and opens it with all that was in it once the machine allows it.
 /// </summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class UnusableDiskTests : IDisposable
 {
     private const int Sessions = 200;
@@ -43,7 +44,6 @@ public sealed class UnusableDiskTests : IDisposable
     }
 
     [Fact]
-    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Too_few_open_files()
     {
         ForeignProgram.Require(File.Exists("/usr/bin/prlimit"), "needs prlimit");

@@ -48,6 +48,7 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Random_commands_are_answered_as_by_Redis()
     {
         using var old = await RealRedis.StartAsync();
@@ -68,6 +69,7 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task A_key_with_the_latest_possible_expiry_is_served_changed_and_copied()
     {
         using var redis = await RealRedis.StartAsync();

@@ -67,6 +67,7 @@ public sealed partial class RestartTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Instances_behind_haproxy_restart_one_after_the_other()
     {
         ForeignProgram.SkipUnlessInstalled("/usr/sbin/haproxy");
@@ -103,6 +104,7 @@ public sealed partial class RestartTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Users_go_to_another_data_centre_when_each_instance_of_theirs_is_out_of_use()
     {
         ForeignProgram.SkipUnlessInstalled("/usr/sbin/haproxy");

@@ -28,6 +28,7 @@ public sealed class RuleTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task The_rules_do_what_their_unit_tests_say()
     {
         ForeignProgram.SkipUnlessInstalled(Promtool);

@@ -8,6 +8,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Operations;
 
 /// <summary><c>holdfast sessions</c> on each engine, and the runbook's ways to log one user out.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class SessionsCommandTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

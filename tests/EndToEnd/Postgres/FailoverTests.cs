@@ -31,6 +31,7 @@ public sealed class FailoverTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task A_frozen_primary_loses_nothing()
     {
         await using Site site = await Site.StartAsync(_first.Address, _second.Address);

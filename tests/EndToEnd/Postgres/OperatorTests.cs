@@ -45,6 +45,7 @@ public sealed class OperatorTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task The_status_and_ok_to_stop_follow_the_standbys()
     {
         await using RealPostgres primary = await RealPostgres.StartPrimaryAsync();

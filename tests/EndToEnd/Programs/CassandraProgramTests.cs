@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Programs;
 
 /// <summary>Each test has a cluster of its own, because the tests count the keys of their databases.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class CassandraProgramTests : ProgramContract
 {
     private readonly LabWithAtomicKeys _lab;

@@ -85,6 +85,7 @@ public sealed class ReleasedStoreTests : IDisposable
     [InlineData("format-1-backup")]
     [InlineData("format-2-data")]
     [InlineData("format-2-backup")]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task A_write_without_a_time_keeps_its_life_and_the_format_stays_until_an_entry_needs_more(string store)
     {
         await InstallAsync(store);

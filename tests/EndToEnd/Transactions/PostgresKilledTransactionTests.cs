@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Transactions;
 
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class PostgresKilledTransactionTests(SharedPostgres postgres)
     : KilledTransactionContract,
         IClassFixture<SharedPostgres>

@@ -14,6 +14,7 @@ namespace Holdfast.Simulation.Tests.Client;
 /// the servers again once they tell the truth. It reconnects sooner than it would, so that an hour of lies is not a day.
 /// </summary>
 [Collection(Alone.Name)]
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class LivedLiesTests(ITestOutputHelper output)
 {
     private static int Lies => TestRun.Count(5_000, whenLong: 50_000);

@@ -17,6 +17,7 @@ namespace Holdfast.Simulation.Tests.Maintenance;
 /// An operator reboots all six hosts of two data centres in a loop, while users come. Each host accepts requests after its restart, but
 /// reaches no quorum for some minutes.
 /// </summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class RebootLoopTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);

@@ -33,6 +33,7 @@ public sealed class RedisComparisonTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task PostgreSQL_answers_random_commands_as_Redis_does()
     {
         using var redis = await RealRedis.StartAsync();

@@ -16,6 +16,7 @@ public sealed class OtlpExportTests
     [Theory]
     [InlineData(OtlpExportProtocol.HttpProtobuf)]
     [InlineData(OtlpExportProtocol.Grpc)]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task While_a_collector_does_not_answer_requests_are_served_and_the_service_stops(OtlpExportProtocol protocol)
     {
         using TcpListener hanging = new(IPAddress.Loopback, 0);

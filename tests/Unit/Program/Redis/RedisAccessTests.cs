@@ -133,6 +133,7 @@ public sealed class RedisAccessTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task A_hundred_thousand_guesses_lock_nobody_out_and_do_not_fill_the_log()
     {
         const int Rounds = 100;
