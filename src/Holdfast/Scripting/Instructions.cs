@@ -5,6 +5,12 @@ namespace Holdfast.Scripting;
 /// <summary>Makes instructions for the interpreter.</summary>
 internal static class Instructions
 {
+    /// <summary>An operand from this number on names a constant, and not a register.</summary>
+    public const int FirstConstant = 256;
+
+    public static bool Jumps(Instruction instruction) =>
+        instruction.OpCode is OpCode.Jmp or OpCode.ForPrep or OpCode.ForLoop or OpCode.TForLoop;
+
     public static Instruction Make(OpCode code, int a, int b, int c = 0) =>
         new()
         {

@@ -8,7 +8,6 @@ namespace Holdfast.Scripting;
 /// <remarks>Unlike <see cref="Detours"/>, it leaves the instruction in its place, so that its errors still name the variable.</remarks>
 internal sealed class StringOperands
 {
-    private const int FirstConstant = 256;
     private const int SpareRegisters = 4;
 
     private readonly List<Instruction> _code = [];
@@ -20,20 +19,21 @@ internal sealed class StringOperands
     public static Prototype Guard(Prototype function)
     {
         StringOperands guarded = new(function);
+        KnownNumbers numbers = new(function);
         List<int> lines = [];
 
         // For each old instruction: where its new ones begin, and where it stands itself.
         var (starts, places) = (new int[function.Code.Length + 1], new int[function.Code.Length]);
         for (var index = 0; index < places.Length; index++)
         {
-            places[index] = guarded.Add(function.Code[index]);
+            places[index] = guarded.Add(function.Code[index], () => numbers.HasOnlyNumbers(index));
             starts[index + 1] = guarded._code.Count;
             lines.AddRange(Enumerable.Repeat(function.LineInfo[index], starts[index + 1] - starts[index]));
         }
 
         for (var index = 0; index < places.Length; index++)
         {
-            if (function.Code[index] is { OpCode: OpCode.Jmp or OpCode.ForPrep or OpCode.ForLoop or OpCode.TForLoop } jump)
+            if (function.Code[index] is var jump && Instructions.Jumps(jump))
             {
                 jump.SBx = Instructions.Jump(places[index], starts[index + 1 + jump.SBx]).SBx;
                 guarded._code[places[index]] = jump;
@@ -64,16 +64,16 @@ internal sealed class StringOperands
 
     /// <param name="source">A register or a constant, as an instruction names its operands.</param>
     private static Instruction Copy(int register, int source) =>
-        source < FirstConstant
+        source < Instructions.FirstConstant
             ? Instructions.Make(OpCode.Move, register, source)
-            : Instructions.LoadConstant(register, source - FirstConstant);
+            : Instructions.LoadConstant(register, source - Instructions.FirstConstant);
 
     private static Instruction Skip(int instructions) => Instructions.Jump(0, instructions + 1);
 
     /// <summary>Returns the place of the instruction itself.</summary>
-    private int Add(Instruction old)
+    private int Add(Instruction old, Func<bool> hasOnlyNumbers)
     {
-        if (Arithmetic.Of(old.OpCode) is { } onStrings)
+        if (Arithmetic.Of(old.OpCode) is { } onStrings && !hasOnlyNumbers())
         {
             Call(onStrings, results: 2, old.B, old.OpCode == OpCode.Unm ? old.B : old.C);
             _code.AddRange(Instructions.Make(OpCode.Test, _spare, 0, 1), Skip(2), old, Skip(1), Copy(old.A, _spare + 1));

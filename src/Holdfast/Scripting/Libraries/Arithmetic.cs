@@ -26,12 +26,17 @@ internal static class Arithmetic
     /// <summary>Returns null for an instruction that is no arithmetic. The function returns nothing without a string, or else true and the result.</summary>
     public static LuaFunction? Of(OpCode instruction) => s_operators.GetValueOrDefault(instruction);
 
-    private static LuaFunction Operator(string metamethod, Func<double, double, double> apply) =>
-        Invocation.Function(metamethod, call =>
-            call[0].AsString() is null && call[1].AsString() is null
-                ? call.Return()
-                : call.Return(true, Calculate(call, metamethod, apply))
-        );
+    /// <summary>It runs before most arithmetic, so without a string it leaves at once.</summary>
+    private static LuaFunction Operator(string metamethod, Func<double, double, double> apply) => new(metamethod, (context, _) =>
+        {
+            if (context.Arguments is not ([{ Type: LuaValueType.String }, _] or [_, { Type: LuaValueType.String }]))
+            {
+                return new(context.Return());
+            }
+
+            Invocation call = new(context, metamethod);
+            return new(call.Return(true, Calculate(call, metamethod, apply)));
+        });
 
     private static LuaValue Calculate(Invocation call, string metamethod, Func<double, double, double> apply)
     {

@@ -11,6 +11,9 @@ internal static class ComparedScripts
         return {tostring('0x1p99999999999' + 1), tostring(-'0x1p-99999999999'), '0x1.8p1' * 2, tostring(tonumber('0x1p')), tostring(tonumber('0x.'))}
         local n = 0 for i = '1', '0x5', '2' do for j = i, 1, -1 do n = n + j end end return {n, '7' % '-4', '2' ^ '3', 9 / '3', '5' - 1}
         local t = setmetatable({}, {__add = function(a, b) return type(a) .. type(b) end}) return {'x' + t, t + '1', t + 1, (pcall(function() return 'x' + 1 end))}
+        local h, n = '0x1p99999999999', 1 for i = 1, 3 do n = n + 1 if i == 2 then n = h end end return tostring(n)
+        local n = 1 local function set() n = '0x1p99999999999' end set() for i = 1, 2 do i = n ARGV[1] = tostring(i * 2) end return {ARGV[1], tostring(n + 1)}
+        local a, b = 1, 2 a = ARGV[3] or '0x1p99999999999' b = '0x1p' .. 99999999999 return {tostring(a + 1), tostring(-b)}
         return {tonumber('1e3'), tonumber(' 0x1F '), tonumber('z', 36), tostring(tonumber('')), tostring(tonumber('1 2')), tonumber('.5') * 2}
         return {math.floor(-1.5), math.ceil(1.2), math.max(1, '9', 3), math.min(4, 2), math.fmod(-7, 3), math.pow(2, 10), math.frexp(8)}
         math.randomseed(12) return {math.random(1000), math.random(5, 500000), tostring(math.random())}
