@@ -82,10 +82,13 @@ internal sealed class ServedSite : IAsyncDisposable
         await Cluster.DisposeAsync();
     }
 
-    /// <summary>No load balancer stands before them, so a visitor could not go to the other one if a slow machine took one out of the pool.</summary>
+    /// <summary>
+    /// A slow machine can look like a lost storage or a lost data centre. The visitors have no load balancer to follow an instance out of the
+    /// pool, and must never read an older value from the other data centre.
+    /// </summary>
     private static async Task<IReadOnlyList<HoldfastProcess>> StartInstancesAsync(ClusterOnSockets cluster) =>
-        await Task.WhenAll(
-            Enumerable.Range(0, 2).Select(_ => HoldfastProcess.StartOnClusterAsync(cluster, protection: true, ("HOLDFAST__READINESS__LEAVE_POOL", "false"))));
+        await Task.WhenAll(Enumerable.Range(0, 2).Select(_ => HoldfastProcess.StartOnClusterAsync(
+            cluster, protection: true, ("HOLDFAST__READINESS__LEAVE_POOL", "false"), ("HOLDFAST__CASSANDRA__REMOTE_FALLBACK", "false"))));
 
     private Task RecoverAsync() => Eventually.TrueAsync(
         async () => await Cluster.IsWellAsync()
