@@ -23,7 +23,7 @@ internal sealed record OldServer(string Run, string ReplicationId, bool HasRepli
         other.Run != Run && other.ReplicationId.Length > 0 && other.ReplicationId == FormerReplicationId;
 
     /// <summary>
-    /// True if a server that says that it is the primary may be this one, back from a snapshot after its replica was promoted. It would
+    /// True if a server may be this primary again, back from a snapshot after its replica was promoted. Such a server would
     /// serve deleted sessions, and its writes would be dropped.
     /// </summary>
     public bool MayHaveReturnedAs(OldInfo server, OldInfo replication) =>
