@@ -160,7 +160,9 @@ internal sealed class CommandGenerator(Random random)
         {
             "same" => _lastKey,
             "oddity" => Pick(s_oddities),
-            "pattern" => string.Concat(Enumerable.Range(0, random.Next(6)).Select(_ => Pick([.. "****??[]^-\\ahls\xff"]))),
+            "pattern" => WithoutHighRange(
+                string.Concat(Enumerable.Range(0, random.Next(6)).Select(_ => Pick([.. "****??[]^-\\ahls\xff"])))
+            ),
             "seconds" => OrOddity(UnusedDay() * 86_400),
             "millis" => OrOddity(UnusedDay() * 86_400_000),
             "unixseconds" => OrOddity(random.Next(10) == 0 ? 1 : FirstDate + random.Next(3)),
@@ -180,4 +182,8 @@ internal sealed class CommandGenerator(Random random)
     }
 
     private T Pick<T>(IReadOnlyList<T> choices) => choices[random.Next(choices.Count)];
+
+    /// <summary>Redis compares the ends of a range as C's char, which has a sign on x86 and none on ARM.</summary>
+    private static string WithoutHighRange(string pattern) =>
+        pattern.Replace("\u00ff-", "\u00ff?", StringComparison.Ordinal).Replace("-\u00ff", "?\u00ff", StringComparison.Ordinal);
 }
