@@ -3,7 +3,10 @@ using Xunit;
 namespace Holdfast.Acceptance.Cluster;
 
 /// <summary>The program on the lab's cluster while users come: incidents by name. An incident is mostly waiting, so several sites play theirs at one time.</summary>
+/// <remarks>Users come at a fixed rate whether or not the machine keeps up, so no other test runs meanwhile.</remarks>
 [Trait(TestRun.Trait, TestRun.Long)]
+[CollectionDefinition(nameof(IncidentTests), DisableParallelization = true)]
+[Collection(nameof(IncidentTests))]
 public sealed class IncidentTests(ITestOutputHelper output)
 {
     /// <summary>Requests a second at each site.</summary>
