@@ -13,7 +13,7 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
     private const int NonceBytes = Cipher.NonceBytes;
     private const int TagBytes = Cipher.TagBytes;
 
-    /// <summary>The first key seals. The others open what was sealed when the file had other line ends.</summary>
+    /// <summary>The first key seals. The other keys open ids from a time when the file had other line ends.</summary>
     private readonly byte[][] _keys =
     [
         .. Spellings(Encoding.Latin1.GetString(secret.Span))

@@ -5,7 +5,7 @@ namespace Holdfast.Postgres.Hosts;
 /// <summary>One host as this instance sees it.</summary>
 /// <param name="Since">When its state began, on the steady clock of the <see cref="Election"/>.</param>
 /// <param name="Answer">Null while it gives none.</param>
-/// <param name="Problem">Why it gives none, or what to do about a primary that is not used.</param>
+/// <param name="Problem">Why the host gives no answer, or the advice for an unused primary.</param>
 internal sealed record HostReport(HostAddress Address, HostState State, TimeSpan Since, HostAnswer? Answer, string? Problem)
 {
     public bool IsInOrder => State is HostState.Primary or HostState.Standby;

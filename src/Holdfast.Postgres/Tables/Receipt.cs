@@ -1,6 +1,6 @@
 namespace Holdfast.Postgres.Tables;
 
-/// <summary>A row of <c>holdfast_receipts</c>. A copy of the database that has it also has what was written before it.</summary>
+/// <summary>A row of <c>holdfast_receipts</c>. A copy of the database with this row also has all earlier writes.</summary>
 /// <remarks>
 /// Only the receipts of batches that may be logouts tell whether a copy is complete, because the service's own entries and renewals
 /// change all the time. The writers of those other batches have a prefix. Holdfast 0.3 gives it to none, so all its batches count.

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Connections;
 namespace Holdfast.Hosting;
 
 /// <summary>Gives a <see cref="LateListener"/> to each address that is still in use.</summary>
-/// <param name="late">For each such address, what binds it and returns true, or returns false for now.</param>
+/// <param name="late">For each such address, a function that tries to bind it, and returns true on success.</param>
 internal sealed class LateSockets(
     IConnectionListenerFactory sockets,
     IReadOnlyDictionary<EndPoint, Func<bool>> late,
