@@ -12,6 +12,9 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
     public const int SigCont = 18;
     public const int SigStop = 19;
 
+    /// <summary>For a test that waits long for its storage. On a slow machine, its instance would leave the pool after 3 seconds.</summary>
+    private const string StaysInPool = "readiness.leave_pool: false";
+
     private readonly Testing.HoldfastProcess _process;
     private readonly DirectoryInfo _folder;
 
@@ -178,6 +181,7 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
             listen_port: 0
             redis.listen_port: 0
             postgres.url: '{url}'
+            {(environment.Contains(LongPostgresTimeout) ? StaysInPool : "")}
             shutdown.drain: 100ms
             admin:
               listen_port: 0

@@ -125,13 +125,14 @@ internal sealed class PeerWatch : IDisposable
         string? reason;
         lock (_lock)
         {
-            if (hasServed)
+            // The start ends with an answer of the storage. The time before it is no outage.
+            if (hasServed || _health.Phase == ServicePhase.Starting)
             {
                 _rule.ClientWasServed(_now);
             }
 
             _rule.Judge(_now += s_tick);
-            reason = _mayLeave && _health.Phase != ServicePhase.Starting ? _rule.Reason : null;
+            reason = _mayLeave ? _rule.Reason : null;
         }
 
         if (reason is not null && _health.LeftPool is null)
