@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Diagnostics.Metrics;
 using Holdfast.Cassandra.Atomic;
 using Holdfast.Cql;
-using Holdfast.Cql.Execution;
 using Holdfast.Cql.Health;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
@@ -13,7 +12,7 @@ namespace Holdfast.Cassandra;
 /// Sessions in a Cassandra cluster, with Kask's table and statements, so that Kask can run beside Holdfast. The client handles failures of single
 /// coordinators. If the cluster cannot serve a request, that is a result.
 /// </summary>
-public sealed class CassandraSessionStore : ISessionStore, ITruncation
+public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation
 {
     private readonly SessionStatements _statements;
     private readonly CassandraStoreOptions _options;
@@ -23,6 +22,7 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
     private readonly DeleteFallback? _deleteFallback;
     private readonly ClusterWatch _watch;
     private readonly TableTruncation _truncation;
+    private readonly ClusterEntries _kask;
     private readonly PatternWatch? _patterns;
 
     /// <summary>Starts to connect and returns at once. Without a reachable cluster, it keeps trying.</summary>
@@ -64,15 +64,15 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
             this, () => _patterns is { HasTables: true } ? [_statements.Truncate, $"TRUNCATE {atomic!.Table}"] : [_statements.Truncate], time, _logger);
         Cluster.Start();
         _watch = new ClusterWatch(Cluster, options, DeleteReach, time, _logger);
+        _kask = new ClusterEntries(this, _statements, _deleteFallback, _watch.LongestTtl, _deadline, time);
         if (atomic is not null)
         {
-            PlainEntryStore plain = new(this, time);
             AtomicTable table = new(Cluster, atomic, _deleteFallback, _deadline, time);
             AtomicEntries entries = new(table, this, time);
             PatternTable patterns = new(Cluster, atomic, options);
             PatternRemoval removal = new(patterns, table, entries, options.AtomicKeys!.Matches, time, _logger);
             _patterns = new PatternWatch(Cluster, patterns, removal, options.AtomicKeys, cluster, time, _logger);
-            Entries = new TwoTables(this, plain, entries, new AtomicDatabases(table, entries, () => plain.NowMs), _patterns);
+            Entries = new TwoTables(_kask, entries, new AtomicDatabases(table, entries, () => _kask.NowMs), _patterns);
         }
     }
 
@@ -94,61 +94,18 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
 
     internal long DeletesLocalOnly => _deleteFallback?.LocalOnly ?? 0;
 
-    /// <inheritdoc/>
-    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) =>
-        ToReadResultAsync(Cluster.ExecuteAsync(_statements.Get, new SessionValues(key), null, cancellationToken), cancellationToken);
+    internal override IEntryStore Adapted => _kask;
 
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        SetAtAsync(key, value, ttl, Cluster.NextTimestamp(), cancellationToken);
-
-    /// <summary>As <see cref="GetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
+    /// <summary>As <see cref="ISessionStore.GetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
     public ValueTask<ReadResult> GetAtQuorumAsync(SessionKey key, CancellationToken cancellationToken) =>
         ToReadResultAsync(Cluster.ExecuteAsync(_statements.GetAtQuorum, new SessionValues(key), null, cancellationToken), cancellationToken);
 
-    /// <summary>As <see cref="SetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
+    /// <summary>As <see cref="ISessionStore.SetAsync"/>, but always at LOCAL_QUORUM. For entries that all instances must agree on.</summary>
     public async ValueTask<WriteResult> SetAtQuorumAsync(SessionKey key, byte[] value, SessionTtl ttl, CancellationToken cancellationToken)
     {
         SessionValues values = new(key, new ReadOnlySequence<byte>(value), ttl);
         return ToWriteResult(
             await Cluster.ExecuteAsync(_statements.SetAtQuorum, values, Cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false), cancellationToken);
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetIfAbsentAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        WithOneDeadline().SetIfAbsentAsync(key, value, ttl, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
-        WithOneDeadline().TouchAsync(key, ttl, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken) =>
-        WithOneDeadline().RenewAsync(key, ((CassandraSessionValue)served).Rows, ttl, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetIfPresentAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        WithOneDeadline().SetIfPresentAsync(key, value, ttl, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) => DeleteAsync(key, null, cancellationToken);
-
-    /// <param name="earlier">The timestamp of an attempt that is in doubt. With it, the delete spares what was written since.</param>
-    private async ValueTask<WriteResult> DeleteAsync(SessionKey key, long? earlier, CancellationToken cancellationToken)
-    {
-        long began = _time.GetTimestamp();
-        SessionValues values = new(key);
-        (long timestamp, bool isAfterWrite) = earlier is { } kept
-            ? (kept, true)
-            : await NextDeleteTimestampAsync(values, cancellationToken).ConfigureAwait(false);
-        ValueTask<CqlResult> delete = _deleteFallback is { } fallback
-            ? fallback.ExecuteAsync(values, timestamp, began, cancellationToken)
-            : Cluster.ExecuteAsync(_statements.Delete, values, timestamp, _deadline - _time.GetElapsedTime(began), cancellationToken);
-        return ToWriteResult(await delete.ConfigureAwait(false), cancellationToken)
-            .InDoubt(later => DeleteAsync(key, isAfterWrite ? timestamp : null, later));
     }
 
     /// <inheritdoc/>
@@ -159,7 +116,7 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
         _truncation.WasTruncatedWithinAsync(time, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
+    public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
         ValueTask.FromResult(Cluster.CanServe
             ? StoreHealth.Healthy
             : StoreHealth.Unhealthy($"no coordinator has proved that it reaches a quorum: {Cluster.DescribeUnreachable()}"));
@@ -169,19 +126,23 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
     /// and does not change the coordinator's state.
     /// </summary>
     public IReadOnlyList<(string Address, ISessionStore Sessions)> ThroughEach() =>
-    [
-        .. Cluster.Coordinators()
-            .Where(coordinator => coordinator.State != CoordinatorState.Draining)
-            .Select(coordinator => (coordinator.Address, (ISessionStore)new SingleCoordinatorStore(this, _statements, coordinator.Host))),
-    ];
+        [.. EntriesThroughEach().Select(through => (through.Address, Over(through.Entries)))];
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         await (_patterns?.DisposeAsync() ?? default);
         await _watch.DisposeAsync();
         await Cluster.DisposeAsync();
     }
+
+    /// <inheritdoc cref="ThroughEach"/>
+    internal IReadOnlyList<(string Address, IEntryStore Entries)> EntriesThroughEach() =>
+    [
+        .. Cluster.Coordinators()
+            .Where(coordinator => coordinator.State != CoordinatorState.Draining)
+            .Select(coordinator => (coordinator.Address, (IEntryStore)new SingleCoordinatorStore(this, _statements, coordinator.Host, _time))),
+    ];
 
     /// <summary>Waits for a read and converts its result.</summary>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
@@ -233,41 +194,4 @@ public sealed class CassandraSessionStore : ISessionStore, ITruncation
         CqlOutcome.Refused => $"refused by Cassandra: {result.Reason}",
         _ => result.Reason ?? result.Outcome.ToString(),
     };
-
-    /// <summary>As <see cref="SetAsync"/>, with its write time in microseconds.</summary>
-    internal async ValueTask<WriteResult> SetAtAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, long timestamp, CancellationToken cancellationToken)
-    {
-        _watch.LongestTtl.Note(ttl);
-        SessionValues values = new(key, value, ttl);
-        CqlResult result = await Cluster.ExecuteAsync(_statements.Set, values, timestamp, cancellationToken).ConfigureAwait(false);
-        return RepeatableWrite.ResultOf(Cluster, _statements.Set, values, timestamp, ToWriteResult(result, cancellationToken));
-    }
-
-    private ConditionalWrites WithOneDeadline()
-    {
-        long began = _time.GetTimestamp();
-        return new ConditionalWrites(Cluster, _statements, (statement, values, timestamp, cancellationToken) =>
-        {
-            if (values.Ttl is { } ttl)
-            {
-                _watch.LongestTtl.Note(ttl);
-            }
-
-            return Cluster.ExecuteAsync(statement, values, timestamp, _deadline - _time.GetElapsedTime(began), cancellationToken);
-        });
-    }
-
-    /// <summary>
-    /// The timestamp of a delete must be later than the write. Another instance with a fast clock may have written. So a delete reads the write time
-    /// first. If that read fails, the time of this instance is used.
-    /// </summary>
-    private async ValueTask<(long Timestamp, bool IsAfterWrite)> NextDeleteTimestampAsync(SessionValues key, CancellationToken cancellationToken)
-    {
-        CqlResult read = await Cluster.ExecuteAsync(_statements.GetWriteTime, key, null, _deadline / 8, cancellationToken).ConfigureAwait(false);
-        using CqlRows? row = read.Rows;
-        long written = row is not null && row.Read() ? SessionRow.WriteTime(row, column: 0) ?? 0 : 0;
-        await Cluster.ObserveTimestampAsync(written).ConfigureAwait(false); // the next write of this instance must win
-        return (Math.Max(Cluster.NextTimestamp(), written + TimestampGenerator.AfterRead), read.Outcome == CqlOutcome.Success);
-    }
 }

@@ -5,34 +5,29 @@ using Holdfast.Sessions;
 namespace Holdfast.Cassandra;
 
 /// <summary>The same sessions through one coordinator, to test it. Each statement is sent once, and does not change the coordinator's state.</summary>
-internal sealed class SingleCoordinatorStore(CassandraSessionStore store, SessionStatements statements, HostId coordinator) : ISessionStore
+internal sealed class SingleCoordinatorStore(CassandraSessionStore store, SessionStatements statements, HostId coordinator, TimeProvider time)
+    : KaskEntries(store, time)
 {
     private readonly CqlCluster _cluster = store.Cluster;
 
-    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) =>
-        store.ToReadResultAsync(ExecuteAsync(statements.Get, new SessionValues(key), null, cancellationToken), cancellationToken);
+    public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) => new(StoreHealth.Healthy);
 
-    public async ValueTask<WriteResult> SetAsync(
+    protected override ValueTask<CqlResult> SelectAsync(SessionKey key, CancellationToken cancellationToken) =>
+        ExecuteAsync(statements.Get, new SessionValues(key), null, cancellationToken);
+
+    protected override async ValueTask<WriteResult> SetAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) => CassandraSessionStore.ToWriteResult(
         await ExecuteAsync(statements.Set, new SessionValues(key, value, ttl), _cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false),
         cancellationToken);
 
-    public ValueTask<WriteResult> SetIfAbsentAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        new ConditionalWrites(_cluster, statements, ExecuteAsync).SetIfAbsentAsync(key, value, ttl, cancellationToken);
+    protected override ConditionalWrites BeginConditional() => new(_cluster, statements, ExecuteAsync);
 
-    public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
-        new ConditionalWrites(_cluster, statements, ExecuteAsync).TouchAsync(key, ttl, cancellationToken);
-
-    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken) =>
-        new ConditionalWrites(_cluster, statements, ExecuteAsync).RenewAsync(key, ((CassandraSessionValue)served).Rows, ttl, cancellationToken);
-
-    public async ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken)
+    protected override async ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken)
     {
         SessionValues values = new(key);
         long timestamp = _cluster.NextTimestamp();
         CqlResult result = await ExecuteAsync(statements.Delete, values, timestamp, cancellationToken).ConfigureAwait(false);
-        if (store.DeleteReach is { } reach && reach.NeedsFallback(result))
+        if (Store.DeleteReach is { } reach && reach.NeedsFallback(result))
         {
             CqlResult everywhere = result;
             result = await ExecuteAsync(statements.DeleteLocally, values, timestamp, cancellationToken).ConfigureAwait(false);
@@ -44,10 +39,6 @@ internal sealed class SingleCoordinatorStore(CassandraSessionStore store, Sessio
 
         return CassandraSessionStore.ToWriteResult(result, cancellationToken);
     }
-
-    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) => new(StoreHealth.Healthy);
-
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     private ValueTask<CqlResult> ExecuteAsync(CqlStatement statement, SessionValues values, long? timestamp, CancellationToken cancellationToken) =>
         new(_cluster.ExecuteThroughAsync(coordinator, statement, values, timestamp, cancellationToken));

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Diagnostics.Metrics;
 using Holdfast.Embedded.Backup;
 using Holdfast.Embedded.Renewals;
@@ -15,11 +14,12 @@ namespace Holdfast.Embedded;
 /// <summary>
 /// Stores sessions in a RocksDB database on this machine. One thread performs all writes. A cache keeps values that are read often.
 /// </summary>
-public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
+public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 {
     private readonly DataDirectory _directory;
     private readonly CurrentDatabase _current;
     private readonly EntryReader _reader;
+    private readonly SnapshotReader _snapshots;
     private readonly KeyListing _listing;
     private readonly FreeSpace _freeSpace;
     private readonly WriteQueue _queue;
@@ -43,6 +43,7 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
         ValueCache cache = new(options.CacheBytes);
         RenewalTable renewals = new(options.RenewalBytes);
         _reader = new EntryReader(_current, cache, renewals, time, logger);
+        _snapshots = new SnapshotReader(_reader, cache, renewals, logger);
         _listing = new KeyListing(_current, renewals, options.ListingSecret, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
         _space = new DiskSpaceMonitor(options.MinFreeBytes);
@@ -121,15 +122,18 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
     /// <inheritdoc/>
     public bool KeepsDefaultLife => !_directory.IsMarkedAsNew;
 
+    internal override IEntryStore Adapted => this;
+
     /// <inheritdoc/>
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) => _reader.ReadAsync(key, cancellationToken);
+
+    ValueTask<Snapshot> IEntryStore.ReadManyAsync(IReadOnlyList<SessionKey> keys, WantsValue wantsValue, CancellationToken cancellationToken) =>
+        _snapshots.ReadAsync(keys, wantsValue, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
-        // A write that has replaced the basis since it was read either froze the renewal, or did not depend on it.
-        if (changes.Span is [{ Kind: ChangeKind.Renew, Basis.Value: StoredSessionValue { State.Renewal: { } renewal } } only]
-            && !cancellationToken.IsCancellationRequested && renewal.TryApply(only, NowMs))
+        if (changes.Span is [{ Kind: ChangeKind.Renew }, ..] && !cancellationToken.IsCancellationRequested && Renewal.TryApply(changes.Span, NowMs))
         {
             return new ValueTask<WriteResult>(WriteResult.Ok);
         }
@@ -142,44 +146,7 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
         where TFeature : class => _listing as TFeature ?? _freeSpace as TFeature;
 
     /// <inheritdoc/>
-    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) => this.GetSessionAsync(key, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        this.PutAsync(key, value, ttl, Condition.Always, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetIfAbsentAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        this.PutAsync(key, value, ttl, Condition.Absent, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetIfPresentAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        this.PutAsync(key, value, ttl, Condition.Present, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
-        this.TouchSessionAsync(key, ttl, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken)
-    {
-        EntryState state = ((StoredSessionValue)served).State;
-        return this.RenewServedAsync(key, new Entry(state.Kind, served, state.EndsAtMs, state.Version), ttl, cancellationToken);
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) =>
-        this.CommitOneAsync(new Change(ChangeKind.Delete, key), cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> DeleteIfPresentAsync(SessionKey key, CancellationToken cancellationToken) =>
-        this.CommitOneAsync(new Change(ChangeKind.Delete, key, Condition.Present), cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
+    public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         string? writeProblem = _commitThread.IsFailing ? "the log cannot be written" : _space.RefusesValues ? "too little free space" : null;
@@ -209,7 +176,7 @@ public sealed class EmbeddedSessionStore : ISessionStore, IEntryStore
     internal void PrepareToStop(TimeSpan drain) => _commitThread.PrepareToStop(drain);
 
     /// <summary>Finishes the writes that wait, puts the log on disk and closes.</summary>
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         if (_disposed)
         {

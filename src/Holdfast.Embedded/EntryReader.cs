@@ -32,7 +32,7 @@ internal sealed class EntryReader(
 
     private readonly MemoryOdds _memoryOdds = new();
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
@@ -65,13 +65,19 @@ internal sealed class EntryReader(
         return answer.Status == StoreStatus.NotFound ? null : answer.Reason ?? "unexpected answer";
     }
 
-    private async ValueTask<EntryResult> ReadOnPoolAsync(SessionKey key, long cacheVersion, CancellationToken cancellationToken)
+    /// <summary>Moves to the thread pool, and waits for a database that is being reopened. Returns null if it still is.</summary>
+    public async ValueTask<RocksDatabase?> AcquireOnPoolAsync(CancellationToken cancellationToken)
     {
         await current
             .WhenFilled.WaitAsync(ReopenWait, time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         cancellationToken.ThrowIfCancellationRequested();
-        using RocksDatabase? database = current.TryAcquire();
+        return current.TryAcquire();
+    }
+
+    private async ValueTask<EntryResult> ReadOnPoolAsync(SessionKey key, long cacheVersion, CancellationToken cancellationToken)
+    {
+        using RocksDatabase? database = await AcquireOnPoolAsync(cancellationToken).ConfigureAwait(false);
         return database is null
             ? new EntryResult(StoreStatus.Unavailable, Reason: CurrentDatabase.Reopening)
             : Read(database, key, cacheVersion, mayWait: true)!.Value;
@@ -107,7 +113,7 @@ internal sealed class EntryReader(
                 EntryState state = EntryState.Of(entry, renewals);
                 if (state.Renewal is not null || renewals.Removals == removals)
                 {
-                    return Open(key, id, entry, state, cacheVersion);
+                    return Open(key, id, entry, state, cacheVersion, NowMs);
                 }
             }
         }
@@ -118,13 +124,22 @@ internal sealed class EntryReader(
         }
     }
 
-    private EntryResult Open(EntryKey key, SessionKey id, ReadOnlySpan<byte> entry, in EntryState state, long cacheVersion)
+    /// <summary>Decrypts an entry, and offers it to the cache.</summary>
+    /// <exception cref="RocksDbException">The entry is damaged.</exception>
+    public EntryResult Open(
+        EntryKey key,
+        SessionKey id,
+        ReadOnlySpan<byte> entry,
+        in EntryState state,
+        long cacheVersion,
+        long nowMs
+    )
     {
         int length = EntryKey.ValueLength(entry);
         bool isPooled = length >= PooledBytesMin;
         byte[] value = isPooled ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
         key.Decrypt(entry, value.AsSpan(0, length));
-        EntryResult result = StoredSessionValue.ResultOf(state, value, length, isPooled, NowMs);
+        EntryResult result = StoredSessionValue.ResultOf(state, value, length, isPooled, nowMs);
         if (result.Status == StoreStatus.Ok && !isPooled && cache.IsReadAgain(id))
         {
             cache.ShardOf(id).AddIfUnchanged(new CacheEntry(new SessionKey(id.Utf8.ToArray()), value, state), cacheVersion);

@@ -22,6 +22,8 @@ internal sealed class StoredSessionValue : SessionValue
     /// <summary>The entry as it was read.</summary>
     public EntryState State { get; private set; }
 
+    internal override Entry Entry => new(State.Kind, this, State.EndsAtMs, State.Version);
+
     /// <summary>Returns the result of a read that found these bytes, which is "not found" if the entry has ended.</summary>
     /// <param name="value">Begins with the value.</param>
     /// <param name="isPooled">Whether the array goes back to the shared pool.</param>

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Holdfast.Postgres.Connecting;
@@ -11,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Postgres;
 
 /// <summary>Stores sessions on the primary of a PostgreSQL, which any number of instances can share. It caches nothing.</summary>
-public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedImport
+public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISealedImport
 {
     /// <summary>A flush deletes row by row.</summary>
     private static readonly TimeSpan s_flushPatience = TimeSpan.FromMinutes(10);
@@ -28,7 +27,7 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     private readonly Opening _opening;
     private readonly KeyListing _listing;
     private readonly WriteHealth _writeHealth;
-    private readonly Gatherer<Read, EntryResult> _reads;
+    private readonly Gatherer<Read, Snapshot> _reads;
     private readonly Gatherer<Commit, WriteResult> _commits;
     private readonly Task _background;
 
@@ -92,6 +91,8 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     /// <summary>A commit is visible without its standby after a cancelled wait, and after a restart of the primary.</summary>
     public bool MayReadUnconfirmed => true;
 
+    internal override IEntryStore Adapted => this;
+
     internal HostWatch Hosts { get; }
 
     internal Sweeper Sweeper { get; }
@@ -99,22 +100,17 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     /// <inheritdoc/>
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
-        Read read = new(key, WaitingFor(_options.Timeout));
-        if (await EnqueueAsync(_reads, read, cancellationToken).ConfigureAwait(false) is { } obstacle)
-        {
-            return new EntryResult(StoreStatus.Unavailable, Reason: obstacle);
-        }
-
-        await WaitAsync(read.Task, read.Waiting, cancellationToken);
-
-        // A request that is complete is not sent any more.
-        if (!read.Task.IsCompleted && read.TrySetResult(new(StoreStatus.Unavailable, Reason: ExplainWait(isWrite: false))))
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-        }
-
-        return await read.Task.ConfigureAwait(false);
+        Snapshot read = await ReadManyAsync(new[] { key }, static (_, _) => true, cancellationToken).ConfigureAwait(false);
+        return read.Entries is [var entry]
+            ? new EntryResult(entry is null ? StoreStatus.NotFound : StoreStatus.Ok, entry)
+            : EntryResult.Failed(read.Result);
     }
+
+    ValueTask<Snapshot> IEntryStore.ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    ) => ReadManyAsync(keys, wantsValue, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
@@ -154,55 +150,7 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
         where TFeature : class => _listing as TFeature ?? this as TFeature;
 
     /// <inheritdoc/>
-    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) =>
-        this.GetSessionAsync(key, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetAsync(
-        SessionKey key,
-        ReadOnlySequence<byte> value,
-        SessionTtl ttl,
-        CancellationToken cancellationToken
-    ) => this.PutAsync(key, value, ttl, Condition.Always, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetIfAbsentAsync(
-        SessionKey key,
-        ReadOnlySequence<byte> value,
-        SessionTtl ttl,
-        CancellationToken cancellationToken
-    ) => this.PutAsync(key, value, ttl, Condition.Absent, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> SetIfPresentAsync(
-        SessionKey key,
-        ReadOnlySequence<byte> value,
-        SessionTtl ttl,
-        CancellationToken cancellationToken
-    ) => this.PutAsync(key, value, ttl, Condition.Present, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
-        this.TouchSessionAsync(key, ttl, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> RenewAsync(
-        SessionKey key,
-        SessionValue served,
-        SessionTtl ttl,
-        CancellationToken cancellationToken
-    ) => this.RenewServedAsync(key, ((RowValue)served).Entry, ttl, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) =>
-        this.CommitOneAsync(new Change(ChangeKind.Delete, key), cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<WriteResult> DeleteIfPresentAsync(SessionKey key, CancellationToken cancellationToken) =>
-        this.CommitOneAsync(new Change(ChangeKind.Delete, key, Condition.Present), cancellationToken);
-
-    /// <inheritdoc/>
-    public async ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
+    public override async ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
 
@@ -219,7 +167,7 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     }
 
     /// <summary>Finishes the requests that wait, and closes the connections.</summary>
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         Task draining = Task.WhenAll(_reads.CloseAsync(), _commits.CloseAsync());
         await draining.WaitAsync(_options.Timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -231,6 +179,30 @@ public sealed class PostgresSessionStore : ISessionStore, IEntryStore, ISealedIm
     /// <inheritdoc cref="Opening.WaitForPrimaryAsync"/>
     internal Task<string?> WaitForPrimaryAsync(CancellationToken cancellationToken) =>
         _opening.WaitForPrimaryAsync(cancellationToken);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<Snapshot> ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    )
+    {
+        Read read = new(keys, wantsValue, WaitingFor(_options.Timeout));
+        if (await EnqueueAsync(_reads, read, cancellationToken).ConfigureAwait(false) is { } obstacle)
+        {
+            return Snapshot.Failed(WriteResult.Unavailable(obstacle));
+        }
+
+        await WaitAsync(read.Task, read.Waiting, cancellationToken);
+
+        // A request that is complete is not sent any more.
+        if (!read.Task.IsCompleted && read.TrySetResult(Snapshot.Failed(WriteResult.Unavailable(ExplainWait(isWrite: false)))))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return await read.Task.ConfigureAwait(false);
+    }
 
     private ValueTask<WriteResult> CommitAsync(RowChange[] rows, CancellationToken cancellationToken)
     {

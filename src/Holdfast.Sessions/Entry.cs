@@ -21,7 +21,20 @@ public enum EntryKind : byte
 /// <param name="Value">The bytes. Dispose of them.</param>
 /// <param name="EndsAtMs">When it expires, by <see cref="IEntryStore.NowMs"/>; 0 for never.</param>
 /// <param name="Version">Changes with each write of the value, and as a rule not with a renewal.</param>
-public readonly record struct Entry(EntryKind Kind, SessionValue Value, long EndsAtMs, long Version);
+public readonly record struct Entry(EntryKind Kind, SessionValue Value, long EndsAtMs, long Version)
+{
+    /// <summary>The entry as a <see cref="Snapshot"/> has it. Disposes of a value that is not wanted.</summary>
+    internal Entry KeepValueIf(WantsValue wantsValue, int index)
+    {
+        if (wantsValue(index, Value.Length))
+        {
+            return this;
+        }
+
+        Value.Dispose();
+        return this with { Value = BytesValue.Omitted };
+    }
+}
 
 /// <summary>The result of a read: the entry, or the reason why there is none.</summary>
 /// <param name="Status">How the read ended.</param>

@@ -2,26 +2,31 @@ namespace Holdfast.Sessions;
 
 /// <summary>Reads entries, and applies conditional changes. Each engine implements this, and knows no command.</summary>
 /// <remarks>
-/// The rules of <see cref="ISessionStore"/> hold here too: failures are results, keys and values are borrowed until the task completes, a
-/// change that failed may still take effect, and all members may be called concurrently.
-/// The program sends an unavailable commit again, unless its result is a doubt (docs/internals/decisions/waiting.md).
+/// <list type="bullet">
+/// <item>A missing or expired key, unavailable storage and full storage are results. An exception means a bug in the store, or that the caller
+/// cancelled.</item>
+/// <item>Keys and values are borrowed until the returned task completes, even if the task fails.</item>
+/// <item>A commit with the result <see cref="StoreStatus.Ok"/> is as durable as the store promises. One that failed or was cancelled may still
+/// take effect. The program sends an unavailable commit again, unless its result is a doubt (docs/internals/decisions/waiting.md).</item>
+/// <item>All members may be called concurrently.</item>
+/// </list>
 /// </remarks>
 public interface IEntryStore
 {
-    /// <summary>The store's clock, by which entries end. Milliseconds since the Unix epoch.</summary>
+    /// <summary>The store's clock, by which entries expire. Milliseconds since the Unix epoch.</summary>
     long NowMs { get; }
 
     /// <summary>True for a store that applies the changes of a commit one by one, and cannot flush database 0. Its keys are plain as a rule.</summary>
-    bool IsPlain { get; }
+    bool IsPlain => !this.Supports(Need.MultiKeyCommits);
 
     /// <summary>
-    /// True for a key that can only have a string, with a life of whole seconds and without a version. Its conditions are reads before the
+    /// True for a key that can only have a string, with a TTL of whole seconds and without a version. Its conditions are reads before the
     /// write. Such a key must be a plain name of database 0.
     /// </summary>
     bool IsPlainKey(SessionKey key) => IsPlain;
 
     /// <summary>True if the store has served while a write without a time still got <c>default_ttl</c>. Its clients may rely on that.</summary>
-    bool KeepsDefaultLife { get; }
+    bool KeepsDefaultLife => false;
 
     /// <summary>
     /// True if a read can show a change that was never acknowledged, and that a failover can still undo. The next commit that succeeds
@@ -44,7 +49,32 @@ public interface IEntryStore
     /// </returns>
     ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken);
 
+    /// <summary>Asks the storage itself whether it can serve now. By default, it reads a key that never exists.</summary>
+    async ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
+    {
+        EntryResult read = await ReadAsync(new("\0holdfast-probe"u8.ToArray()), cancellationToken).ConfigureAwait(false);
+        read.Entry?.Value.Dispose();
+        return read.Status is StoreStatus.Ok or StoreStatus.NotFound
+            ? StoreHealth.Healthy
+            : StoreHealth.Unhealthy(read.Reason ?? read.Status.ToString());
+    }
+
     /// <summary>Returns something that not every store has, such as <see cref="IKeyListing"/>; null if this one does not.</summary>
     TFeature? GetFeature<TFeature>()
         where TFeature : class;
+
+    /// <summary>
+    /// Reads the live entries of several keys. A store that meets <see cref="Need.MultiKeyCommits"/> reads them at one moment, in one round
+    /// trip. The default reads them one after the other.
+    /// </summary>
+    /// <param name="wantsValue">Ask it before a value is kept, so that the caller can bound their memory.</param>
+    internal ValueTask<Snapshot> ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    ) => Snapshot.ReadPiecemealAsync(keys, wantsValue, ReadAsync, cancellationToken);
+
+    /// <summary>Returns null if the store meets a need. The program asks before it relies on one, so this must be cheap.</summary>
+    /// <param name="key">The default for a need that is not about one key.</param>
+    internal Limitation? WhyUnsupported(SessionKey key, Need need) => null;
 }

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Holdfast.Sessions;
 
-/// <summary>Stores sessions. Code that serves sessions uses this interface. Every implementation must pass the contract suite.</summary>
+/// <summary>Stores sessions, for programs that use a store as a library. <see cref="SessionStoreAdapter"/> provides it over an <see cref="IEntryStore"/>.</summary>
 /// <remarks>
 /// <list type="bullet">
 /// <item>A missing or expired key, unavailable storage and full storage are results. An exception means a bug in the store, or that the caller

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Holdfast.Sessions;
 
-/// <summary>The entries of a store that has only sessions, such as Kask's table.</summary>
+/// <summary>The entries of an <see cref="ISessionStore"/> that a user of the library has written. No engine needs it.</summary>
 /// <remarks>
 /// A renewal ends up to a tenth later than it asks. Entries have no versions: a condition about the basis counts as checked by the read that
 /// gave the basis.
@@ -11,6 +11,11 @@ namespace Holdfast.Sessions;
 /// <param name="time">Turns ends into lives and back.</param>
 public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) : IEntryStore
 {
+    private static readonly Limitation s_limitation = new(
+        $"this store has only sessions, and cannot serve {Limitation.Asked}",
+        "Use a store that implements IEntryStore."
+    );
+
     /// <inheritdoc/>
     public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -25,13 +30,7 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
         long nowMs = NowMs;
-        ReadResult read = await sessions.GetAsync(key, cancellationToken).ConfigureAwait(false);
-        return read.Value is { } value
-            ? new(
-                StoreStatus.Ok,
-                new Entry(EntryKind.Bytes, value, new SessionTtl(value.TtlSecondsLeft).EndFrom(nowMs), Version: 0)
-            )
-            : new(read.Status, Reason: read.Reason) { IsPermanent = read.IsPermanent };
+        return (await sessions.GetAsync(key, cancellationToken).ConfigureAwait(false)).ToEntryResult(nowMs);
     }
 
     /// <inheritdoc/>
@@ -41,8 +40,14 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
             : OneByOne.CommitAsync(this, changes, ApplyAsync, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
+        sessions.CheckHealthAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()
         where TFeature : class => sessions as TFeature;
+
+    Limitation? IEntryStore.WhyUnsupported(SessionKey key, Need need) => need == Need.Key ? null : s_limitation;
 
     private ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
     {

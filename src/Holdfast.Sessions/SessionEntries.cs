@@ -45,6 +45,13 @@ public static class SessionEntries
         CancellationToken cancellationToken
     )
     {
+        // Such a store reads for the condition anyway, and keeps both steps within one deadline.
+        if (!store.Supports(key, Need.Conditions))
+        {
+            Change renewal = new(ChangeKind.Renew, key, Condition.Present) { EndsAtMs = ttl.EndFrom(store.NowMs) };
+            return await store.CommitOneAsync(renewal, cancellationToken).ConfigureAwait(false);
+        }
+
         EntryResult read = await store.ReadAsync(key, cancellationToken).ConfigureAwait(false);
         using SessionValue? value = read.Entry?.Value;
         return read.Entry is { } entry

@@ -19,6 +19,12 @@ public readonly record struct ReadResult(StoreStatus Status, SessionValue? Value
 
     /// <inheritdoc cref="WriteResult.IsPermanent"/>
     internal bool IsPermanent { get; init; }
+
+    /// <summary>The same as a string without a version.</summary>
+    /// <param name="askedAtMs">The time before the read.</param>
+    internal EntryResult ToEntryResult(long askedAtMs) => Value is { } value
+        ? new(StoreStatus.Ok, value.Entry with { EndsAtMs = new SessionTtl(value.TtlSecondsLeft).EndFrom(askedAtMs) })
+        : new(Status, Reason: Reason) { IsPermanent = IsPermanent };
 }
 
 /// <summary>How a write or a delete ended.</summary>
@@ -109,6 +115,9 @@ public abstract class SessionValue : IDisposable
 
     /// <summary>Seconds until the entry expires, rounded up, at least 1; zero if the entry never expires.</summary>
     public abstract int TtlSecondsLeft { get; }
+
+    /// <summary>The entry that the read has returned with this value. The default fits a store without versions.</summary>
+    internal virtual Entry Entry => new(EntryKind.Bytes, this, EndsAtMs: 0, Version: 0);
 
     /// <summary>Copies the value to <paramref name="destination"/>, which then has advanced by <see cref="Length"/>.</summary>
     public abstract void CopyTo(IBufferWriter<byte> destination);

@@ -1,11 +1,12 @@
-using System.Buffers;
 using Holdfast.Cassandra;
+using Holdfast.Cassandra.Atomic;
 using Holdfast.Cql;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Simulation;
 using Holdfast.Sessions;
 using Holdfast.Sessions.Contract;
+using Holdfast.Simulation.Tests.Atomic;
 using Holdfast.Simulation.Tests.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
@@ -13,11 +14,11 @@ using Xunit;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>The contract on a cluster in virtual time.</summary>
-public abstract class CassandraStoreContractTests(int protocol) : SessionStoreContract
+public abstract class CassandraStoreContractTests(int protocol) : EntryStoreContract
 {
     private readonly SimulatedLab _lab = new(seed: 1, new ClusterOptions { Datacenters = [new("eqiad", 3), new("codfw", 3)] });
 
-    protected override ValueTask<ISessionStore> OpenAsync()
+    protected override ValueTask<IEntryStore> OpenAsync()
     {
         Schema.Create(_lab);
         CassandraSessionStore store = new(
@@ -36,7 +37,7 @@ public abstract class CassandraStoreContractTests(int protocol) : SessionStoreCo
             (options, statements) => new CqlCluster(
                 options, statements, _lab.Time, NullLoggerFactory.Instance, null, new LabTransport(_lab.Clients), new Random(1)));
         _lab.Scheduler.RunUntil(() => store.Cluster.CanServe, TimeSpan.FromSeconds(30));
-        return new(Choose(store, _lab.Scheduler));
+        return new(new InVirtualTime(Choose(store), _lab.Scheduler));
     }
 
     protected override ValueTask PassAsync(TimeSpan time)
@@ -45,7 +46,7 @@ public abstract class CassandraStoreContractTests(int protocol) : SessionStoreCo
         return default;
     }
 
-    private protected virtual ISessionStore Choose(CassandraSessionStore store, Scheduler scheduler) => new InVirtualTime(store, scheduler);
+    private protected virtual IEntryStore Choose(CassandraSessionStore store) => Assert.IsType<ClusterEntries>(store.Adapted);
 }
 
 /// <inheritdoc/>
@@ -57,41 +58,53 @@ public sealed class ProtocolV4ContractTests() : CassandraStoreContractTests(4);
 /// <summary>The contract through one coordinator, which is how canaries use the cluster.</summary>
 public sealed class SingleCoordinatorContractTests() : CassandraStoreContractTests(5)
 {
-    private protected override ISessionStore Choose(CassandraSessionStore store, Scheduler scheduler) =>
-        new InVirtualTime(Assert.IsType<SingleCoordinatorStore>(store.ThroughEach()[0].Sessions), scheduler);
+    private protected override IEntryStore Choose(CassandraSessionStore store) => Assert.IsType<SingleCoordinatorStore>(store.EntriesThroughEach()[0].Entries);
+}
+
+/// <summary>The contract for atomic keys, through two instances.</summary>
+public sealed class AtomicKeyContractTests : EntryStoreContract
+{
+    private AtomicSite? _site;
+    private IEntryStore? _other;
+
+    protected override IEntryStore Other => _other!;
+
+    protected override ValueTask<IEntryStore> OpenAsync()
+    {
+        using AtomicSite site = _site = new(); // disposing restores the test's context, and leaves the cluster
+        IEntryStore[] instances = [site.Start("*").Entries!, site.Start("*").Entries!];
+        _other = new InVirtualTime(instances[1], site.Lab.Scheduler);
+        return new(new InVirtualTime(Assert.IsType<TwoTables>(instances[0]), site.Lab.Scheduler));
+    }
+
+    protected override ValueTask PassAsync(TimeSpan time)
+    {
+        _site!.Run(time.TotalSeconds);
+        return default;
+    }
 }
 
 /// <summary>Lets many threads call a store whose time is virtual: a caller that waits runs the scheduler.</summary>
-internal sealed class InVirtualTime(ISessionStore store, Scheduler scheduler) : ISessionStore
+/// <remarks>Nobody closes it: the store holds nothing outside the simulation, and closing it uses other threads.</remarks>
+internal sealed class InVirtualTime(IEntryStore store, Scheduler scheduler) : IEntryStore
 {
-    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken) =>
-        RunAsync(cancel => store.GetAsync(key, cancel), cancellationToken);
+    public long NowMs => store.NowMs;
 
-    public ValueTask<WriteResult> SetAsync(SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        RunAsync(cancel => store.SetAsync(key, value, ttl, cancel), cancellationToken);
+    public bool IsPlainKey(SessionKey key) => store.IsPlainKey(key);
 
-    public ValueTask<WriteResult> SetIfAbsentAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        RunAsync(cancel => store.SetIfAbsentAsync(key, value, ttl, cancel), cancellationToken);
+    public Limitation? WhyUnsupported(SessionKey key, Need need) => store.WhyUnsupported(key, need);
 
-    public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
-        RunAsync(cancel => store.TouchAsync(key, ttl, cancel), cancellationToken);
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+        RunAsync(cancel => store.ReadAsync(key, cancel), cancellationToken);
 
-    public ValueTask<WriteResult> RenewAsync(SessionKey key, SessionValue served, SessionTtl ttl, CancellationToken cancellationToken) =>
-        RunAsync(cancel => store.RenewAsync(key, served, ttl, cancel), cancellationToken);
-
-    public ValueTask<WriteResult> SetIfPresentAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
-        RunAsync(cancel => store.SetIfPresentAsync(key, value, ttl, cancel), cancellationToken);
-
-    public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) =>
-        RunAsync(cancel => store.DeleteAsync(key, cancel), cancellationToken);
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
+        RunAsync(cancel => store.CommitAsync(changes, cancel), cancellationToken);
 
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
         RunAsync(store.CheckHealthAsync, cancellationToken);
 
-    /// <summary>Closes nothing: the store holds nothing outside the simulation, and closing it uses other threads.</summary>
-    public ValueTask DisposeAsync() => default;
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => null;
 
     private async ValueTask<T> RunAsync<T>(Func<CancellationToken, ValueTask<T>> call, CancellationToken cancellationToken)
     {

@@ -1,161 +1,52 @@
+using System.Text;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
 
 namespace Holdfast.Sessions.Contract;
 
-/// <summary>What every entry store that is not plain must do. Its store can list.</summary>
-public abstract class EntryStoreContract
+/// <summary>
+/// What every store must do. A store's test class inherits this, and says how to open one and how time passes for it. A test of something that
+/// the store says it cannot do is skipped, with the store's reason.
+/// </summary>
+public abstract partial class EntryStoreContract : IAsyncLifetime
 {
-    private static readonly SessionKey s_a = Key("a");
-    private static readonly SessionKey s_b = Key("b");
+    private IEntryStore? _store;
 
-    protected abstract IEntryStore Store { get; }
+    /// <summary>The store under test.</summary>
+    protected virtual IEntryStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
 
-    protected abstract Task PassAsync(TimeSpan time);
+    /// <summary>A second instance on the same storage, if the engine can have one.</summary>
+    protected virtual IEntryStore Other => Store;
 
-    [Theory]
-    [InlineData(EntryKind.Bytes)]
-    [InlineData(EntryKind.Hash)]
-    [InlineData(EntryKind.Set)]
-    [InlineData(EntryKind.List)]
-    public async Task An_entry_keeps_its_kind_and_its_end_through_a_renewal(EntryKind kind)
+    /// <summary>The start of all keys, for a store that is not empty.</summary>
+    protected virtual string Prefix => "";
+
+    /// <summary>The tests of single strings take this way, which ends in the same reads and commits.</summary>
+    private ISessionStore Sessions => SessionStoreAdapter.Over(Store);
+
+    private static CancellationToken None => CancellationToken.None;
+
+    public async ValueTask InitializeAsync() => _store = await OpenAsync();
+
+    public async ValueTask DisposeAsync()
     {
-        var end = Store.NowMs + 3_600_123;
-        await Store.Commit(Put(s_a, "v", end, kind));
-        var written = (await Store.Read(s_a))!.Value;
-
-        await Store.Commit(new Change(ChangeKind.Renew, s_a, Condition.Present) { EndsAtMs = end + 1 });
-
-        var renewed = (await Store.Read(s_a))!.Value;
-        Assert.Equal((kind, end), (written.Kind, written.EndsAtMs));
-        Assert.Equal(
-            (kind, end + 1, written.Version, "v"),
-            (renewed.Kind, renewed.EndsAtMs, renewed.Version, await Store.Text(s_a))
-        );
+        await CloseAsync();
+        GC.SuppressFinalize(this);
     }
 
-    [Fact]
-    public async Task A_commit_with_one_broken_condition_changes_nothing()
-    {
-        await Store.Commit(Put(s_a, "old"));
-        var basis = (await Store.Read(s_a))!.Value;
-        await Store.Commit(Put(s_a, "old"));
+    /// <summary>Opens an empty store.</summary>
+    protected abstract ValueTask<IEntryStore> OpenAsync();
 
-        Assert.Equal(
-            StoreStatus.Exists,
-            await Store.Commit(Put(s_b, "new"), new(ChangeKind.Check, s_a, Condition.Unchanged) { Basis = basis })
-        );
-        Assert.Equal(
-            StoreStatus.Exists,
-            await Store.Commit(Put(s_b, "new"), Put(s_a, "new") with { Condition = Condition.Absent })
-        );
-        Assert.Equal(
-            StoreStatus.NotFound,
-            await Store.Commit(new(ChangeKind.Delete, s_a), Put(s_b, "new") with { Condition = Condition.Present })
-        );
+    protected virtual ValueTask CloseAsync() => default;
 
-        Assert.Equal(("old", null), (await Store.Text(s_a), await Store.Text(s_b)));
-    }
+    /// <summary>Lets so much time pass for the store: a fake clock moves, a real one is waited for.</summary>
+    protected abstract ValueTask PassAsync(TimeSpan time);
 
-    [Fact]
-    public async Task A_write_that_rests_on_an_end_does_not_undo_a_renewal()
-    {
-        await Store.Commit(Put(s_a, "old", Store.NowMs + 3_600_000));
-        await Store.Renew(s_a, 7_200_000);
-        var basis = (await Store.Read(s_a))!.Value;
-        await Store.Renew(s_a, 7_201_000);
+    /// <summary>A key of its own memory.</summary>
+    private SessionKey Key(string name, int database = 0) => Databases.KeyOf(database, Encoding.UTF8.GetBytes(Prefix + name));
 
-        var write = Put(s_a, "new", basis.EndsAtMs) with { Basis = basis };
-        Assert.Equal(StoreStatus.Exists, await Store.Commit(write with { Condition = Condition.Unchanged }));
-        Assert.Equal(StoreStatus.Ok, await Store.Commit(write with { Condition = Condition.SameValue }));
-    }
+    private void SkipWithout(Need need) =>
+        Assert.SkipUnless(Store.Supports(Key("a"), need), Store.WhyUnsupported(Key("a"), need)?.CauseFor($"{need}") ?? "");
 
-    [Fact]
-    public async Task Writers_and_renewers_of_one_key_lose_nothing()
-    {
-        const int Rounds = 50;
-        var start = Store.NowMs + 36_000_000;
-        await Store.Commit(Put(s_a, "", start));
-
-        await Task.WhenAll(
-            Enumerable
-                .Range(0, 4)
-                .Select(worker =>
-                    Task.Run(async () =>
-                    {
-                        for (var done = 0; done < Rounds; )
-                        {
-                            var basis = (await Store.Read(s_a))!.Value;
-                            var change =
-                                worker % 2 == 0
-                                    ? Put(s_a, new string('x', basis.Value.Length + 1), basis.EndsAtMs)
-                                    : new Change(ChangeKind.Renew, s_a) { EndsAtMs = basis.EndsAtMs + 1 };
-                            done +=
-                                await Store.Commit(change with { Condition = Condition.Unchanged, Basis = basis })
-                                == StoreStatus.Ok
-                                    ? 1
-                                    : 0;
-                        }
-                    })
-                )
-        );
-
-        var last = (await Store.Read(s_a))!.Value;
-        Assert.Equal((2 * Rounds, start + (2 * Rounds)), (last.Value.Length, last.EndsAtMs));
-    }
-
-    [Fact]
-    public async Task Databases_and_names_of_any_bytes_are_apart()
-    {
-        string[] names = ["", "\0", "\0holdfast-backup", "a", "\u00ff\u0001a"];
-        foreach (var database in new[] { 0, 1, 15 })
-        {
-            await Store.Commit([.. names.Select(name => Put(Key(name, database), $"{database}{name}"))]);
-        }
-
-        foreach (var database in new[] { 0, 1, 15 })
-        {
-            Assert.Equal(
-                names.Select(name => $"{database}{name}"),
-                await Task.WhenAll(names.Select(name => Store.Text(Key(name, database))))
-            );
-            Assert.Equal(names, (await Store.List(database)).Names);
-        }
-
-        Assert.Null(await Store.Text(new SessionKey("\0holdfast-backup"u8.ToArray())));
-    }
-
-    [Theory]
-    [InlineData(0, 1)]
-    [InlineData(1, 0)]
-    [InlineData(15, 14)]
-    public async Task A_flush_takes_one_database_and_none_of_the_services_own_entries(int flushed, int other)
-    {
-        SessionKey own = new("\0holdfast-sentinel/1"u8.ToArray());
-        await Store.Commit(Put(Key("a", flushed), "v"), Put(Key("a", other), "v"), Put(own, "v"));
-        await Store.Read(Key("a", flushed));
-        await Store.Read(Key("a", flushed)); // into a cache, if there is one
-
-        await Store.Commit(Flush(flushed), Put(Key("b", flushed), "after"));
-
-        Assert.Null(await Store.Text(Key("a", flushed)));
-        Assert.Equal(
-            ("after", "v", "v"),
-            (await Store.Text(Key("b", flushed)), await Store.Text(Key("a", other)), await Store.Text(own))
-        );
-        Assert.Equal((1, 1), (await Store.Count(flushed), await Store.Count(other)));
-    }
-
-    [Fact]
-    public async Task Counts_and_lists_have_each_live_entry_once()
-    {
-        string[] names = [.. Enumerable.Range(100, 100).Select(number => $"k{number}")];
-        await Store.Commit([.. names.Select(name => Put(Key(name), "v")), Put(s_a, "v", Store.NowMs + 500), Put(s_b, "v")]);
-        await Store.Renew(s_b, 1_000);
-
-        await PassAsync(TimeSpan.FromMilliseconds(1_001));
-
-        Assert.Equal(names.Length, await Store.Count(0));
-        Assert.Equal(names, (await Store.List(0)).Names);
-    }
+    private void SkipWithoutListing() =>
+        Assert.SkipWhen(Store.GetFeature<IKeyListing>() is not { CanList: true }, "The store cannot list its keys.");
 }

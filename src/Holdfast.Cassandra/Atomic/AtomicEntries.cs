@@ -52,7 +52,7 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
                 }
 
                 AtomicRow next = row.After(change);
-                if (change.Kind == ChangeKind.Delete && MayBePlain(change.Key))
+                if (change.Kind == ChangeKind.Delete && CassandraLimits.FitsKasksTable(change.Key))
                 {
                     ClusterFailedException.Check(await plain.DeleteAsync(change.Key, cancellationToken));
                     next = next with { HidesUntilMs = 0 };
@@ -89,8 +89,6 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
         });
     }
 
-    private static bool MayBePlain(SessionKey key) => Databases.IsPlainName(key.Utf8.Span);
-
     private static long DrawNumber() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
 
     /// <summary>Reads the row. An entry that only Kask's table has is first taken over, so that all conditions are about one row.</summary>
@@ -111,7 +109,7 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
     /// <summary>Returns the row with the entry of Kask's table; null if the row decides, or if that table has none.</summary>
     private async ValueTask<AtomicRow?> FindOlderAsync(SessionKey key, AtomicRow row, CancellationToken cancellationToken)
     {
-        if (row.Decides(NowMs) || !MayBePlain(key))
+        if (row.Decides(NowMs) || !CassandraLimits.FitsKasksTable(key))
         {
             return null;
         }

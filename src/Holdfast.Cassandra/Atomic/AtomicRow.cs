@@ -32,8 +32,7 @@ internal sealed record AtomicRow(EntryKind Kind, byte[] Value, long EndsAtMs, lo
     public bool Decides(long nowMs) => Decides(EndsAtMs, HidesUntilMs, nowMs);
 
     /// <summary>The live entry, or null.</summary>
-    public Entry? EntryAt(long nowMs) =>
-        EndsAtMs == 0 || EndsAtMs > nowMs ? new Entry(Kind, new AtomicValue(this, nowMs), EndsAtMs, Version!.Value) : null;
+    public Entry? EntryAt(long nowMs) => EndsAtMs == 0 || EndsAtMs > nowMs ? new AtomicValue(this, nowMs).Entry : null;
 
     /// <summary>The TTL with which the row is written; 0 for never.</summary>
     public int TtlSecondsAt(long nowMs)
@@ -62,6 +61,8 @@ internal sealed class AtomicValue(AtomicRow row, long nowMs) : SessionValue
     public override int Length => row.Value.Length;
 
     public override int TtlSecondsLeft => SessionTtl.Until(row.EndsAtMs, nowMs).Seconds;
+
+    internal override Entry Entry => new(row.Kind, this, row.EndsAtMs, row.Version!.Value);
 
     public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(row.Value);
 

@@ -3,30 +3,31 @@ using Holdfast.Sessions;
 namespace Holdfast.Cassandra.Atomic;
 
 /// <summary>The entries of a cluster. The key alone decides between Kask's table and the atomic one.</summary>
-internal sealed class TwoTables(
-    CassandraSessionStore sessions,
-    IEntryStore plain,
-    AtomicEntries atomic,
-    AtomicDatabases databases,
-    PatternWatch patterns
-) : IEntryStore, IBackdatedWrites
+internal sealed class TwoTables(ClusterEntries plain, AtomicEntries atomic, AtomicDatabases databases, PatternWatch patterns)
+    : IEntryStore,
+        IBackdatedWrites
 {
     private static readonly WriteResult s_notAtomic = WriteResult.Permanent(
         "Kask's table cannot hold this entry: run 'holdfast schema apply', and add the key's pattern to cassandra.atomic_keys"
     );
 
-    public long NowMs => plain.NowMs;
+    private readonly Func<SessionKey, bool> _isInKasksTable = key => patterns.Guess(key) != Placement.Atomic;
 
-    public bool IsPlain => true;
+    public long NowMs => plain.NowMs;
 
     public bool MayLag => true;
 
     public bool KeepsDefaultLife => plain.KeepsDefaultLife;
 
-    public bool IsPlainKey(SessionKey key) => patterns.Guess(key) != Placement.Atomic;
+    public bool IsPlainKey(SessionKey key) => _isInKasksTable(key);
+
+    public Limitation? WhyUnsupported(SessionKey key, Need need) => CassandraLimits.WhyUnsupported(key, need, _isInKasksTable);
+
+    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
+        plain.CheckHealthAsync(cancellationToken);
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        patterns.IsSurelyPlain(key) && FitsPlain(key)
+        patterns.IsSurelyPlain(key) && CassandraLimits.FitsKasksTable(key)
             ? plain.ReadAsync(key, cancellationToken)
             : PlaceAndReadAsync(key, cancellationToken);
 
@@ -56,17 +57,14 @@ internal sealed class TwoTables(
 
         SessionTtl life = new(Math.Min(SessionTtl.Until(put.EndsAtMs, NowMs).Seconds, SessionTtl.MaxSeconds));
         long timestamp = writtenAtMs * TimeSpan.MicrosecondsPerMillisecond;
-        return FitsPlain(put) ? await sessions.SetAtAsync(put.Key, put.Value, life, timestamp, cancellationToken) : s_notAtomic;
+        return FitsPlain(put) ? await plain.SetAtAsync(put.Key, put.Value, life, timestamp, cancellationToken) : s_notAtomic;
     }
 
     public TFeature? GetFeature<TFeature>()
         where TFeature : class => this as TFeature ?? FindSlowListing<TFeature>() ?? plain.GetFeature<TFeature>();
 
-    private static bool FitsPlain(SessionKey key) =>
-        Databases.IsPlainName(key.Utf8.Span) || Databases.DatabaseOf(key.Utf8.Span) is null;
-
     private static bool FitsPlain(in Change change) =>
-        FitsPlain(change.Key) && (change.Kind != ChangeKind.Put || change.EntryKind == EntryKind.Bytes);
+        CassandraLimits.FitsKasksTable(change.Key) && (change.Kind != ChangeKind.Put || change.EntryKind == EntryKind.Bytes);
 
     /// <summary>Only under its own name. The metrics ask for an <see cref="IKeyListing"/>, and would search the table at each scrape.</summary>
     private TFeature? FindSlowListing<TFeature>()
@@ -86,7 +84,9 @@ internal sealed class TwoTables(
                 case Placement.Shared when await atomic.PeekAsync(key, cancellationToken) is var row && row.Decides(NowMs):
                     return ResultOf(row.EntryAt(NowMs));
                 default:
-                    return FitsPlain(key) ? await plain.ReadAsync(key, cancellationToken) : EntryResult.Failed(s_notAtomic);
+                    return CassandraLimits.FitsKasksTable(key)
+                        ? await plain.ReadAsync(key, cancellationToken)
+                        : EntryResult.Failed(s_notAtomic);
             }
         }
         catch (ClusterFailedException failure)

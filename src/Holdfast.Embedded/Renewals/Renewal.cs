@@ -34,21 +34,41 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
     public static long WithMargin(long endsAtMs, long nowMs) =>
         endsAtMs + Math.Min((endsAtMs - nowMs) / 10, long.MaxValue - endsAtMs);
 
-    /// <summary>Applies a renewal in memory. False if it needs the disk, or if its condition does not hold.</summary>
-    public bool TryApply(in Change change, long nowMs)
+    /// <summary>Applies a commit in memory, whole or not at all. False if it needs the disk, or if a condition does not hold.</summary>
+    /// <remarks>A write that has replaced a basis since it was read either froze the renewal, or did not depend on it.</remarks>
+    public static bool TryApply(ReadOnlySpan<Change> changes, long nowMs)
     {
-        long end = change.EndsAtMs;
-        lock (_lock)
+        int locked = 0;
+        try
         {
-            bool isNear = change.IsAbsolute ? end == storedEndMs : end >= _endsAtMs || WithMargin(end, nowMs) >= storedEndMs;
-            bool isCovered = end > nowMs && end <= storedEndMs && isNear;
-            if (_isFrozen || _endsAtMs <= nowMs || !isCovered || !change.Accepts(version, _endsAtMs))
+            foreach (ref readonly Change change in changes)
             {
-                return false;
+                // Only the first lock is waited for, so two commits cannot wait for each other.
+                if (Of(change) is not { } renewal || !renewal._lock.TryEnter(locked == 0 ? Timeout.Infinite : 0))
+                {
+                    return false;
+                }
+
+                locked++;
+                if (!renewal.Covers(change, nowMs))
+                {
+                    return false;
+                }
             }
 
-            Volatile.Write(ref _endsAtMs, end);
-            return true;
+            foreach (ref readonly Change change in changes)
+            {
+                Volatile.Write(ref Of(change)!._endsAtMs, change.EndsAtMs);
+            }
+
+            return locked > 0;
+        }
+        finally
+        {
+            foreach (ref readonly Change change in changes[..locked])
+            {
+                Of(change)!._lock.Exit();
+            }
         }
     }
 
@@ -59,5 +79,20 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
         {
             _isFrozen = isFrozen;
         }
+    }
+
+    private static Renewal? Of(in Change change) =>
+        change is { Kind: ChangeKind.Renew, Basis.Value: StoredSessionValue basis } ? basis.State.Renewal : null;
+
+    private bool Covers(in Change change, long nowMs)
+    {
+        long end = change.EndsAtMs;
+        bool isNear = change.IsAbsolute ? end == storedEndMs : end >= _endsAtMs || WithMargin(end, nowMs) >= storedEndMs;
+        return !_isFrozen
+            && _endsAtMs > nowMs
+            && end > nowMs
+            && end <= storedEndMs
+            && isNear
+            && change.Accepts(version, _endsAtMs);
     }
 }

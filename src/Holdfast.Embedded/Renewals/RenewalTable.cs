@@ -15,6 +15,7 @@ internal sealed class RenewalTable(long capacityBytes)
 
     private readonly ConcurrentDictionary<long, LinkedListNode<Renewal>> _byWrite = new();
     private readonly LinkedList<Renewal> _byAge = [];
+    private readonly List<PinnedRenewals> _pins = [];
     private long _capacityBytes = capacityBytes;
     private long _bytes;
     private long _removals;
@@ -27,6 +28,26 @@ internal sealed class RenewalTable(long capacityBytes)
     public IEnumerable<Renewal> OldestFirst => _byAge;
 
     public Renewal? Find(long writeId) => _byWrite.TryGetValue(writeId, out LinkedListNode<Renewal>? node) ? node.Value : null;
+
+    /// <summary>Call this before a snapshot of the database is taken. Every thread may.</summary>
+    public PinnedRenewals Pin()
+    {
+        PinnedRenewals pinned = new(this);
+        lock (_pins)
+        {
+            _pins.Add(pinned);
+        }
+
+        return pinned;
+    }
+
+    public void Unpin(PinnedRenewals pinned)
+    {
+        lock (_pins)
+        {
+            _pins.Remove(pinned);
+        }
+    }
 
     /// <summary>Lowers the capacity for good, to one step below what the table holds. False if it holds no more than a step.</summary>
     public bool TryShrink()
@@ -45,6 +66,14 @@ internal sealed class RenewalTable(long capacityBytes)
     /// <summary>Call this after the entry was replaced.</summary>
     public void Remove(Renewal renewal)
     {
+        lock (_pins)
+        {
+            foreach (PinnedRenewals pinned in _pins)
+            {
+                pinned.Keep(renewal);
+            }
+        }
+
         Interlocked.Increment(ref _removals);
         if (_byWrite.TryRemove(renewal.WriteId, out LinkedListNode<Renewal>? node))
         {

@@ -63,6 +63,15 @@ internal static unsafe partial class NativeMethods
     internal static partial void rocksdb_readoptions_set_read_tier(nint options, int tier);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_readoptions_set_snapshot(nint options, nint snapshot);
+
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_create_snapshot(nint database);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_release_snapshot(nint database, nint snapshot);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_readoptions_destroy(nint options);
 
     [LibraryImport(Library)]

@@ -16,6 +16,7 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     private readonly nint _plainWrite = rocksdb_writeoptions_create();
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _references = 1;
+    private int _drops;
     private bool _isCompacting;
     private volatile bool _hasUnsyncedWrites = true; // the log may have writes from before
 
@@ -30,6 +31,9 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
 
     /// <summary>Whether the log has writes that may not be on disk.</summary>
     public bool HasUnsyncedWrites => _hasUnsyncedWrites;
+
+    /// <summary>Grows before each <see cref="DropFiles"/>. That ignores snapshots, so an older one may then show deleted entries.</summary>
+    public int Drops => Volatile.Read(ref _drops);
 
     /// <summary>False when the database is closing; true obliges the caller to <see cref="Dispose"/>.</summary>
     public bool TryAcquire()
@@ -64,11 +68,15 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         return _closed.Task;
     }
 
-    public PinnedEntry Get(EntryKey key)
+    /// <summary>The present state, for several reads. Dispose of it before this reference to the database.</summary>
+    public RocksSnapshot TakeSnapshot() => new(database);
+
+    /// <param name="snapshot">Null for the present state.</param>
+    public PinnedEntry Get(EntryKey key, RocksSnapshot? snapshot = null)
     {
         fixed (byte* pointer = key.Stored)
         {
-            nint slice = rocksdb_get_pinned(database, _readOptions, pointer, (nuint)key.Stored.Length, out nint error);
+            nint slice = rocksdb_get_pinned(database, snapshot?.ReadOptions ?? _readOptions, pointer, (nuint)key.Stored.Length, out nint error);
             ThrowOnError(error);
             return new PinnedEntry(slice);
         }
@@ -172,6 +180,7 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     /// </summary>
     public void DropFiles(KeyRange range)
     {
+        Interlocked.Increment(ref _drops);
         byte[] from = range.BoundAt(0);
         byte[] to = range.BoundAt(KeyRange.Positions);
         fixed (byte* lower = from, upper = to)

@@ -19,7 +19,7 @@ internal sealed class Gatherer<TRequest, TResult>
     private const long LeastBytes = 4 * 1024;
 
     /// <summary>A statement costs far more than a row, so a smaller batch is not worth a second connection.</summary>
-    private const int CrowdRequests = 16;
+    private const int CrowdKeys = 16;
 
     private static readonly TimeSpan s_crowdPatience = TimeSpan.FromMilliseconds(2);
 
@@ -27,6 +27,7 @@ internal sealed class Gatherer<TRequest, TResult>
     private readonly Channel<TRequest> _queue;
     private readonly Task _serving;
     private long _queuedBytes;
+    private int _queuedKeys;
     private int _busy;
     private TaskCompletionSource? _crowd;
 
@@ -43,9 +44,10 @@ internal sealed class Gatherer<TRequest, TResult>
     {
         long cost = CostOf(request);
         long queued = Interlocked.Add(ref _queuedBytes, cost);
+        Interlocked.Add(ref _queuedKeys, request.Keys);
         if ((queued <= QueuedBytesMax || queued == cost) && _queue.Writer.TryWrite(request))
         {
-            if (_queue.Reader.Count >= CrowdRequests)
+            if (Volatile.Read(ref _queuedKeys) >= CrowdKeys)
             {
                 Interlocked.Exchange(ref _crowd, null)?.TrySetResult();
             }
@@ -53,7 +55,7 @@ internal sealed class Gatherer<TRequest, TResult>
             return true;
         }
 
-        Interlocked.Add(ref _queuedBytes, -cost);
+        Uncount(request);
         return false;
     }
 
@@ -66,12 +68,18 @@ internal sealed class Gatherer<TRequest, TResult>
 
     private static long CostOf(TRequest request) => Math.Max(request.Bytes, LeastBytes);
 
+    private void Uncount(TRequest request)
+    {
+        Interlocked.Add(ref _queuedBytes, -CostOf(request));
+        Interlocked.Add(ref _queuedKeys, -request.Keys);
+    }
+
     private async Task ServeAsync(ISender<TRequest> sender)
     {
         List<TRequest> batch = [];
         while (await _queue.Reader.WaitToReadAsync().ConfigureAwait(false))
         {
-            if (Volatile.Read(ref _busy) > 0 && _queue.Reader.Count < CrowdRequests)
+            if (Volatile.Read(ref _busy) > 0 && Volatile.Read(ref _queuedKeys) < CrowdKeys)
             {
                 TaskCompletionSource crowd = new();
                 Volatile.Write(ref _crowd, crowd);
@@ -81,7 +89,7 @@ internal sealed class Gatherer<TRequest, TResult>
             (int keys, long bytes) = (0, 0);
             while (keys < BatchKeys && bytes < BatchBytes && _queue.Reader.TryRead(out TRequest? request))
             {
-                Interlocked.Add(ref _queuedBytes, -CostOf(request));
+                Uncount(request);
                 if (!request.Task.IsCompleted)
                 {
                     batch.Add(request);
@@ -92,6 +100,14 @@ internal sealed class Gatherer<TRequest, TResult>
             if (batch.Count > 0)
             {
                 Interlocked.Increment(ref _busy);
+
+                // The requests before a large one do not wait for its statement.
+                if (batch is [_, .., { Keys: > BatchKeys }])
+                {
+                    await sender.SendAsync(batch[..^1]).ConfigureAwait(false);
+                    batch.RemoveRange(0, batch.Count - 1);
+                }
+
                 await sender.SendAsync(batch).ConfigureAwait(false);
                 Interlocked.Decrement(ref _busy);
                 batch.Clear();

@@ -1,32 +1,87 @@
 using System.Security.Cryptography;
-using Holdfast.Postgres.Tables;
 using Holdfast.Sealing;
 using Holdfast.Sessions;
 
 namespace Holdfast.Postgres.Requests;
 
-/// <summary>A request for the entry of one key.</summary>
-internal sealed class Read : Request<EntryResult>
+/// <summary>A request for the entries of some keys. One statement reads all of them, so they are those of one moment.</summary>
+internal sealed class Read : Request<Snapshot>
 {
-    private readonly byte[] _digest = new byte[SHA512.HashSizeInBytes];
+    private static readonly WriteResult s_damaged = WriteResult.Permanent("an entry in PostgreSQL is damaged");
 
-    public Read(SessionKey key, Waiting waiting)
-        : base(waiting, keys: 1, bytes: RowKeys.Length) => RowKey = RowKeys.Of(key, EntrySeal.Of(key.Utf8.Span, _digest));
+    private readonly byte[] _digests;
+    private readonly WantsValue _wantsValue;
+    private readonly Entry?[] _entries;
+    private int _found;
 
-    public byte[] RowKey { get; }
-
-    /// <summary>Turns its row into the result.</summary>
-    public EntryResult Open(ReadOnlySpan<byte> entry, long endsAtMs, long version, long nowMs)
+    public Read(IReadOnlyList<SessionKey> keys, WantsValue wantsValue, Waiting waiting)
+        : base(waiting, keys.Count, bytes: (long)keys.Count * Tables.RowKeys.Length)
     {
-        if (EntryHeader.TryRead(entry, out EntryHeader header) && EntrySeal.ValueLength(entry) is >= 0 and var length)
+        (_digests, _wantsValue, _entries) = (new byte[keys.Count * SHA512.HashSizeInBytes], wantsValue, new Entry?[keys.Count]);
+        RowKeys = new byte[keys.Count][];
+        for (int index = 0; index < keys.Count; index++)
         {
-            byte[] value = GC.AllocateUninitializedArray<byte>(length);
-            if (new EntrySeal(_digest).TryDecrypt(entry, value))
-            {
-                return new EntryResult(StoreStatus.Ok, new RowValue(header.Kind, value, endsAtMs, version, nowMs).Entry);
-            }
+            RowKeys[index] = Tables.RowKeys.Of(keys[index], EntrySeal.Of(keys[index].Utf8.Span, DigestAt(index)));
+        }
+    }
+
+    public byte[][] RowKeys { get; }
+
+    /// <summary>Call this before each statement. The rows of one that has failed are those of another moment.</summary>
+    public void Restart()
+    {
+        if (!Task.IsCompleted)
+        {
+            Array.Clear(_entries);
+            _found = 0;
+        }
+    }
+
+    /// <summary>Takes the row of a key. The last one completes the request, without a wait for the rest of the batch.</summary>
+    public void Accept(int index, ReadOnlySpan<byte> entry, long endsAtMs, long version, long nowMs)
+    {
+        if (Task.IsCompleted)
+        {
+            return;
         }
 
-        return EntryResult.Failed(WriteResult.Permanent("an entry in PostgreSQL is damaged"));
+        _entries[index] = Open(index, entry, endsAtMs, version, nowMs);
+        if (_entries[index] is null)
+        {
+            Complete(s_damaged);
+        }
+        else if (++_found == _entries.Length)
+        {
+            Complete(WriteResult.Ok);
+        }
+    }
+
+    /// <summary>Only a statement that has ended well shows that the other keys are missing.</summary>
+    public void Complete(WriteResult result) =>
+        TrySetResult(
+            result.Status == StoreStatus.Ok
+                ? new(result, _entries)
+                : Snapshot.Failed(result with { Status = StoreStatus.Unavailable })
+        );
+
+    private Span<byte> DigestAt(int index) => _digests.AsSpan(index * SHA512.HashSizeInBytes, SHA512.HashSizeInBytes);
+
+    /// <summary>Returns null for a damaged row.</summary>
+    private Entry? Open(int index, ReadOnlySpan<byte> entry, long endsAtMs, long version, long nowMs)
+    {
+        if (!EntryHeader.TryRead(entry, out EntryHeader header) || EntrySeal.ValueLength(entry) is not (>= 0 and var length))
+        {
+            return null;
+        }
+
+        if (!_wantsValue(index, length))
+        {
+            return new Entry(header.Kind, BytesValue.Omitted, endsAtMs, version);
+        }
+
+        byte[] value = GC.AllocateUninitializedArray<byte>(length);
+        return new EntrySeal(DigestAt(index)).TryDecrypt(entry, value)
+            ? new BytesValue(header.Kind, value, endsAtMs, version, nowMs).Entry
+            : null;
     }
 }

@@ -21,20 +21,24 @@ internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> 
                 () => batch.Exists(read => !read.Task.IsCompleted)
             )
             .ConfigureAwait(false);
-
-        // Only a statement that has ended well shows that the other keys are missing.
-        EntryResult rest =
-            sent.Status == StoreStatus.Ok
-                ? new(StoreStatus.NotFound)
-                : EntryResult.Failed(sent with { Status = StoreStatus.Unavailable });
-        batch.ForEach(read => read.TrySetResult(rest));
+        batch.ForEach(read => read.Complete(sent));
     }
 
     /// <summary>Each row is handed on as it arrives, so a batch of large values is never in memory as a whole.</summary>
     private async Task ReadAsync(NpgsqlConnection connection, Primary primary, List<Read> batch)
     {
         long now = nowMs();
-        byte[][] keys = [.. batch.Select(read => read.RowKey)];
+        List<(Read Read, int Index)> places = [];
+        foreach (Read read in batch)
+        {
+            read.Restart();
+            for (int index = 0; index < read.Keys; index++)
+            {
+                places.Add((read, index));
+            }
+        }
+
+        byte[][] keys = [.. places.Select(place => place.Read.RowKeys[place.Index])];
         await using NpgsqlBatch statements = connection.Batch(
             primary.Guard(),
             Statement("SELECT * FROM holdfast_read($1, $2)", Value(keys), Value(now))
@@ -45,8 +49,8 @@ internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> 
         while (await rows.ReadAsync().ConfigureAwait(false))
         {
             primary.Replaced.ThrowIfCancellationRequested();
-            Read read = batch[rows.GetInt32(0) - 1];
-            read.TrySetResult(read.Open(rows.GetFieldValue<byte[]>(3), rows.GetInt64(1), rows.GetInt64(2), now));
+            (Read read, int index) = places[rows.GetInt32(0) - 1];
+            read.Accept(index, rows.GetFieldValue<byte[]>(3), rows.GetInt64(1), rows.GetInt64(2), now);
         }
     }
 }

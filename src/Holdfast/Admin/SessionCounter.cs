@@ -7,14 +7,6 @@ namespace Holdfast.Admin;
 /// <summary>Sums up the databases for operators. <see cref="KeyspaceCounts"/> decides how often the store is walked. Thread-safe.</summary>
 internal sealed class SessionCounter(SessionService service)
 {
-    /// <summary>The status shows the summary all the time, so it is short.</summary>
-    private static readonly SessionCount s_onPlainStore = new("Not counted on Cassandra. 'holdfast sessions count' says why.")
-    {
-        Problem =
-            "Cassandra would have to read the whole table, and its own estimate includes expired and deleted sessions. "
-            + "'nodetool tablestats' shows the space of the table.",
-    };
-
     /// <summary>The status and the metrics are needed most while the storage hangs.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
 
@@ -89,7 +81,10 @@ internal sealed class SessionCounter(SessionService service)
     {
         if (service.Keyspace is not { } keyspace)
         {
-            return service.Store.IsPlain ? s_onPlainStore : SessionCount.Unknown("this storage cannot count its sessions.");
+            // The status shows the summary all the time, so it is short.
+            return service.Store.WhyUnsupported(default, Need.SessionCount) is { } limitation
+                ? new($"{limitation.Cause}. 'holdfast sessions count' says why.") { Problem = limitation.Remedy }
+                : SessionCount.Unknown("this storage cannot count its sessions.");
         }
 
         List<DatabaseCount> databases = [];

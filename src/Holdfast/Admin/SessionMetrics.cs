@@ -12,7 +12,7 @@ internal static class SessionMetrics
         Gauge(
             "holdfast_sessions",
             count => count.Count,
-            "Live sessions in the storage. Absent on Cassandra, and if the count failed"
+            "Live sessions in the storage. Absent if the storage cannot count them, and if the count failed"
         );
         Gauge("holdfast_sessions_bytes", count => count.Bytes, "Size of the live sessions as they are stored");
         Gauge(

@@ -27,7 +27,9 @@ internal static partial class SessionsEndpoints
             return AdminError.BadRequest($"The database must be a number from 0 to {Databases.Count - 1}.");
         }
 
-        var failure = await (service.Store.IsPlain ? TruncateAsync(service, request) : FlushAsync(service, request));
+        var failure = await (
+            service.Store.Supports(Need.AllDatabases) ? FlushAsync(service, request) : TruncateAsync(service, request)
+        );
         service.Keyspace?.Forget();
         if (failure is null)
         {

@@ -53,7 +53,7 @@ internal static class MoveCheckCommand
 
         var time = TimeProvider.System;
         var engine = EngineChoice.For(options, time);
-        var intake = Intake.Of(options, engine.IsPlain, engine.IsPlainKey);
+        var intake = Intake.Of(options, engine.WhyUnsupported);
         try
         {
             await using OldStore old = new(

@@ -19,21 +19,21 @@ internal interface IEngine
     /// <summary>Whether several instances can use the same storage. If so, the storage has a list of the instances.</summary>
     bool IsShared => false;
 
-    /// <summary>What <see cref="IEntryStore.IsPlain"/> will be, for a command that opens no store.</summary>
-    bool IsPlain => false;
-
-    /// <summary>The same for <see cref="IEntryStore.IsPlainKey"/>, by the configuration alone.</summary>
-    bool IsPlainKey(SessionKey key) => IsPlain;
-
     /// <summary>What to use instead of <c>holdfast backup</c> and <c>restore</c>, if the engine lacks them.</summary>
     string BackupAdvice => $"{Name}'s own tools back up and restore a cluster.";
 
     /// <summary>Where the sessions are, in one line for the welcome text.</summary>
     string Describe();
 
-    /// <summary>Opens the store, or begins to connect to it. Called at most once. The caller disposes the store.</summary>
+    /// <summary>Opens the store, or begins to connect to it. Called at most once.</summary>
     /// <exception cref="IOException">An operator can fix the cause, which the message explains.</exception>
-    ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters);
+    IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters);
+
+    /// <summary>Closes the open store, after its last request.</summary>
+    ValueTask CloseAsync();
+
+    /// <summary>What <see cref="IEntryStore.WhyUnsupported"/> will say, by the configuration alone. For a command that opens no store.</summary>
+    Limitation? WhyUnsupported(SessionKey key, Need need) => null;
 
     /// <summary>The state for <c>holdfast status</c> and the status page. The store must be open.</summary>
     Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken);

@@ -85,7 +85,7 @@ internal sealed class Canary
     /// <summary>One canary through one coordinator. The first step that fails ends it.</summary>
     /// <returns>The step that failed, and the reason, which never holds a key or a value.</returns>
     internal static async Task<(CanaryStep Failed, string? Reason)> CheckAsync(
-        ISessionStore store,
+        IEntryStore store,
         SessionKey key,
         byte[] value,
         CancellationToken cancellationToken
@@ -95,7 +95,7 @@ internal sealed class Canary
         try
         {
             var written = await store
-                .SetAsync(key, new ReadOnlySequence<byte>(value), s_ttl, cancellationToken)
+                .PutAsync(key, new ReadOnlySequence<byte>(value), s_ttl, Condition.Always, cancellationToken)
                 .ConfigureAwait(false);
             if (written.Status != StoreStatus.Ok)
             {
@@ -103,21 +103,21 @@ internal sealed class Canary
             }
 
             step = CanaryStep.Read;
-            var read = await store.GetAsync(key, cancellationToken).ConfigureAwait(false);
+            var read = await store.ReadAsync(key, cancellationToken).ConfigureAwait(false);
             if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
             {
                 return (step, read.Reason ?? read.Status.ToString());
             }
 
             step = CanaryStep.Compare;
-            using var found = read.Value;
+            using var found = read.Entry?.Value;
             if (found is null || !found.Copy().SequenceEqual(value))
             {
                 return (step, found is null ? "the entry is missing" : "the entry has another value");
             }
 
             step = CanaryStep.Delete;
-            var deleted = await store.DeleteAsync(key, cancellationToken).ConfigureAwait(false);
+            var deleted = await store.CommitOneAsync(new Change(ChangeKind.Delete, key), cancellationToken).ConfigureAwait(false);
             return deleted.Status == StoreStatus.Ok
                 ? (CanaryStep.None, null)
                 : (step, deleted.Reason ?? deleted.Status.ToString());
@@ -128,7 +128,7 @@ internal sealed class Canary
         }
     }
 
-    private async Task CheckAsync(string coordinator, ISessionStore store, CancellationToken stopping)
+    private async Task CheckAsync(string coordinator, IEntryStore store, CancellationToken stopping)
     {
         var started = _time.GetTimestamp();
         var (failed, reason) = await CheckAsync(

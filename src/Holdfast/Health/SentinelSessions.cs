@@ -20,7 +20,7 @@ internal sealed class SentinelSessions
     private static readonly byte[] s_value = "holdfast sentinel"u8.ToArray();
 
     private readonly TimeSpan _life;
-    private readonly ISessionStore _store;
+    private readonly IEntryStore _store;
     private readonly StoreChecks _checks;
     private readonly TimeProvider _time;
     private readonly Counter<long> _lost;
@@ -30,7 +30,7 @@ internal sealed class SentinelSessions
     private int _round;
 
     /// <param name="store">Writes the sessions, as it does for users.</param>
-    public SentinelSessions(ISessionStore store, StoreChecks checks)
+    public SentinelSessions(IEntryStore store, StoreChecks checks)
     {
         _life = checks.Interval * 10 > s_minLife ? checks.Interval * 10 : s_minLife;
         _store = store;
@@ -91,13 +91,13 @@ internal sealed class SentinelSessions
         }
     }
 
-    private async Task ReadAsync(ISessionStore store, Sentinel sentinel, CancellationToken stopping)
+    private async Task ReadAsync(IEntryStore store, Sentinel sentinel, CancellationToken stopping)
     {
         var status = StoreStatus.Unavailable;
         try
         {
-            var read = await store.GetAsync(sentinel.Key, stopping).ConfigureAwait(false);
-            read.Value?.Dispose();
+            var read = await store.ReadAsync(sentinel.Key, stopping).ConfigureAwait(false);
+            read.Entry?.Value.Dispose();
             status =
                 read.Status == StoreStatus.NotFound
                     ? await JudgeMissAsync(sentinel, stopping).ConfigureAwait(false)
@@ -133,7 +133,7 @@ internal sealed class SentinelSessions
     /// <summary>A truncation by an operator, through any instance, takes the sentinels too. That is no loss.</summary>
     private async Task<StoreStatus> JudgeMissAsync(Sentinel sentinel, CancellationToken stopping)
     {
-        if (_store is not ITruncation truncation)
+        if (_store.GetFeature<ITruncation>() is not { } truncation)
         {
             return StoreStatus.NotFound;
         }
@@ -150,7 +150,13 @@ internal sealed class SentinelSessions
         try
         {
             var written = await _store
-                .SetAsync(sentinel.Key, new ReadOnlySequence<byte>(s_value), new SessionTtl((int)_life.TotalSeconds), stopping)
+                .PutAsync(
+                    sentinel.Key,
+                    new ReadOnlySequence<byte>(s_value),
+                    new SessionTtl((int)_life.TotalSeconds),
+                    Condition.Always,
+                    stopping
+                )
                 .ConfigureAwait(false);
             if (written.Status == StoreStatus.Ok)
             {

@@ -19,7 +19,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     private volatile string _problem = "the store is being opened";
     private volatile bool _hasAnswered;
     private bool _hasServedRead;
-    private ISessionStore? _store;
+    private IEntryStore? _store;
 
     /// <summary>It only moves forward.</summary>
     public ServicePhase Phase => _phase;
@@ -86,10 +86,10 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     public ValueTask<bool> HasAnsweredAsync() => _hasAnswered ? new(true) : CanReadAsync();
 
     /// <summary>Call this before the first request. <see cref="WatchAsync"/> does it too.</summary>
-    public void Use(ISessionStore store) => _store = store;
+    public void Use(IEntryStore store) => _store = store;
 
     /// <summary>Checks the storage until the service stops. Its first answer makes the service ready.</summary>
-    public async Task WatchAsync(ISessionStore store, CancellationToken stopping)
+    public async Task WatchAsync(IEntryStore store, CancellationToken stopping)
     {
         _store = store;
         var wasStorageReady = false; // as logged; /readyz changes the field too
@@ -122,7 +122,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
         }
     }
 
-    private async ValueTask<StoreHealth> CheckStorageAsync(ISessionStore store, CancellationToken cancellationToken)
+    private async ValueTask<StoreHealth> CheckStorageAsync(IEntryStore store, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(s_timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);

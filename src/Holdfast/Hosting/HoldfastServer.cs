@@ -39,14 +39,14 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private readonly ServiceHealth _health;
     private readonly ServiceEndpoints _endpoints;
     private readonly RequestGate _gate;
-    private ISessionStore? _store;
+    private IEntryStore? _store;
     private Mover? _mover;
     private Canary? _canary;
     private PeerWatch? _peers;
     private Task _background = Task.CompletedTask;
 
     /// <param name="engine">Opens the store, once at start. <see cref="StartAsync"/> does not catch its exceptions. The
-    /// server disposes the store.</param>
+    /// server closes the store.</param>
     /// <param name="logOutput">The output for the log; null for standard output.</param>
     public HoldfastServer(
         HoldfastOptions options,
@@ -111,8 +111,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.GetFeature<ICertificates>());
         BackgroundLoops loops = new(meters, _time, _logger);
 
-        var entries = _engine.GetFeature<IEntryStore>() ?? _store as IEntryStore ?? new PlainEntryStore(_store, _time);
-        var mover = _mover = new Mover(_options, entries, _time, _logger);
+        var mover = _mover = new Mover(_options, _store, _time, _logger);
         _health.ReadMove = () => mover.Health;
         _health.Use(_store);
         _endpoints.Peers = _peers = _engine.IsShared ? WatchPeers(mover.Store, meters) : null;
@@ -225,7 +224,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await (_mover?.DisposeAsync() ?? default);
         if (_store is not null)
         {
-            await _store.DisposeAsync();
+            await _engine.CloseAsync();
             _logger.Stopped();
         }
 
@@ -247,10 +246,10 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _engine.GetFeature<IBackup>()?.ScheduleLoop is { } loop ? [("backups", loop)] : [];
 
     /// <summary>The loops that check the store with test entries.</summary>
-    private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> StoreChecks(ISessionStore store, IMeterFactory meters)
+    private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> StoreChecks(IEntryStore store, IMeterFactory meters)
     {
         // Without hosts, the label 'coordinator' of the canary's metrics has this one value.
-        Func<IReadOnlyList<(string, ISessionStore)>> coordinators =
+        Func<IReadOnlyList<(string, IEntryStore)>> coordinators =
             _engine.GetFeature<IHosts>() is { } hosts ? hosts.ThroughEach : () => [("embedded", store)];
         InternalKeys keys = new(Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
         StoreChecks checks = new(_options.CanaryInterval, coordinators, keys, meters, _time, _logger);

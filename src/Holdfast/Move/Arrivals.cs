@@ -5,12 +5,12 @@ namespace Holdfast.Move;
 
 /// <summary>Brings entries from the old store into the new one. It never replaces an entry, and never passes a mark.</summary>
 /// <remarks>
-/// One commit checks the marks and stores the entry. A plain store has no such commit. There the entry is written with a time before the move,
+/// One commit checks the marks and stores the entry. A store may lack such commits. There the entry is written with a time before the move,
 /// so that each later write or delete wins. Each failure is a <see cref="StoreFailedException"/>.
 /// </remarks>
 internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, Intake intake)
 {
-    /// <summary>The clocks of instances on a plain store may differ by so much.</summary>
+    /// <summary>The clocks of instances that backdate writes may differ by so much.</summary>
     private const long ClockMarginMs = TimeSpan.MillisecondsPerMinute;
 
     private static readonly ParallelOptions s_together = new() { MaxDegreeOfParallelism = 32 };
@@ -61,7 +61,11 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
                 }
             }
 
-            await (store.IsPlain ? CopyToPlainAsync(puts.Values) : CopyAsync(database, [.. puts.Values], CommitAsync));
+            await (
+                store.Supports(Need.MultiKeyCommits)
+                    ? CopyAsync(database, [.. puts.Values], CommitAsync)
+                    : CopyBackdatedAsync(puts.Values)
+            );
         }
 
         return notTaken;
@@ -120,7 +124,7 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
 
         var (isOpen, mark) = (IsOpen(Databases.DatabaseOf(key.Utf8.Span)!.Value), _marks.Of(key));
         var isTaken = intake.FindObstacle(key, entry) is null;
-        if (isTaken && store.IsPlain)
+        if (isTaken && !store.Supports(Need.MultiKeyCommits))
         {
             await BackdateAsync(PutOf(key, entry));
         }
@@ -153,7 +157,7 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
     }
 
     /// <summary>Cassandra forgets a delete after some days. The mark stays as long as the old entry.</summary>
-    private Task CopyToPlainAsync(IEnumerable<Change> puts) => Parallel.ForEachAsync(puts, s_together, async (put, _) =>
+    private Task CopyBackdatedAsync(IEnumerable<Change> puts) => Parallel.ForEachAsync(puts, s_together, async (put, _) =>
         {
             if (!await ExistsAsync(_marks.Of(put.Key)))
             {
@@ -164,7 +168,7 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
     private async Task BackdateAsync(Change put)
     {
         var writes = store.GetFeature<IBackdatedWrites>()
-            ?? throw new NotSupportedException("A plain store must backdate writes.");
+            ?? throw new NotSupportedException("A store without commits of several keys must backdate writes.");
         StoreFailedException.IsOk(await writes.PutAsOfAsync(put, move.BeganMs - ClockMarginMs, CancellationToken.None));
     }
 

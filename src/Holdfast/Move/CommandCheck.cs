@@ -1,14 +1,15 @@
 using System.Text;
 using Holdfast.Operations;
 using Holdfast.Redis.Commands;
+using Holdfast.Sessions;
 using static System.FormattableString;
 
 namespace Holdfast.Move;
 
 /// <summary>Holds the commands that an old store has run against Holdfast's table of commands.</summary>
-/// <param name="hasAtomicKeys">Whether any key that was sampled is atomic.</param>
+/// <param name="hasKeysWithConditions">Whether the new store meets <see cref="Need.Conditions"/> for any key that was sampled.</param>
 /// <param name="hasListing">Whether <c>listing.key_file</c> is set.</param>
-internal sealed class CommandCheck(Intake intake, bool hasAtomicKeys, bool hasListing)
+internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bool hasListing)
 {
     /// <summary>Only a check or a move sends these.</summary>
     private static readonly string[] s_own = ["RANDOMKEY", "EXPORTKEYS", "EXPORTSEALED", "HPEXPIRETIME"];
@@ -69,36 +70,18 @@ internal sealed class CommandCheck(Intake intake, bool hasAtomicKeys, bool hasLi
             return new($"Holdfast has no {family ?? "such command"}. That part of the application needs a Redis of its own.");
         }
 
-        if (intake.IsPlain && !row.WorksOnPlainKeys)
+        // The statistics do not tell which keys a command has met. The empty name stands for any key of database 0.
+        if (row.Need is { } need && intake.WhyUnsupported(Databases.KeyOf(0, default), need) is { } limitation)
         {
-            return FindObstacleOnCassandra(row);
+            return hasKeysWithConditions && need != Need.AllDatabases
+                ? new(
+                    $"this works for some keys only, so check where it is sent. {limitation.Explain("this for the others")}",
+                    IsNote: true
+                )
+                : new(limitation.Explain("this"));
         }
 
         return row.Operation == Operation.List && !hasListing ? new("this needs the setting listing.key_file.") : null;
-    }
-
-    /// <summary>The statistics do not tell which keys a command has met.</summary>
-    private Obstacle FindObstacleOnCassandra(Command row)
-    {
-        if (row.Has(Traits.WholeDatabase))
-        {
-            return new(
-                "Cassandra serves this only after the move, and not in database 0. Check where it is sent.",
-                IsNote: hasAtomicKeys
-            );
-        }
-
-        if (row.Keys == Keys.None)
-        {
-            return new("Cassandra cannot serve this. Turn it off in the application, or use another engine.");
-        }
-
-        return hasAtomicKeys
-            ? new(
-                "this works only in another database than 0, and for cassandra.atomic_keys. Check that its keys are such.",
-                IsNote: true
-            )
-            : new("Kask's table on Cassandra cannot serve this. Its keys need a pattern in cassandra.atomic_keys.");
     }
 
     private sealed record Obstacle(string Text, bool IsNote = false);

@@ -66,7 +66,7 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
 
     /// <summary>Returns null unless the old store hands out sealed entries, and the new one takes them.</summary>
     private async Task<ISealedImport?> FindImportAsync() =>
-        await old.DescribeAsync() is { IsHoldfast: true, IsPlain: false } ? store.GetFeature<ISealedImport>() : null;
+        await old.DescribeAsync() is { IsHoldfast: true, HasOnlyStrings: false } ? store.GetFeature<ISealedImport>() : null;
 
     private bool MayCopy(MoveState move) =>
         move.Phase == MovePhase.Copying && (move.Copier == _process || Math.Abs(store.NowMs - move.SavedAtMs) > TakeOverMs);
@@ -83,7 +83,7 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
             .Select(count => new NotTaken(count.Database, intake.FindObstacle(count.Database)!, count.Keys));
 
         // A Holdfast may answer with counts that are a minute old.
-        var databases = server is { IsHoldfast: true, IsPlain: false }
+        var databases = server is { IsHoldfast: true, HasOnlyStrings: false }
             ? Enumerable.Range(0, Databases.Count)
             : counts.Select(count => count.Database).Prepend(0).Distinct();
         var total = counts.Where(count => intake.FindObstacle(count.Database) is null).Sum(count => count.Keys);

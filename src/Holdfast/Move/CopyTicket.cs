@@ -15,8 +15,8 @@ internal sealed class CopyTicket(SessionKey key, IEntryStore store)
     /// <param name="work">Fetches from the old store, and adds the changes that it gets to each of its commits.</param>
     public async Task<T> RunAsync<T>(Func<Change[], Task<T>> work)
     {
-        // A plain store has no conditions, and Cassandra cannot delete where it cannot write.
-        if (store.IsPlain)
+        // Such a store cannot check the ticket in the commit of another key. A full disk does not make it erase old entries either.
+        if (!store.Supports(Need.MultiKeyCommits))
         {
             return await work([]);
         }

@@ -23,6 +23,25 @@ internal sealed class CopyingRoute(Arrivals arrivals, OldStore old, IEntryStore 
             : await _onFullDisk.ReadAsync(key, cancellationToken);
     }
 
+    public async ValueTask<Snapshot> ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    )
+    {
+        var read = await store.ReadManyAsync(keys, wantsValue, cancellationToken);
+        List<SessionKey> missing = [.. keys.Take(read.Entries.Length).Where((_, index) => read.Entries[index] is null)];
+        if (missing.Count == 0)
+        {
+            return read;
+        }
+
+        read.DisposeValues();
+        return await TrySettleAsync(missing, mayDoWithout: true)
+            ? await store.ReadManyAsync(keys, wantsValue, cancellationToken)
+            : await Snapshot.ReadPiecemealAsync(keys, wantsValue, ReadAsync, cancellationToken);
+    }
+
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {
         var byFlush = changes.Where(change => !MovingStore.IsOwn(change)).ToLookup(change => change.Kind == ChangeKind.Flush);

@@ -10,6 +10,12 @@ internal sealed class DirectRoute(IEntryStore store) : IRoute
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         store.ReadAsync(key, cancellationToken);
 
+    public ValueTask<Snapshot> ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    ) => store.ReadManyAsync(keys, wantsValue, cancellationToken);
+
     public ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken) =>
         store.CommitAsync(changes, cancellationToken);
 

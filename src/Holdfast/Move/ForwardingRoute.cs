@@ -33,6 +33,37 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
         };
     }
 
+    /// <summary>One script reads the keys of one database, as far as they fit into its reply.</summary>
+    public async ValueTask<Snapshot> ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    )
+    {
+        if (keys.Select(key => Databases.DatabaseOf(key.Utf8.Span)).Distinct().ToList() is [{ } database])
+        {
+            var read = await old.ReadAsync(
+                database,
+                [.. keys.Select(key => Databases.NameOf(key).ToArray())],
+                needsVersions: true
+            );
+            if (read.IsFenced)
+            {
+                return await (await changeOver()).ReadManyAsync(keys, wantsValue, cancellationToken);
+            }
+
+            if (read.Entries.Count == keys.Count && !read.Entries.Any(entry => entry is { Content: null }))
+            {
+                return new(
+                    WriteResult.Ok,
+                    [.. read.Entries.Select((entry, index) => entry?.ToEntry(store.NowMs).KeepValueIf(wantsValue, index))]
+                );
+            }
+        }
+
+        return await Snapshot.ReadPiecemealAsync(keys, wantsValue, ReadAsync, cancellationToken);
+    }
+
     /// <summary>
     /// Changes of the service's own entries cannot be part of a commit in the old store. So this method checks their conditions, then
     /// commits in the old store, and then applies those changes.
@@ -52,7 +83,7 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
 
     public async ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken)
     {
-        if ((await old.DescribeAsync()).IsPlain)
+        if ((await old.DescribeAsync()).HasOnlyStrings)
         {
             return new(WriteResult.Permanent($"the old store {old.Url} cannot count its sessions"));
         }

@@ -51,7 +51,7 @@ internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore
 
         var marks = hidden.Select(one => arrivals.MarkOf(one.Key, one.Entry));
         var result = await store.CommitAsync((Change[])[.. commit, .. marks], cancellationToken);
-        if (result.Status != StoreStatus.OutOfSpace || hidden.Count == 0 || store.IsPlain)
+        if (result.Status != StoreStatus.OutOfSpace || hidden.Count == 0 || !store.Supports(Need.MultiKeyCommits))
         {
             return result;
         }

@@ -12,6 +12,9 @@ internal interface IRoute
     /// <inheritdoc cref="IEntryStore.ReadAsync"/>
     ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);
 
+    /// <summary>As <see cref="IEntryStore.ReadManyAsync"/>, for the keys of clients.</summary>
+    ValueTask<Snapshot> ReadManyAsync(IReadOnlyList<SessionKey> keys, WantsValue wantsValue, CancellationToken cancellationToken);
+
     /// <summary>As <see cref="IEntryStore.CommitAsync"/>, but no basis has a value.</summary>
     ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken);
 

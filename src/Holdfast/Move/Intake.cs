@@ -5,12 +5,11 @@ using Holdfast.Sessions;
 namespace Holdfast.Move;
 
 /// <summary>What the new store can hold. The check before a move and the copy both ask here.</summary>
-/// <param name="IsPlain">As <see cref="IEntryStore.IsPlain"/>.</param>
-/// <param name="IsPlainKey">As <see cref="IEntryStore.IsPlainKey"/>.</param>
-internal sealed record Intake(bool IsPlain, Func<SessionKey, bool> IsPlainKey, int MostKeyBytes, int MostValueBytes)
+/// <param name="WhyUnsupported">As <see cref="IEntryStore.WhyUnsupported"/>.</param>
+internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported, int MostKeyBytes, int MostValueBytes)
 {
-    public static Intake Of(HoldfastOptions options, bool isPlain, Func<SessionKey, bool> isPlainKey) =>
-        new(isPlain, isPlainKey, options.Limits.MaxKeyBytes, options.Redis.MaxValueBytes);
+    public static Intake Of(HoldfastOptions options, Func<SessionKey, Need, Limitation?> whyUnsupported) =>
+        new(whyUnsupported, options.Limits.MaxKeyBytes, options.Redis.MaxValueBytes);
 
     /// <summary>Returns why no key of a database can be taken, or null.</summary>
     public string? FindObstacle(int database)
@@ -20,9 +19,7 @@ internal sealed record Intake(bool IsPlain, Func<SessionKey, bool> IsPlainKey, i
             return $"Holdfast has the databases 0 to {Databases.Count - 1}";
         }
 
-        return database != 0 && IsPlainKey(Databases.KeyOf(database, default))
-            ? "Kask's table has only database 0, and 'holdfast schema apply' has not created the other table"
-            : null;
+        return database == 0 ? null : Explain(Databases.KeyOf(database, default), Need.Key, "this database");
     }
 
     /// <summary>Returns why an entry cannot be taken, or null. The text has nothing of the key or the value.</summary>
@@ -43,13 +40,10 @@ internal sealed record Intake(bool IsPlain, Func<SessionKey, bool> IsPlainKey, i
             return $"the key is longer than limits.max_key_bytes ({MostKeyBytes})";
         }
 
-        if (IsPlainKey(key) && entry.Content.Kind != Sessions.EntryKind.Bytes)
-        {
-            return $"Kask's table lacks the type {entry.Type}, and cassandra.atomic_keys has no pattern for the key";
-        }
-
-        return IsPlainKey(key) && !Databases.IsPlainName(key.Utf8.Span)
-            ? "Kask's table has only keys of UTF-8 without NUL"
-            : null;
+        return (entry.Content.Kind == Sessions.EntryKind.Bytes ? null : Explain(key, Need.Collections, $"the type {entry.Type}"))
+            ?? Explain(key, Need.Key, "this key");
     }
+
+    /// <summary>Without the last full stop, which the reports add.</summary>
+    private string? Explain(SessionKey key, Need need, string asked) => WhyUnsupported(key, need)?.Explain(asked).TrimEnd('.');
 }

@@ -15,7 +15,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
     /// <summary>With so many draws for each key, a small database is seen whole.</summary>
     private const int DrawsPerKey = 20;
 
-    private bool _hasAtomicKeys;
+    private bool _hasKeysWithConditions;
     private long _neededBytes;
 
     public async Task<CheckReport> RunAsync()
@@ -24,11 +24,11 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
         var commands = (await old.ReadInfoAsync("commandstats")).Commands;
         var server = await old.DescribeAsync();
         CheckReport report = new($"{server.Product} at {old.Url}");
-        if (server.IsPlain)
+        if (server.HasOnlyStrings)
         {
             report.Notes.Add(
                 "This Holdfast cannot list its sessions, so each comes over when it is used. Only the strings of database 0 do: "
-                    + "if it has atomic keys on Cassandra, their hashes, sets, lists and other databases stay behind."
+                    + "any hashes, sets, lists and other databases stay behind."
             );
             return report;
         }
@@ -75,7 +75,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
         }
 
         report.Notes.Add($"The copy needs about {SpaceCheck.Describe(_neededBytes)} of disk space.");
-        new CommandCheck(intake, _hasAtomicKeys, hasListing).AddTo(report, commands);
+        new CommandCheck(intake, _hasKeysWithConditions, hasListing).AddTo(report, commands);
         return report;
     }
 
@@ -107,8 +107,8 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
         if (unlisted > 0)
         {
             report.Notes.Add(
-                $"Database {database} has sessions whose keys are not stored, so they were not checked. PostgreSQL takes them as they are. "
-                    + "Into another engine, each comes over when it is used."
+                $"Database {database} has sessions whose keys are not stored, so they were not checked. An engine that imports "
+                    + "sealed entries takes them as they are. Into another one, each comes over when it is used."
             );
         }
 
@@ -125,7 +125,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, bool hasListing)
             foreach (var (name, entry) in entries)
             {
                 report.Types[entry.Type] = report.Types.GetValueOrDefault(entry.Type) + 1;
-                _hasAtomicKeys |= !intake.IsPlainKey(Databases.KeyOf(database, name));
+                _hasKeysWithConditions |= intake.WhyUnsupported(Databases.KeyOf(database, name), Need.Conditions) is null;
                 report.LargestBytes = Math.Max(report.LargestBytes, entry.Bytes);
                 sizes.Add(entry.Content is null ? 0 : entry.Bytes);
                 withFieldTtls += entry.HasFieldTtls ? 1 : 0;

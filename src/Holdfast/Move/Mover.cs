@@ -35,7 +35,7 @@ internal sealed class Mover : IAsyncDisposable
     public Mover(HoldfastOptions options, IEntryStore store, TimeProvider time, ILogger logger)
     {
         (_store, _time, _logger) = (store, time, logger);
-        _intake = Intake.Of(options, store.IsPlain, store.IsPlainKey);
+        _intake = Intake.Of(options, store.WhyUnsupported);
         options.Move.ReadPassword = options.ReaderOf("move.password");
         options.Move.ReadSentinelPassword = options.ReaderOf("move.sentinel_password");
         _old = options.Move.From is { } url
@@ -259,7 +259,7 @@ internal sealed class Mover : IAsyncDisposable
         if (_moving.Route is ForwardingRoute)
         {
             var changes = (await _old!.ReadInfoAsync("persistence")).Changes;
-            var evicted = _old.IsPlain ? 0 : (await _old.ReadInfoAsync("stats")).EvictedKeys;
+            var evicted = _old.HasOnlyStrings ? 0 : (await _old.ReadInfoAsync("stats")).EvictedKeys;
             await _record.UpdateAsync(
                 state =>
                     state is { Phase: MovePhase.Forwarding }

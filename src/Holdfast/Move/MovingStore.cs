@@ -24,9 +24,6 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
 
     public long NowMs => store.NowMs;
 
-    /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
-    public bool IsPlain => store.IsPlain || IsOldPlain;
-
     public bool KeepsDefaultLife => store.KeepsDefaultLife;
 
     public bool MayReadUnconfirmed => store.MayReadUnconfirmed;
@@ -35,21 +32,38 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
 
     public bool CanList => store.GetFeature<IKeyListing>() is { CanList: true };
 
-    private bool IsOldPlain => _route is ForwardingRoute && old!.IsPlain;
-
-    public bool IsPlainKey(SessionKey key) => store.IsPlainKey(key) || IsOldPlain;
-
     public static bool IsOwn(Change change) => Databases.DatabaseOf(change.Key.Utf8.Span) is null;
+
+    /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
+    public Limitation? WhyUnsupported(SessionKey key, Need need)
+    {
+        var route = _route;
+
+        // A store that cannot list database 0 only searches the others, and that search knows nothing of the old store.
+        var asked = need == Need.WholeDatabase && route is not DirectRoute ? Databases.KeyOf(0, default) : key;
+        return store.WhyUnsupported(asked, need)
+            ?? (route is ForwardingRoute && old!.HasOnlyStrings ? StringEntries.WhyUnsupported(key, need) : null);
+    }
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         _route is DirectRoute || Databases.DatabaseOf(key.Utf8.Span) is null
             ? store.ReadAsync(key, cancellationToken)
             : ReadOnRouteAsync(key, cancellationToken);
 
+    /// <remarks>Only for the keys of clients.</remarks>
+    public ValueTask<Snapshot> ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    ) => RunAsync(route => route.ReadManyAsync(keys, wantsValue, cancellationToken), Snapshot.Failed);
+
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
         _route is DirectRoute && old is null
             ? store.CommitAsync(changes, cancellationToken)
             : CommitOnRouteAsync(changes, cancellationToken);
+
+    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
+        store.CheckHealthAsync(cancellationToken);
 
     public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) =>
         RunAsync(route => route.CountAsync(database, cancellationToken), failure => new KeyCount(failure));
@@ -82,14 +96,17 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     }
 
     /// <summary>
-    /// Drops the value of the basis. It may be from the other store, and its owner may dispose of it before a route is done. A plain store
-    /// needs a value to renew. With the condition <see cref="Condition.Present"/> it reads that itself.
+    /// Drops the value of the basis. It may be from the other store, and its owner may dispose of it before a route is done. A key without
+    /// versions needs a value to renew. With the condition <see cref="Condition.Present"/> its store reads that itself.
     /// </summary>
     private Change Detach(Change change) =>
         change with
         {
             Basis = change.Basis with { Value = null! },
-            Condition = change.Kind == ChangeKind.Renew && store.IsPlainKey(change.Key) ? Condition.Present : change.Condition,
+            Condition =
+                change.Kind == ChangeKind.Renew && !store.Supports(change.Key, Need.Conditions)
+                    ? Condition.Present
+                    : change.Condition,
         };
 
     private async ValueTask<TResult> RunAsync<TResult>(Func<IRoute, ValueTask<TResult>> call, Func<WriteResult, TResult> failed)

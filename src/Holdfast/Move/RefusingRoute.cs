@@ -11,6 +11,12 @@ internal sealed class RefusingRoute(string reason, bool isPermanent = true) : IR
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) => throw Refuse();
 
+    public ValueTask<Snapshot> ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    ) => throw Refuse();
+
     public ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken) => throw Refuse();
 
     public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) => throw Refuse();

@@ -76,7 +76,7 @@ internal sealed class FinalLogouts
     public async ValueTask<WriteResult> CommitAsync(StoreCalls calls, Change[] changes, List<Mark> marks)
     {
         MarkedCommit commit = new(calls, changes, marks, _store.NowMs + (long)_life.TotalMilliseconds);
-        var result = _store.IsPlain ? await commit.RunInStepsAsync() : await commit.RunAtOnceAsync();
+        var result = _store.Supports(Need.MultiKeyCommits) ? await commit.RunAtOnceAsync() : await commit.RunInStepsAsync();
         if (result.Status != StoreStatus.Ok)
         {
             return result;

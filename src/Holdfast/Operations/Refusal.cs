@@ -1,4 +1,5 @@
 using Holdfast.Access;
+using Holdfast.Sessions;
 
 namespace Holdfast.Operations;
 
@@ -17,6 +18,10 @@ internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
 {
     public static Refusal NotLoggedIn { get; } =
         new(RefusalKind.Right, "it has no valid token or certificate", "Give the application a token from the access file.");
+
+    /// <param name="asked">Has nothing that a client sent.</param>
+    public static Refusal Unsupported(Limitation limitation, string asked) =>
+        new(RefusalKind.UnknownCommand, limitation.CauseFor(asked), limitation.Remedy);
 
     public static Refusal Forbidden(Caller caller, Rights missing) =>
         new(

@@ -60,7 +60,7 @@ internal sealed class SessionService(
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
     public IKeyListing? Listing => store.GetFeature<IKeyListing>() ?? store.GetFeature<ISlowListing>();
 
-    public KeyTurns Turns { get; } = new();
+    public KeyLocks Locks { get; } = new();
 
     public Watches Watches { get; } = new();
 
@@ -112,6 +112,31 @@ internal sealed class SessionService(
         }
     }
 
+    /// <inheritdoc cref="IEntryStore.ReadManyAsync"/>
+    /// <returns>Entries exactly if the outcome is <see cref="Outcome.Done"/>.</returns>
+    public async ValueTask<(Outcome Outcome, Snapshot Snapshot)> ReadManyAsync(
+        List<SessionKey> keys,
+        WantsValue wantsValue,
+        StorageWait wait
+    )
+    {
+        StoreCalls calls = new(this, wait);
+        try
+        {
+            var read = await calls.ReadManyAsync(keys, wantsValue);
+            if (read.Result.Status == StoreStatus.Ok)
+            {
+                NoteServedRead?.Invoke();
+            }
+
+            return (calls.Judge(StoreOperation.Read, read.Result, keys[0]), read);
+        }
+        catch (Exception fault)
+        {
+            return (calls.Judge(StoreOperation.Read, fault, keys[0]), default);
+        }
+    }
+
     /// <param name="life">Null for <c>default_ttl</c>.</param>
     /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if the condition does not hold.</returns>
     public ValueTask<Outcome> WriteAsync(
@@ -120,7 +145,7 @@ internal sealed class SessionService(
         SessionTtl? life,
         Condition condition
     ) =>
-        CommitInTurnAsync(
+        CommitInOrderAsync(
             new Change(ChangeKind.Put, key, condition)
             {
                 Value = value,
@@ -133,7 +158,7 @@ internal sealed class SessionService(
     public ValueTask<Outcome> DeleteAsync(SessionKey key, Condition condition) =>
         condition == Condition.Absent
             ? ConfirmAbsenceAsync(key)
-            : CommitInTurnAsync(new Change(ChangeKind.Delete, key, condition), Intent.LogOut);
+            : CommitInOrderAsync(new Change(ChangeKind.Delete, key, condition), Intent.LogOut);
 
     /// <summary>
     /// Gives a new life to an entry that is being served, unless its value has been replaced since. There is no outcome: a failed renewal
@@ -180,15 +205,16 @@ internal sealed class SessionService(
         }
     }
 
-    private ValueTask<Outcome> CommitInTurnAsync(in Change change, Intent intent)
+    private ValueTask<Outcome> CommitInOrderAsync(in Change change, Intent intent)
     {
         List<Mark>? marks = null;
         Logouts.Plan(change, 0, intent, ref marks);
 
-        // The condition of a plain key is a read before the write. A turn gives its creation one winner within this instance.
-        var needsTurn = Turns.IsTaken(change.Key) || (change.Condition == Condition.Absent && store.IsPlainKey(change.Key));
+        // Where a condition is a read before the write, the lock gives a creation one winner within this instance.
+        var needsLock =
+            Locks.IsTaken(change.Key) || (change.Condition == Condition.Absent && !store.Supports(change.Key, Need.Conditions));
         var isBehindWrite = !Waits.Writes.IsEmpty && Waits.Writes.HasEarlier(change.Key, (time.GetTimestamp(), long.MaxValue));
-        return needsTurn || isBehindWrite ? WaitAndCommitAsync(change, marks) : CommitAsync([change], marks);
+        return needsLock || isBehindWrite ? WaitAndCommitAsync(change, marks) : CommitAsync([change], marks);
 
         async ValueTask<Outcome> WaitAndCommitAsync(Change change, List<Mark>? marks)
         {
@@ -198,7 +224,7 @@ internal sealed class SessionService(
                 return Failures.Judge(StoreCalls.OperationOf([change]), StoreStatus.Unavailable, Reason, change.Key);
             }
 
-            using var turn = await Turns.TakeAsync([change.Key]);
+            using var held = await Locks.TakeAsync([change.Key]);
             return await CommitAsync([change], marks);
         }
     }

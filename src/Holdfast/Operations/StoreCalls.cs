@@ -27,6 +27,10 @@ internal readonly struct StoreCalls(SessionService service, StorageWait? wait)
         return Store.ReadAsync(key, wait?.Token ?? cancellationToken);
     }
 
+    /// <exception cref="OperationCanceledException">The request has stopped waiting.</exception>
+    public ValueTask<Snapshot> ReadManyAsync(IReadOnlyList<SessionKey> keys, WantsValue wantsValue) =>
+        FindObstacle() is { } obstacle ? new(Snapshot.Failed(obstacle)) : Store.ReadManyAsync(keys, wantsValue, Token);
+
     /// <summary>For the calls that are neither a read nor a commit, such as a count.</summary>
     /// <exception cref="OperationException">The call has failed.</exception>
     public async ValueTask<T> AskAsync<T>(Func<CancellationToken, ValueTask<T>> call, Func<T, WriteResult> resultOf)

@@ -11,84 +11,89 @@ internal sealed partial class Transaction
     /// It gives up only when both are used up, so that a machine that has stood still tries again. On Cassandra an attempt is slow, so
     /// the time is soon over.
     /// </summary>
-    private const int Attempts = 32;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2.5);
+    private const int MaxConflicts = 32;
+    private static readonly TimeSpan s_conflictTimeout = TimeSpan.FromSeconds(2.5);
 
-    /// <summary>Runs the work until its changes are committed. The work must have no other effect that matters if it is repeated.</summary>
+    private long _firstConflictAt;
+
+    /// <summary>False for work of several clients, each of which has its own time to wait. It waits only to resolve a doubt.</summary>
+    public bool MayWait { get; init; } = true;
+
+    /// <summary>True if the work writes the keys that its writer names. It then does not begin while one of them is locked.</summary>
+    public bool WritesNamedKeys { get; init; }
+
+    /// <summary>The conflicts since the start, or since the last outage.</summary>
+    public int Conflicts { get; private set; }
+
+    /// <summary>The keys of the attempt that had the last conflict.</summary>
+    public SessionKey[] ContendedKeys { get; private set; } = [];
+
+    /// <summary>Runs the work until it is committed or has a conflict. The work must have no other effect that matters if it is repeated.</summary>
+    /// <remarks>After a conflict, the transaction holds no lock and no memory. Call <see cref="LockAsync"/>, and then this again.</remarks>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<TResult> RunAsync<TState, TResult>(TState state, Func<TState, ValueTask<TResult>> work)
+    public async ValueTask<RunResult> TryRunAsync<TState>(TState state, Func<TState, ValueTask> work)
     {
-        (int Count, long Since) conflicts = default;
-        var isServed = false;
-        try
+        while (true)
         {
-            while (true)
+            (NowMs, _effect, _doneBefore) = (service.Store.NowMs, default, Operation.None);
+            try
             {
-                Clear();
-                NowMs = service.Store.NowMs;
-                try
+                if (!MustQueueUp())
                 {
-                    var result = await work(state);
-                    if (IsBehindWrite())
+                    await work(state);
+                    if (!((_needsCommit || _hasDelete) && IsBehindWrite(_slots.Keys)) && !_isStale && await TryCommitAsync())
                     {
-                        await wait.FollowWritesAsync(_slots.Keys, Done);
-                        continue;
-                    }
-
-                    if (!_isStale && await TryCommitAsync())
-                    {
-                        isServed = true;
-                        return result;
+                        return RunResult.Done;
                     }
                 }
-                catch (OperationException failure) when (failure.Outcome == Outcome.Unavailable)
-                {
-                    if (!await WaitForStorageAsync())
-                    {
-                        throw;
-                    }
-
-                    conflicts = default;
-                    continue;
-                }
-
-                conflicts = (conflicts.Count + 1, conflicts.Count == 0 ? service.Time.GetTimestamp() : conflicts.Since);
-                await TakeTurnAsync(conflicts);
             }
-        }
-        catch (Exception failure) when (failure is not OperationException)
-        {
-            isServed = true; // with an error of the command, such as a wrong type
-            throw;
-        }
-        finally
-        {
-            wait.EndTurn();
-            wait.End(isServed);
+            catch (OperationException failure) when (failure.Outcome == Outcome.Exists)
+            {
+                // A large value is locked.
+            }
+            catch (OperationException failure) when (failure.Outcome == Outcome.Unavailable)
+            {
+                // Nothing of the attempt is in doubt, unless the wait is over.
+                HasSentCommit &= !wait.MayTryAgain;
+                Release();
+                if (!MayWait && wait.MayTryAgain)
+                {
+                    return RunResult.WouldWait;
+                }
+
+                if (!await wait.TryAgainAsync(Done))
+                {
+                    throw;
+                }
+
+                Conflicts = 0;
+                continue;
+            }
+
+            // The delete of a missing key counts as a write, because the earlier write may create it.
+            ContendedKeys = [.. _slots.Count > 0 ? _slots.Keys : wait.Writer?.NamedKeys() ?? []];
+            var isBehindWrite = (_needsCommit || _hasDelete || WritesNamedKeys) && IsBehindWrite(ContendedKeys);
+            Release();
+            if (!isBehindWrite)
+            {
+                _firstConflictAt = Conflicts++ == 0 ? service.Time.GetTimestamp() : _firstConflictAt;
+                return RunResult.Conflict;
+            }
+
+            if (!MayWait)
+            {
+                return RunResult.WouldWait;
+            }
+
+            await wait.FollowWritesAsync(ContendedKeys, Done == Operation.None ? Operation.Write : Done);
         }
     }
 
-    /// <summary>The delete of a missing key counts too, because the earlier write may create it.</summary>
-    private bool IsBehindWrite() =>
-        (_needsCommit || _hasDelete)
-        && !service.Waits.Writes.IsEmpty
-        && !wait.IsOver
-        && _slots.Keys.Any(key => wait.IsBehindWrite(key));
-
-    /// <summary>Nothing of the attempt is in doubt, unless the wait is over. So the transaction drops its turn and its reads.</summary>
-    private ValueTask<bool> WaitForStorageAsync()
+    /// <summary>Waits for the lock on the <see cref="ContendedKeys"/>. Later writes of them wait behind it, so they cannot starve it.</summary>
+    /// <exception cref="OperationException">There were too many conflicts.</exception>
+    public async Task LockAsync()
     {
-        var done = Done;
-        Clear();
-        Done = done;
-        Cover(0);
-        wait.EndTurn();
-        return wait.TryAgainAsync(done);
-    }
-
-    private async Task TakeTurnAsync((int Count, long Since) conflicts)
-    {
-        if (conflicts.Count >= Attempts && service.Time.GetElapsedTime(conflicts.Since) > s_patience)
+        if (Conflicts >= MaxConflicts && service.Time.GetElapsedTime(_firstConflictAt) > s_conflictTimeout)
         {
             const string Reason = "other writers keep changing the keys of a transaction";
             throw OperationException.StorageFailed(
@@ -96,7 +101,21 @@ internal sealed partial class Transaction
             );
         }
 
-        wait.EndTurn();
-        wait.Turn = await service.Turns.TakeAsync(_slots.Keys);
+        wait.Lock = await service.Locks.TakeAsync(ContendedKeys);
+    }
+
+    private bool MustQueueUp() =>
+        WritesNamedKeys
+        && service.Locks.IsAnyTaken
+        && wait is { Lock: null, IsOver: false }
+        && wait.Writer!.NamedKeys().Any(key => service.Locks.IsTaken(key));
+
+    private bool IsBehindWrite(IEnumerable<SessionKey> keys) =>
+        !service.Waits.Writes.IsEmpty && !wait.IsOver && keys.Any(key => wait.IsBehindWrite(key));
+
+    private void Release()
+    {
+        Clear();
+        wait.Unlock();
     }
 }

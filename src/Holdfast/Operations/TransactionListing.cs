@@ -17,13 +17,10 @@ internal static class TransactionListing
         var keys = count.Keys;
         foreach (var slot in ChangedIn(transaction, database))
         {
-            var (outcome, stored) = isFlushed
-                ? (Outcome.Missing, null)
-                : await service.ReadAsync(slot.Key, transaction.Wait, CancellationToken.None);
-            stored?.Value.Dispose();
-            keys += outcome is Outcome.Done or Outcome.Missing
-                ? (slot.Current is null ? 0 : 1) - (stored is null ? 0 : 1)
-                : throw OperationException.StorageFailed(outcome);
+            var isStored =
+                !isFlushed
+                && (slot.IsRead ? slot.Basis is not null : slot.IsStored ??= await IsStoredAsync(transaction, slot.Key));
+            keys += (slot.Exists ? 1 : 0) - (isStored ? 1 : 0);
         }
 
         return keys;
@@ -44,13 +41,22 @@ internal static class TransactionListing
             service.Logger.KeysUnlisted();
         }
 
-        var changed = ChangedIn(transaction, database).ToDictionary(slot => slot.Key, slot => slot.Current);
+        var changed = ChangedIn(transaction, database).ToDictionary(slot => slot.Key, slot => slot.Value);
         var written = from slot in changed where cursor == 0 && slot.Value is not null select (slot.Key, slot.Value!.Kind);
         return page with { Keys = [.. page.Keys.Where(listed => !changed.ContainsKey(listed.Key)), .. written] };
+    }
+
+    private static async ValueTask<bool> IsStoredAsync(Transaction transaction, SessionKey key)
+    {
+        var (outcome, stored) = await transaction.Service.ReadAsync(key, transaction.Wait, CancellationToken.None);
+        stored?.Value.Dispose();
+        return outcome is Outcome.Done or Outcome.Missing ? stored is not null : throw OperationException.StorageFailed(outcome);
     }
 
     private static IEnumerable<KeySlot> ChangedIn(Transaction transaction, int database) =>
         transaction.SlotsIn(database).Where(slot => slot.Change != ChangeKind.Check);
 
-    private static IKeyListing ListingOf(SessionService service) => service.Listing!;
+    private static IKeyListing ListingOf(SessionService service) =>
+        service.Listing
+        ?? throw OperationException.Beyond("this storage can neither count nor list its keys", "Use another engine.");
 }

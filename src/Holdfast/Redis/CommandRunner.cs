@@ -1,5 +1,5 @@
-using System.Runtime.CompilerServices;
 using Holdfast.Operations;
+using Holdfast.Redis.Batching;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
@@ -7,82 +7,64 @@ using Holdfast.Telemetry;
 
 namespace Holdfast.Redis;
 
-/// <summary>Checks, queues, runs and counts commands, by the rows of the command table.</summary>
+/// <summary>Checks, queues and counts commands, by the rows of the command table. A <see cref="Batch"/> runs them.</summary>
 internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, IRequestCounter requests, TimeProvider time)
 {
-    /// <summary>Arguments, or queued commands.</summary>
-    private const int ShortWork = 32;
-
     private static readonly Reply s_queued = Reply.Status("QUEUED");
 
     public RedisServer Server => server;
 
     public IRequestCounter Requests => requests;
 
-    /// <summary>No exception leaves this method, because other commands may still use the same input.</summary>
-    /// <remarks>While the storage answers, nothing is cancelled: a client that has closed only its sending side still gets its replies.</remarks>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Reply> RunAsync(Call call)
+    public BatchRunner Batches { get; } = new(server.Sessions);
+
+    /// <summary>Admits, queues or refuses a command. It throws nothing.</summary>
+    public PendingCommand Begin(Call call)
     {
-        var started = time.GetTimestamp();
-        var span = CommandTracing.Begin(call.Command);
-        var (client, database) = (call.Client, call.Client.Database);
-        var operation = Operation.None;
-        var hasRun = false;
-        var outcome = Outcome.Done;
-        var reply = s_queued;
+        PendingCommand command = new(call, time.GetTimestamp(), CommandTracing.Begin(call.Command));
         try
         {
-            operation = Admission.Check(call);
-            if (client.Pending.Queued is not null && !call.Command!.Has(Traits.NeverQueued))
+            command.Operation = Admission.Check(call);
+            command.IsAdmitted = call.Client.Pending.Queued is null || call.Command!.Has(Traits.NeverQueued);
+            if (!command.IsAdmitted)
             {
-                client.Pending.Queue(call.Arguments);
-            }
-            else
-            {
-                hasRun = true;
-                if (IsLong(call))
-                {
-                    await Task.Yield();
-                }
-
-                call.Transaction.Leniency = call.Command!.Leniency;
-                call.Transaction.Wait.Writer = operation == Operation.Read ? null : call;
-                reply = await call.Transaction.RunAsync((call, database), AttemptAsync);
-                outcome = OutcomeOf(call.Transaction, operation);
-                metrics.CountLookups(call, operation);
+                call.Client.Pending.Queue(call.Arguments);
+                (command.Reply, command.IsFinished) = (s_queued, true);
             }
         }
         catch (Exception failure)
         {
-            (outcome, reply) = Fail(client, failure);
-            client.Database = database;
-            if (client.Pending.Queued is null && UnreadErrors.MustClose(call.Arguments, failure))
-            {
-                client.HasQuit = true;
-            }
-
-            if (!hasRun)
-            {
-                reply = TransactionCommands.NoteRefused(call, reply);
-            }
+            command.Fail(failure);
         }
 
-        if (client.Pending.Queued is not null && hasRun && call.Command!.Has(Traits.EndsTransaction))
+        return command;
+    }
+
+    /// <summary>Counts a finished command, and returns its reply.</summary>
+    public Reply End(PendingCommand command)
+    {
+        var (call, client, operation) = (command.Call, command.Call.Client, command.Operation);
+        var (outcome, reply) = command.Failure is { } failure ? Fail(command, failure) : (OutcomeOf(command), command.Reply);
+        if (command.Failure is null)
+        {
+            metrics.CountLookups(command.Effect, operation);
+        }
+
+        if (client.Pending.Queued is not null && command.IsAdmitted && call.Command!.Has(Traits.EndsTransaction))
         {
             client.Pending.Clear();
         }
 
         // What a queue or a script did counts as one request. A command that was refused before it reached the store counts as none of its kind.
-        var done = call.Transaction.Done;
+        var done = command.Effect.Done;
         Count(
             call.Command,
             done == Operation.None || operation == Operation.None ? done : operation,
             outcome,
-            time.GetElapsedTime(started),
-            call.Transaction.Wait.HasBegun
+            time.GetElapsedTime(command.Started),
+            command.HasWaited
         );
-        CommandTracing.End(span, outcome);
+        CommandTracing.End(command.Span, outcome);
         return reply;
     }
 
@@ -118,41 +100,33 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
         return Fail(client, new CommandException($"ERR Protocol error: {problem}", refusal: refusal)).Reply;
     }
 
-    /// <summary>Whether the command may take so long that it must leave the thread that many sockets share.</summary>
-    private static bool IsLong(Call call) =>
-        IsLong(call.Command!, call.Arguments)
-        || (
-            call.Client.Pending.Queued is { } queue
-            && (queue.Count > ShortWork || queue.Exists(queued => IsLong(CommandTable.Find(queued[0].Span)!, queued)))
-        );
-
-    private static bool IsLong(Command command, Arguments arguments) => arguments.Count > ShortWork || command.Has(Traits.Slow);
-
-    /// <summary>An earlier attempt may have selected another database.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private static async ValueTask<Reply> AttemptAsync((Call Call, int Database) start)
-    {
-        var call = start.Call;
-        call.Client.Database = start.Database;
-        var reply = await call.Command!.RunAsync(call);
-        call.Transaction.Cover(reply.Size);
-        return reply;
-    }
-
     /// <summary>Tells a hit from a miss, and a write from one whose condition did not hold.</summary>
-    private static Outcome OutcomeOf(Transaction transaction, Operation operation)
+    private static Outcome OutcomeOf(PendingCommand command)
     {
-        if (transaction.Done != Operation.Read || (operation & Operation.Delete) != 0)
+        if (command.Effect.Done != Operation.Read || (command.Operation & Operation.Delete) != 0)
         {
             return Outcome.Done;
         }
 
-        if ((operation & Operation.Write) != 0)
+        if ((command.Operation & Operation.Write) != 0)
         {
             return Outcome.Exists;
         }
 
-        return transaction.HasFound ? Outcome.Done : Outcome.Missing;
+        return command.Effect.Hits > 0 ? Outcome.Done : Outcome.Missing;
+    }
+
+    private (Outcome Outcome, Reply Reply) Fail(PendingCommand command, Exception failure)
+    {
+        var (call, client) = (command.Call, command.Call.Client);
+        var (outcome, reply) = Fail(client, failure);
+        client.Database = command.Database;
+        if (client.Pending.Queued is null && UnreadErrors.MustClose(call.Arguments, failure))
+        {
+            client.HasQuit = true;
+        }
+
+        return (outcome, command.IsAdmitted ? reply : TransactionCommands.NoteRefused(call, reply));
     }
 
     private (Outcome Outcome, Reply Reply) Fail(Client client, Exception failure)

@@ -10,7 +10,7 @@ internal static class CommandTracing
 {
     private static readonly ActivitySource s_source = new(RequestTracing.SourceName);
 
-    /// <summary>Starts the span and makes it current. Returns null if the command is not traced.</summary>
+    /// <summary>Starts the span, which does not become the current one. Returns null if the command is not traced.</summary>
     public static Activity? Begin(Command? command)
     {
         if (!s_source.HasListeners())
@@ -19,7 +19,9 @@ internal static class CommandTracing
         }
 
         var name = command?.Name ?? CommandMetrics.UnknownName;
+        var current = Activity.Current;
         var span = s_source.StartActivity(name, ActivityKind.Server);
+        Activity.Current = current;
         if (span is { IsAllDataRequested: true })
         {
             span.SetTag("db.system.name", "redis");

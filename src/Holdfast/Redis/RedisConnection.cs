@@ -1,10 +1,12 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Access;
 using Holdfast.Operations;
 using Holdfast.Operations.Waiting;
+using Holdfast.Redis.Batching;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
@@ -125,7 +127,7 @@ internal sealed class RedisConnection : IDisposable
         _output.Dispose();
         _client.Dispose();
         _limits.Buffers.Release(_reservedForInput);
-        _pipeline.ReleaseReplies();
+        _pipeline.Abandon();
     }
 
     /// <summary>Receives then return what has arrived, and after that the end. So the client gets the replies to all its commands.</summary>
@@ -179,30 +181,30 @@ internal sealed class RedisConnection : IDisposable
                 {
                     StopSlowInputTimer(); // the command is complete, and may wait for the storage
                     Call call = new(arguments, _client, _runner.Server);
-                    if (_pipeline.MustWait(call))
+                    if (_pipeline.MustRunBefore(call))
                     {
-                        await _pipeline.FinishAsync();
+                        await RunPipelineAsync();
                     }
 
                     if (!_client.HasQuit) // an error of the command before it can close the connection
                     {
-                        _pipeline.Start(call);
+                        _pipeline.Add(call);
+                    }
+
+                    if (_pipeline.MustRun)
+                    {
+                        await RunPipelineAsync();
                     }
                 }
                 else if (result != RespResult.Empty)
                 {
-                    await _pipeline.FinishAsync();
+                    await RunPipelineAsync();
                     result = AnswerWithoutCommand(result, ref unread);
-                }
-
-                if (_pipeline.Reserved > 0 || _output.Bytes.Length > BufferBudget.ExemptBytes)
-                {
-                    await _pipeline.FinishAsync();
-                    await SendAsync();
+                    await SendIfLargeAsync();
                 }
             }
 
-            await _pipeline.FinishAsync();
+            await RunPipelineAsync();
             await SendAsync();
             if (_client.HasQuit || result == RespResult.Malformed)
             {
@@ -212,6 +214,21 @@ internal sealed class RedisConnection : IDisposable
             _received.Keep(unread.Length);
         }
     }
+
+    /// <summary>Answers all commands that have arrived.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask RunPipelineAsync()
+    {
+        while (!_pipeline.IsIdle)
+        {
+            await _pipeline.RunNextAsync();
+            await SendIfLargeAsync();
+        }
+    }
+
+    /// <summary>Small replies leave together.</summary>
+    private ValueTask SendIfLargeAsync() =>
+        _pipeline.Reserved > 0 || _output.Bytes.Length > BufferBudget.ExemptBytes ? SendAsync() : ValueTask.CompletedTask;
 
     /// <summary>Keeps or drops an incomplete command, and answers one that was skipped or is malformed. Returns what it has come to.</summary>
     private RespResult AnswerWithoutCommand(RespResult result, ref ReadOnlyMemory<byte> unread)

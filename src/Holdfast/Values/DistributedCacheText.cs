@@ -11,7 +11,9 @@ namespace Holdfast.Values;
 /// </summary>
 internal static class DistributedCacheText
 {
-    private const int Items = 6;
+    public const int Fields = 3;
+
+    private const int Items = 2 * Fields;
 
     /// <param name="items">Fields and values in turn.</param>
     public static bool Fits(IReadOnlyList<ReadOnlyMemory<byte>> items) =>
@@ -40,6 +42,10 @@ internal static class DistributedCacheText
     /// <summary>The sliding expiration in whole seconds; 0 or less for none.</summary>
     public static long SlidingSeconds(IReadOnlyList<ReadOnlyMemory<byte>> items) =>
         (Integers.Parse(items[3].Span) ?? 0) / TimeSpan.TicksPerSecond;
+
+    /// <summary>The length of <see cref="Pack"/>.</summary>
+    public static long SizeOf(IReadOnlyList<ReadOnlyMemory<byte>> items) =>
+        items.Sum(item => "$\r\n\r\n".Length + Integers.Format(item.Length).Length + (long)item.Length);
 
     public static ReadOnlyMemory<byte> Pack(IReadOnlyList<ReadOnlyMemory<byte>> items)
     {

@@ -6,41 +6,79 @@ namespace Holdfast.Values;
 /// The stored form of a list, of a set, and of the fields and values of a hash in turn: the number of items, and then each item after its
 /// length. The numbers have four bytes, the lowest first.
 /// </summary>
-internal static class PackedItems
+/// <remarks>A collection refers to each item, stored or added, by a handle of four bytes. So unpacking it at most doubles its memory.</remarks>
+/// <param name="stored">Empty for no items.</param>
+internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter meter)
 {
+    /// <summary>No item has this handle. That of a stored item is its offset, and that of an added one is below 0.</summary>
+    public const int NoHandle = 0;
+
     private const int NumberBytes = sizeof(int);
 
-    /// <param name="packed">Empty for no items.</param>
-    public static int Count(ReadOnlySpan<byte> packed) => packed.IsEmpty ? 0 : BinaryPrimitives.ReadInt32LittleEndian(packed);
+    /// <summary>An added item's place in the lists and the index, which double when they grow.</summary>
+    private const int AddedItemBytes = 64;
 
-    /// <summary>The items are slices of the packed bytes.</summary>
-    /// <param name="packed">Empty for no items.</param>
-    public static List<ReadOnlyMemory<byte>> Unpack(ReadOnlyMemory<byte> packed)
+    private List<ReadOnlyMemory<byte>>? _added;
+
+    /// <summary>The stored and the added items, without the dropped ones.</summary>
+    public int Count { get; private set; } = stored.IsEmpty ? 0 : BinaryPrimitives.ReadInt32LittleEndian(stored.Span);
+
+    /// <summary>The length of <see cref="Pack"/>.</summary>
+    public long Size { get; private set; } = Math.Max(stored.Length, NumberBytes);
+
+    public ReadOnlyMemory<byte> this[int handle] =>
+        handle < 0
+            ? _added![~handle]
+            : stored.Slice(handle + NumberBytes, BinaryPrimitives.ReadInt32LittleEndian(stored.Span[handle..]));
+
+    /// <summary>Returns the handles of the stored items, in their order. Call this before the first edit.</summary>
+    /// <param name="room">So many unused places follow them.</param>
+    public int[] Unpack(int room)
     {
-        var bytes = packed.Span;
-        List<ReadOnlyMemory<byte>> items = new(Math.Min(Count(bytes), bytes.Length / NumberBytes));
-        for (var at = NumberBytes; at < bytes.Length; at += NumberBytes + items[^1].Length)
+        meter.Hold((Count + (long)room) * sizeof(int));
+        var bytes = stored.Span;
+        var handles = new int[Count + room];
+        for (int index = 0, offset = NumberBytes; index < Count; index++)
         {
-            items.Add(packed.Slice(at + NumberBytes, BinaryPrimitives.ReadInt32LittleEndian(bytes[at..])));
+            handles[index] = offset;
+            offset += NumberBytes + BinaryPrimitives.ReadInt32LittleEndian(bytes[offset..]);
         }
 
-        return items;
+        return handles;
     }
 
-    public static long SizeOf(IEnumerable<ReadOnlyMemory<byte>> items) =>
-        NumberBytes + items.Sum(item => (long)NumberBytes + item.Length);
-
-    /// <param name="size">What <see cref="SizeOf"/> returns.</param>
-    public static byte[] Pack(IReadOnlyCollection<ReadOnlyMemory<byte>> items, long size)
+    /// <summary>Returns the handle of a new item.</summary>
+    public int Add(ReadOnlyMemory<byte> item)
     {
-        var packed = GC.AllocateUninitializedArray<byte>(checked((int)size));
-        BinaryPrimitives.WriteInt32LittleEndian(packed, items.Count);
+        meter.Hold(AddedItemBytes);
+        (_added ??= []).Add(item);
+        (Count, Size) = (Count + 1, Size + NumberBytes + item.Length);
+        return ~(_added.Count - 1);
+    }
+
+    /// <summary>Returns the item, which no longer counts.</summary>
+    public ReadOnlyMemory<byte> Drop(int handle)
+    {
+        var item = this[handle];
+        (Count, Size) = (Count - 1, Size - NumberBytes - item.Length);
+        return item;
+    }
+
+    /// <param name="handles">Those of all items that count, in their new order. <see cref="NoHandle"/> is skipped.</param>
+    public byte[] Pack(ReadOnlySpan<int> handles)
+    {
+        var packed = GC.AllocateUninitializedArray<byte>(checked((int)Size));
+        BinaryPrimitives.WriteInt32LittleEndian(packed, Count);
         var rest = packed.AsSpan(NumberBytes);
-        foreach (var item in items)
+        foreach (var handle in handles)
         {
-            BinaryPrimitives.WriteInt32LittleEndian(rest, item.Length);
-            item.Span.CopyTo(rest[NumberBytes..]);
-            rest = rest[(NumberBytes + item.Length)..];
+            if (handle != NoHandle)
+            {
+                var item = this[handle].Span;
+                BinaryPrimitives.WriteInt32LittleEndian(rest, item.Length);
+                item.CopyTo(rest[NumberBytes..]);
+                rest = rest[(NumberBytes + item.Length)..];
+            }
         }
 
         return packed;

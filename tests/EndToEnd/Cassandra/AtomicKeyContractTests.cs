@@ -6,14 +6,19 @@ using Xunit;
 
 namespace Holdfast.Cassandra.Tests;
 
-/// <summary>The contract of atomic keys on the lab, over sockets.</summary>
+/// <summary>The contract for atomic keys on the lab, over sockets.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class AtomicKeyContractTests(AtomicKeyContractTests.TwoInstances instances)
-    : AtomicKeyContract,
+    : EntryStoreContract,
         IClassFixture<AtomicKeyContractTests.TwoInstances>
 {
-    protected override IEntryStore One => instances.Stores[0].Entries!;
-
     protected override IEntryStore Other => instances.Stores[1].Entries!;
+
+    protected override string Prefix { get; } = $"atomic:{Guid.NewGuid():N}:";
+
+    protected override ValueTask<IEntryStore> OpenAsync() => new(instances.Stores[0].Entries!);
+
+    protected override async ValueTask PassAsync(TimeSpan time) => await Task.Delay(time, TimeProvider.System);
 
     public sealed class TwoInstances : IAsyncLifetime
     {

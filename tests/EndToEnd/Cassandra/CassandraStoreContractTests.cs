@@ -7,24 +7,28 @@ using Xunit;
 namespace Holdfast.Cassandra.Tests;
 
 /// <summary>The contract against a cluster on sockets.</summary>
-public abstract class CassandraStoreContractTests : SessionStoreContract
+public abstract class CassandraStoreContractTests : EntryStoreContract
 {
     /// <summary>Long enough for a machine that stands still for a while.</summary>
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(60);
 
+    private CassandraSessionStore? _store;
+
     private protected abstract CqlClusterOptions Client { get; }
 
-    protected override async ValueTask<ISessionStore> OpenAsync()
+    protected override async ValueTask<IEntryStore> OpenAsync()
     {
         CqlClusterOptions client = Client with { Deadline = s_deadline };
-        CassandraSessionStore store = new(new CassandraStoreOptions { Keyspace = client.Keyspace }, client, TimeProvider.System, NullLoggerFactory.Instance, null);
+        CassandraSessionStore store = _store = new(new CassandraStoreOptions { Keyspace = client.Keyspace }, client, TimeProvider.System, NullLoggerFactory.Instance, null);
         await BecomeReadyAsync(store);
         CqlResult emptied = await store.Cluster.QueryAsync(
             $"TRUNCATE {Client.Keyspace}.\"values\"", ConsistencyLevel.One, TestContext.Current.CancellationToken);
         Assert.Equal((CqlOutcome.Success, null), (emptied.Outcome, emptied.Reason));
         emptied.Rows?.Dispose();
-        return store;
+        return store.Adapted;
     }
+
+    protected override ValueTask CloseAsync() => _store?.DisposeAsync() ?? default;
 
     protected override async ValueTask PassAsync(TimeSpan time) => await Task.Delay(time, TimeProvider.System);
 

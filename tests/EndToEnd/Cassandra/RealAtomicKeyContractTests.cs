@@ -10,12 +10,16 @@ namespace Holdfast.Cassandra.Tests;
 /// <summary>The contract of atomic keys on the <see cref="RealCassandra"/>, in tables of its own in the keyspace holdfast_test.</summary>
 [Collection(nameof(RealCassandra))]
 public sealed class RealAtomicKeyContractTests(RealAtomicKeyContractTests.TwoInstances instances)
-    : AtomicKeyContract,
+    : EntryStoreContract,
         IClassFixture<RealAtomicKeyContractTests.TwoInstances>
 {
-    protected override IEntryStore One => instances.Entries(0);
-
     protected override IEntryStore Other => instances.Entries(1);
+
+    protected override string Prefix { get; } = $"atomic:{Guid.NewGuid():N}:";
+
+    protected override ValueTask<IEntryStore> OpenAsync() => new(instances.Entries(0));
+
+    protected override async ValueTask PassAsync(TimeSpan time) => await Task.Delay(time, TimeProvider.System);
 
     public sealed class TwoInstances : IAsyncLifetime
     {

@@ -13,7 +13,7 @@ public sealed class RealCassandraContractTests : CassandraStoreContractTests
 {
     private protected override CqlClusterOptions Client => RealCassandra.Client;
 
-    protected override async ValueTask<ISessionStore> OpenAsync()
+    protected override async ValueTask<IEntryStore> OpenAsync()
     {
         RealCassandra.SkipUnlessNamed();
         await RealCassandra.MakeSchemaAsync([SchemaText.Table(Client.Keyspace, "values")]);

@@ -6,13 +6,31 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Postgres;
 
-/// <summary><see cref="PostgresSessionStore"/> keeps the contract of all stores.</summary>
-public sealed class PostgresContractTests(SharedPostgres postgres) : SessionStoreContract, IClassFixture<SharedPostgres>
+/// <summary>Two instances of <see cref="PostgresSessionStore"/> together keep the contract of one store.</summary>
+public sealed class PostgresContractTests(SharedPostgres postgres) : EntryStoreContract, IClassFixture<SharedPostgres>
 {
     private readonly FakeTimeProvider _clock = new();
+    private PostgresSessionStore[] _instances = [];
+    private int _calls;
 
-    protected override async ValueTask<ISessionStore> OpenAsync() =>
-        await Stores.OpenAsync((await postgres.NewSchemaAsync()).Url, _clock);
+    /// <summary>They take the calls in turn.</summary>
+    protected override IEntryStore Store => _instances[Interlocked.Increment(ref _calls) % 2];
+
+    /// <summary>Both find no tables, and want to create them.</summary>
+    protected override async ValueTask<IEntryStore> OpenAsync()
+    {
+        (string url, _) = await postgres.NewSchemaAsync();
+        _instances = await Task.WhenAll(Stores.OpenAsync(url, _clock), Stores.OpenAsync(url, _clock));
+        return _instances[0];
+    }
+
+    protected override async ValueTask CloseAsync()
+    {
+        foreach (PostgresSessionStore instance in _instances)
+        {
+            await instance.DisposeAsync();
+        }
+    }
 
     protected override ValueTask PassAsync(TimeSpan time)
     {

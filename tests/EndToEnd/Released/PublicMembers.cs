@@ -30,7 +30,11 @@ internal static class PublicMembers
 
         foreach (MemberInfo member in type.GetMembers(All))
         {
-            if (member.DeclaringType!.Assembly == type.Assembly && IsVisible(member) && !s_ofRecords.Contains(member.Name))
+            // A compiled call finds its method in a base class too, also in one of another project.
+            bool isOurs = member
+                .DeclaringType!.Assembly.GetName()
+                .Name!.StartsWith("Holdfast", StringComparison.OrdinalIgnoreCase);
+            if (isOurs && IsVisible(member) && !s_ofRecords.Contains(member.Name))
             {
                 yield return $"{type}: {member}";
             }

@@ -1,3 +1,4 @@
+using Holdfast.Move;
 using Holdfast.Sessions;
 using Holdfast.Sessions.Contract;
 using Microsoft.Extensions.Time.Testing;
@@ -5,47 +6,49 @@ using Microsoft.Extensions.Time.Testing;
 namespace Holdfast.Embedded.Tests;
 
 /// <summary>The contract for <see cref="EmbeddedSessionStore"/> with its default options.</summary>
-public sealed class EmbeddedStoreContractTests : SessionStoreContract
+public class EmbeddedStoreContractTests : EntryStoreContract
 {
     private readonly DataFolder _folder = new();
-    private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
+    private EmbeddedSessionStore? _store;
 
-    public override async ValueTask DisposeAsync()
+    protected FakeTimeProvider Time { get; } = new(DateTimeOffset.UnixEpoch.AddYears(56));
+
+    protected override ValueTask<IEntryStore> OpenAsync() => new(Wrap(_store = _folder.Open(Time, options =>
     {
-        await base.DisposeAsync();
+        options.ListingSecret = new byte[32];
+        Configure(options);
+    })));
+
+    protected override async ValueTask CloseAsync()
+    {
+        await _store!.DisposeAsync();
         _folder.Dispose();
     }
 
-    protected override ValueTask<ISessionStore> OpenAsync() => new(_folder.Open(_time));
-
     protected override ValueTask PassAsync(TimeSpan time)
     {
-        _time.Advance(time);
+        Time.Advance(time);
         return default;
     }
+
+    protected virtual void Configure(EmbeddedStoreOptions options)
+    {
+    }
+
+    protected virtual IEntryStore Wrap(EmbeddedSessionStore store) => store;
 }
 
-/// <summary>The contract without a cache and with relaxed durability: every read goes to the database.</summary>
-public sealed class UncachedRelaxedStoreContractTests : SessionStoreContract
+/// <summary>Without a cache and with relaxed durability: every read goes to the database. It is behind the route that all requests take.</summary>
+public sealed class UncachedRelaxedStoreContractTests : EmbeddedStoreContractTests
 {
-    private readonly DataFolder _folder = new();
-    private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
+    protected override void Configure(EmbeddedStoreOptions options) => (options.CacheBytes, options.Durability) = (0, Durability.Relaxed);
 
-    public override async ValueTask DisposeAsync()
-    {
-        await base.DisposeAsync();
-        _folder.Dispose();
-    }
+    protected override IEntryStore Wrap(EmbeddedSessionStore store) => new MovingStore(store, old: null) { Route = new DirectRoute(store) };
+}
 
-    protected override ValueTask<ISessionStore> OpenAsync() => new(_folder.Open(_time, options =>
-    {
-        options.CacheBytes = 0;
-        options.Durability = Durability.Relaxed;
-    }));
-
-    protected override ValueTask PassAsync(TimeSpan time)
-    {
-        _time.Advance(time);
-        return default;
-    }
+/// <summary>The released way from an <see cref="ISessionStore"/> to entries.</summary>
+[Xunit.Trait(TestRun.Trait, TestRun.Long)]
+public sealed class SessionsAsEntriesContractTests : EmbeddedStoreContractTests
+{
+    protected override IEntryStore Wrap(EmbeddedSessionStore store) => new PlainEntryStore(store, Time);
 }

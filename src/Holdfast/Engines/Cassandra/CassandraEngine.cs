@@ -12,7 +12,7 @@ using Holdfast.Values;
 namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Sessions in a Cassandra cluster. Its larger features are the other classes of this folder.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "The caller of Open disposes the store.")]
+[SuppressMessage("Design", "CA1001", Justification = "CloseAsync disposes the store.")]
 internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time) : IEngine, IHosts, IFileCheck, ICertificates
 {
     private readonly CassandraOptions _cassandra = options.Cassandra ?? new();
@@ -24,28 +24,25 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
 
     public bool IsShared => true;
 
-    public bool IsPlain => true;
-
     private CassandraSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
 
-    public bool IsPlainKey(SessionKey key) =>
-        Databases.DatabaseOf(key.Utf8.Span) == 0
-        && !_cassandra.AtomicKeys.Any(pattern => Glob.Matches(Encoding.UTF8.GetBytes(pattern), Databases.NameOf(key).Span));
+    public Limitation? WhyUnsupported(SessionKey key, Need need) => CassandraLimits.WhyUnsupported(key, need, IsInKasksTable);
 
     public string Describe() =>
         $"Cassandra, {_cassandra.Keyspace}.{_cassandra.Table} by way of {string.Join(", ", _cassandra.Hosts)}";
 
-    public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
+    public IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
         try
         {
-            return _store = new CassandraSessionStore(
+            _store = new CassandraSessionStore(
                 CassandraSettings.Sessions(options, _cassandra),
                 CassandraSettings.Cluster(options, _cassandra),
                 time,
                 loggers,
                 meters
             );
+            return _store.Entries!;
         }
         catch (Exception failure)
             when (_cassandra.TlsCaPath is not null
@@ -71,11 +68,6 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
             return new CassandraSchema(options, _cassandra, time) as TFeature;
         }
 
-        if (typeof(TFeature) == typeof(IEntryStore))
-        {
-            return Store.Entries as TFeature;
-        }
-
         if (typeof(TFeature) == typeof(IHostStops))
         {
             return new HostStops(Store, time) as TFeature;
@@ -88,6 +80,8 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
 
         return this as TFeature;
     }
+
+    public ValueTask CloseAsync() => Store.DisposeAsync();
 
     public async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken)
     {
@@ -105,7 +99,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
     public IEnumerable<(string Address, string State)> ReadStates() =>
         Store.Cluster.Coordinators().Select(host => (host.Address, host.State.ToString()));
 
-    public IReadOnlyList<(string Address, ISessionStore Sessions)> ThroughEach() => Store.ThroughEach();
+    public IReadOnlyList<(string Address, IEntryStore Entries)> ThroughEach() => Store.EntriesThroughEach();
 
     public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
     {
@@ -139,6 +133,10 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
 
         return certificates.Count == 0 ? [] : [(setting, certificates.Min(one => one.NotAfter))];
     }
+
+    private bool IsInKasksTable(SessionKey key) =>
+        Databases.DatabaseOf(key.Utf8.Span) == 0
+        && !_cassandra.AtomicKeys.Any(pattern => Glob.Matches(Encoding.UTF8.GetBytes(pattern), Databases.NameOf(key).Span));
 
     private async Task<EngineStatus> JudgeAsync(HostStops stops, CancellationToken cancellationToken)
     {

@@ -38,7 +38,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public string Describe() => $"{Target} (durability: {options.Durability.ToString().ToLowerInvariant()})";
 
-    public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
+    public IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
         options.CompletesOnWriter = true;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, options.Path);
@@ -61,6 +61,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
             );
         }
     }
+
+    public ValueTask CloseAsync() => Store.DisposeAsync();
 
     public async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken)
     {

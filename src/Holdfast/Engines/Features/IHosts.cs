@@ -8,6 +8,6 @@ internal interface IHosts
     /// <summary>Asked every second, so it must send no request. The state of a host that serves is <c>Up</c>.</summary>
     IEnumerable<(string Address, string State)> ReadStates();
 
-    /// <summary>The same sessions through each single host.</summary>
-    IReadOnlyList<(string Address, ISessionStore Sessions)> ThroughEach();
+    /// <summary>The same entries through each single host.</summary>
+    IReadOnlyList<(string Address, IEntryStore Entries)> ThroughEach();
 }

@@ -10,7 +10,7 @@ using Holdfast.Sessions;
 namespace Holdfast.Engines.Postgres;
 
 /// <summary>Sessions in PostgreSQL. Its larger features are the other classes of this folder.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "The caller of Open disposes the store.")]
+[SuppressMessage("Design", "CA1001", Justification = "CloseAsync disposes the store.")]
 internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time)
     : IEngine,
         IHosts,
@@ -34,7 +34,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
 
     public string Describe() => $"PostgreSQL, {Destination.Parse(options.Url!)}";
 
-    public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters)
+    public IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
         options.CompletesInline = true;
         options.ReadPassword = ReadPassword;
@@ -53,6 +53,8 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         return typeof(TFeature) == typeof(IHostStops) ? new StandbyStops(Store, time) as TFeature : this as TFeature;
     }
 
+    public ValueTask CloseAsync() => Store.DisposeAsync();
+
     public async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken)
     {
         var storage = await Store.CheckHealthAsync(cancellationToken);
@@ -69,7 +71,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         Store.Hosts.Read().Select(host => (host.Address.ToString(), host.IsInOrder ? StatusHistory.Up : host.State.ToString()));
 
     /// <summary>Only the primary serves, and which host that is changes.</summary>
-    public IReadOnlyList<(string Address, ISessionStore Sessions)> ThroughEach() => [("primary", Store)];
+    public IReadOnlyList<(string Address, IEntryStore Entries)> ThroughEach() => [("primary", Store)];
 
     public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
     {

@@ -14,8 +14,7 @@ internal sealed record OldEntry(string Type, long Bytes, long EndsAtMs, OldConte
     public bool HasFieldTtls { get; init; }
 
     /// <summary>It must have a content.</summary>
-    public Entry ToEntry(long nowMs) =>
-        new(Content!.Kind, new FetchedValue(Content.Bytes, SessionTtl.Until(EndsAtMs, nowMs).Seconds), EndsAtMs, Content.Version);
+    public Entry ToEntry(long nowMs) => new BytesValue(Content!.Kind, Content.Bytes, EndsAtMs, Content.Version, nowMs).Entry;
 }
 
 /// <summary>A value of the old store in the form in which Holdfast stores it.</summary>
@@ -35,22 +34,29 @@ internal sealed record OldContent(EntryKind Kind, ReadOnlyMemory<byte> Bytes, lo
     /// <param name="items">One for a string; for a hash, its fields and values in turn.</param>
     public static OldContent Of(string type, List<ReadOnlyMemory<byte>> items, long version)
     {
-        var kind = KindOf(type)!.Value;
-        if (kind == EntryKind.Hash && DistributedCacheText.InOrder(items) is { } session)
+        var meter = IMemoryMeter.None;
+        EntryValue value = KindOf(type)!.Value switch
         {
-            return new(EntryKind.Bytes, DistributedCacheText.Pack(session), version);
-        }
-
-        return new(kind, kind == EntryKind.Bytes ? items[0] : PackedItems.Pack(items, PackedItems.SizeOf(items)), version);
+            EntryKind.Bytes => new StringValue(items[0], meter),
+            EntryKind.Hash => HashValue.Of(DistributedCacheText.InOrder(items) ?? items, meter),
+            EntryKind.Set => SetValue.Of(items, meter),
+            EntryKind.List => ListValue.Of(items, meter),
+        };
+        return new(value.Kind, value.Encode(), version);
     }
 
     /// <summary>The command that writes this value, and its arguments after the key.</summary>
-    public (string Command, IReadOnlyList<ReadOnlyMemory<byte>> Items) ToCommand() =>
-        Kind switch
+    public (string Command, IReadOnlyList<ReadOnlyMemory<byte>> Items) ToCommand()
+    {
+        var value = EntryValue.Decode(Kind, Bytes, IMemoryMeter.None);
+        var collection = value.As<HashValue>() ?? value as CollectionValue;
+        var command = Kind switch
         {
-            EntryKind.Bytes => DistributedCacheText.Unpack(Bytes) is { } fields ? ("HSET", fields) : ("SET", [Bytes]),
-            EntryKind.Hash => ("HSET", PackedItems.Unpack(Bytes)),
-            EntryKind.Set => ("SADD", PackedItems.Unpack(Bytes)),
-            _ => ("RPUSH", PackedItems.Unpack(Bytes)),
+            EntryKind.Bytes when collection is null => "SET",
+            EntryKind.Bytes or EntryKind.Hash => "HSET",
+            EntryKind.Set => "SADD",
+            EntryKind.List => "RPUSH",
         };
+        return (command, [.. collection?.Items ?? [Bytes]]);
+    }
 }

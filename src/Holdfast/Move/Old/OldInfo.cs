@@ -14,7 +14,7 @@ internal sealed class OldInfo(string text)
     public bool IsHoldfast => _fields.ContainsKey("holdfast_version");
 
     /// <summary>True for a Holdfast on Kask's table, and for version 0.2, which lacks the field. They have no scripts.</summary>
-    public bool IsPlain => IsHoldfast && this["holdfast_plain_store"] != "0";
+    public bool HasOnlyStrings => IsHoldfast && this["holdfast_plain_store"] != "0";
 
     /// <summary>Such as "Redis 7.0.15".</summary>
     public string Product

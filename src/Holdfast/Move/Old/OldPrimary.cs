@@ -123,7 +123,7 @@ internal sealed class OldPrimary : IAsyncDisposable
     private async Task<CheckedPrimary> CheckAsync(OldConnection connection)
     {
         var server = await connection.ReadInfoAsync("server");
-        if (server.IsPlain)
+        if (server.HasOnlyStrings)
         {
             return new(connection, server, new(""));
         }

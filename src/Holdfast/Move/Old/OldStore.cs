@@ -39,8 +39,8 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     /// <summary>The primary that this instance has used last; null until one has answered.</summary>
     public OldServer? LastSeen => _introduction?.Primary.Identity;
 
-    /// <summary>Whether it has only the commands for plain sessions; false until it has answered.</summary>
-    public bool IsPlain => _introduction?.Primary.Server.IsPlain ?? false;
+    /// <summary>Whether it has only the commands for strings; false until it has answered.</summary>
+    public bool HasOnlyStrings => _introduction?.Primary.Server.HasOnlyStrings ?? false;
 
     /// <summary>Whether any read has met a hash whose fields have TTLs.</summary>
     public bool HasSeenFieldTtls { get; private set; }
@@ -77,7 +77,7 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     public Task<IReadOnlyList<string>> FindForbiddenCommandsAsync() =>
         OnPrimaryAsync(known => known.Entries.FindForbiddenCommandsAsync(Fence));
 
-    /// <summary>The databases that have keys. A plain store cannot say, and names none.</summary>
+    /// <summary>The databases that have keys. A store with only strings cannot say, and names none.</summary>
     public async Task<List<(int Database, long Keys, long Expiring)>> CountAsync()
     {
         var info = await ReadInfoAsync("keyspace");
@@ -191,7 +191,7 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     public async Task<OldPage> ListAsync(int database, long cursor)
     {
         var server = await DescribeAsync();
-        if (server.IsPlain)
+        if (server.HasOnlyStrings)
         {
             return new([], Cursor: 0, Unlisted: null);
         }
@@ -209,7 +209,7 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
         return new([.. names], CursorOf(reply), server.IsHoldfast ? (long)reply[2] : 0);
     }
 
-    /// <summary>Only a Holdfast that is not plain has this.</summary>
+    /// <summary>Only a Holdfast with scripts has this.</summary>
     public async Task<SealedPage> ExportAsync(int database, long cursor)
     {
         await IntroduceAsync();
@@ -270,9 +270,9 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
             return known;
         }
 
-        if (primary.Server.IsPlain)
+        if (primary.Server.HasOnlyStrings)
         {
-            return _introduction = new(primary, new PlainEntries(primary.Connection, nowMs));
+            return _introduction = new(primary, new StringEntries(primary.Connection, nowMs));
         }
 
         try

@@ -2,16 +2,20 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Operations.Waiting;
 
-/// <summary>Lets one command wait while the storage is away, and says when it may try again. Use it from one thread at a time.</summary>
-/// <param name="place">The number of the command on its connection.</param>
-/// <param name="arrived">The timestamp from which its time runs.</param>
-/// <param name="bytes">The size of the command.</param>
-internal sealed class StorageWait(WaitingClient client, long place, long arrived, long bytes) : IDisposable
+/// <summary>
+/// Lets the commands of one transaction wait while the storage is away, and says when they may try again. Use it from one thread at a time.
+/// </summary>
+/// <param name="arrival">The timestamp from which their time runs, and their number on their connection.</param>
+/// <param name="bytes">The size of the commands.</param>
+internal sealed class StorageWait(WaitingClient client, (long Time, long Place) arrival, int commands, long bytes) : IDisposable
 {
-    /// <summary>The budget has counted a larger command already, when it was received.</summary>
-    public const int MaxHeldBytes = BufferBudget.ExemptBytes + StateBytes;
+    /// <summary>
+    /// The budget has counted a larger command already, when it was received. So much can always wait, because <c>limits.max_connections</c>
+    /// bounds it.
+    /// </summary>
+    private const int BytesPerCommandMax = BufferBudget.ExemptBytes + StateBytes;
 
-    /// <summary>The call, its transaction and the frames that wait.</summary>
+    /// <summary>A call, its part of the transaction and the frames that wait.</summary>
     private const int StateBytes = 4 * 1024;
 
     /// <summary>A failed retry keeps its permit for this time, which bounds the rate of retries during an outage.</summary>
@@ -22,11 +26,16 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
 
     private Deadline? _deadline;
     private IDisposable? _placeAmongWrites;
+    private long _reserved;
     private bool _isFollowing;
     private bool _hasPermit;
     private bool _hasFailed;
     private bool _isPermanent;
     private bool _hasGivenUp;
+
+    public WaitingClient Client => client;
+
+    public (long Time, long Place) Arrival => arrival;
 
     /// <summary>For the calls of the store. The first attempt has no deadline but the store's own.</summary>
     public CancellationToken Token => _deadline?.Token ?? client.Stopped;
@@ -37,18 +46,22 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
     /// <summary>Whether the command must not reach the storage any more.</summary>
     public bool IsOver => client.HasTimedOut || Token.IsCancellationRequested;
 
-    /// <summary>The turn of the transaction on its keys. It ends before a wait, so that other requests do not wait too.</summary>
-    public IDisposable? Turn { get; set; }
+    /// <summary>Whether the last failure was no outage, so that waiting would not help.</summary>
+    public bool HasFailedForGood => _isPermanent;
 
-    /// <summary>Whether the command must keep its turn while it is in doubt, because the turn is its only lock.</summary>
-    public bool KeepsTurn { get; set; }
+    /// <summary>Whether the last failure was an outage that has left nothing in doubt.</summary>
+    public bool MayTryAgain => _hasFailed && !_isPermanent && !_hasGivenUp && !IsOver;
+
+    /// <summary>The lock of the transaction on its keys. It is released before a wait, so that other requests do not wait too.</summary>
+    public IDisposable? Lock { get; set; }
+
+    /// <summary>Whether the command must keep its lock while it is in doubt, because the store checks no condition.</summary>
+    public bool KeepsLock { get; set; }
 
     /// <summary>Null for a command that only reads. That keeps no order with other connections.</summary>
     public IKeyWriter? Writer { get; set; }
 
     private StorageWaits Waits => client.Waits;
-
-    private long HeldBytes => Math.Min(bytes + StateBytes, MaxHeldBytes);
 
     /// <summary>Notes a failure of the storage. Returns whether it is news to the operator: a retry that fails alike is not.</summary>
     public bool Note(in WriteResult failure)
@@ -67,24 +80,27 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
             return;
         }
 
-        var held = Waits.Writes.Add(writer.NamedKeys(), (arrived, place));
+        var held = Waits.Writes.Add(writer.NamedKeys(), arrival);
         if (Interlocked.CompareExchange(ref _placeAmongWrites, held, null) is not null)
         {
             held.Dispose();
         }
     }
 
+    /// <summary>Whether later writes of the command's keys wait for it.</summary>
+    public bool HoldsPlace => _placeAmongWrites is { } place && place != s_noPlace;
+
     /// <summary>Whether a write of the key that has arrived earlier holds its place.</summary>
-    public bool IsBehindWrite(in SessionKey key) => Waits.Writes.HasEarlier(key, (arrived, place));
+    public bool IsBehindWrite(in SessionKey key) => Waits.Writes.HasEarlier(key, arrival);
 
     /// <summary>Waits for the earlier writes of these keys, or until the command's own wait is over.</summary>
     /// <exception cref="OperationException">The budget has no room for a waiting command.</exception>
     public async Task FollowWritesAsync(IEnumerable<SessionKey> keys, Operation operation)
     {
-        EndTurn();
+        Unlock();
         ReleasePermit();
         _isFollowing = true;
-        var following = Waits.Writes.WhenFirstAsync(keys, (arrived, place), client.Stopped);
+        var following = Waits.Writes.WhenFirstAsync(keys, arrival, client.Stopped);
 
         // Behind a write that is only slow, the command does not count as waiting for the storage.
         while (!following.IsCompleted && !HasBegun && (Waits.Waiting == 0 || !TryBegin(operation)))
@@ -100,14 +116,14 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
     /// <exception cref="OperationException">The budget has no room for a waiting command.</exception>
     public async ValueTask<bool> TryAgainAsync(Operation operation)
     {
-        if (!_hasFailed || _isPermanent || _hasGivenUp || IsOver || (!HasBegun && !TryBegin(operation)))
+        if (!MayTryAgain || (!HasBegun && !TryBegin(operation)))
         {
             return GiveUp();
         }
 
-        if (!KeepsTurn)
+        if (!KeepsLock)
         {
-            EndTurn();
+            Unlock();
         }
 
         try
@@ -127,19 +143,20 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
         return !IsOver || GiveUp();
     }
 
-    public void EndTurn()
+    public void Unlock()
     {
-        Turn?.Dispose();
-        (Turn, KeepsTurn) = (null, false);
+        Lock?.Dispose();
+        (Lock, KeepsLock) = (null, false);
     }
 
     /// <param name="isServed">Whether the storage has served the command in the end.</param>
     public void End(bool isServed)
     {
+        Unlock();
         if (_deadline is not null)
         {
-            Waits.End(isServed);
-            client.Remove(place, HeldBytes);
+            Waits.End(isServed, commands);
+            client.Limits.Buffers.Release(_reserved);
         }
 
         Dispose();
@@ -155,37 +172,41 @@ internal sealed class StorageWait(WaitingClient client, long place, long arrived
 
     private bool TryBegin(Operation operation)
     {
-        var waited = Waits.Time.GetElapsedTime(arrived);
+        var waited = Waits.Time.GetElapsedTime(arrival.Time);
         if (waited >= Waits.Limit)
         {
             return false;
         }
 
-        if (!client.TryAdd(HeldBytes))
+        var heldBytes = Math.Min(bytes + ((long)commands * StateBytes), (long)commands * BytesPerCommandMax);
+        if (!client.Limits.Buffers.TryCover(ref _reserved, heldBytes, BytesPerCommandMax))
         {
             throw OperationException.Busy(client.Limits.BufferedBytes);
         }
 
         (HasBegun, _deadline) = (true, new Deadline(Waits.Limit - waited, Waits.Time, client.Stopped));
-        Waits.Begin();
+        Waits.Begin(commands);
         HoldPlace();
-        client.Requests.Count(operation, Outcome.Unavailable, waited);
+        for (var command = 0; command < commands; command++)
+        {
+            client.Requests.Count(operation, Outcome.Unavailable, waited);
+        }
+
         return true;
     }
 
-    /// <summary>Commands that hold a permit may wait for a turn. So one that keeps its turn waits for nobody.</summary>
+    /// <summary>Commands that hold a permit may wait for a lock. So one that keeps its lock waits for nobody.</summary>
     private async Task WaitAsync()
     {
-        if (_hasPermit || Turn is not null)
+        if (_hasPermit || Lock is not null)
         {
             await Task.Delay(s_pause, Waits.Time, Token);
             ReleasePermit();
         }
 
-        if (Turn is null)
+        if (Lock is null)
         {
-            await client.WhenFirstAsync(place).WaitAsync(Token);
-            await Waits.Writes.WhenFirstAsync(Writer?.NamedKeys() ?? [], (arrived, place), Token);
+            await Waits.Writes.WhenFirstAsync(Writer?.NamedKeys() ?? [], arrival, Token);
             await Waits.Retries.WaitAsync(Token);
             _hasPermit = true;
         }

@@ -48,12 +48,12 @@ internal sealed class StorageWaits
 
     public int Waiting => Volatile.Read(ref _waiting);
 
-    public void Begin() => Interlocked.Increment(ref _waiting);
+    public void Begin(int commands) => Interlocked.Add(ref _waiting, commands);
 
-    public void End(bool isServed)
+    public void End(bool isServed, int commands)
     {
-        Interlocked.Decrement(ref _waiting);
-        Count(isServed, 1);
+        Interlocked.Add(ref _waiting, -commands);
+        Count(isServed, commands);
     }
 
     private void Count(bool isServed, int count) =>

@@ -33,11 +33,7 @@ internal static class Admission
             CheckRights(call, caller, operation);
         }
 
-        if (call.IsPlain)
-        {
-            CheckForPlainStore(call, command);
-        }
-
+        CheckNeeds(call, command);
         return operation;
     }
 
@@ -56,32 +52,23 @@ internal static class Admission
         }
     }
 
-    private static void CheckForPlainStore(Call call, Command command)
+    private static void CheckNeeds(Call call, Command command)
     {
-        if (command.Has(Traits.WholeDatabase) && (call.Client.Database == 0 || call.Server.Sessions.Listing is null))
+        var need = command.Need;
+        if (need is Need.WholeDatabase or Need.AllDatabases)
         {
-            throw Errors.NotOffered(
-                $"Cassandra cannot serve {command.Name} in database 0, or during a move",
-                "Give that part of the application another database."
-            );
+            call.Require(Databases.KeyOf(call.Client.Database, default), need.Value, command.Name);
         }
 
-        if (!command.WorksOnPlainKeys && !command.Has(Traits.WholeDatabase))
+        for (var index = 0; index < call.KeyCount; index++)
         {
-            throw call.KeyCount > 0
-                ? Errors.NotOnPlainStore(command.Name)
-                : Errors.NotOffered(
-                    $"Cassandra cannot serve {command.Name}",
-                    "Turn that off in the application, or use another engine."
-                );
-        }
-
-        foreach (var key in call.AllKeys)
-        {
-            if (!Databases.IsPlainName(key.Utf8.Span) && call.Server.Sessions.Store.IsPlainKey(key))
+            var key = call.KeyAt(index);
+            if (need is not null)
             {
-                throw Errors.NotOnPlainStore("a key that is empty, has a NUL or is not UTF-8");
+                call.Require(key, need.Value, command.Name);
             }
+
+            call.Require(key, Need.Key, "this key");
         }
     }
 }

@@ -1,5 +1,4 @@
 using Holdfast.Operations;
-using Holdfast.Operations.Waiting;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
@@ -8,15 +7,14 @@ using Holdfast.Values;
 namespace Holdfast.Redis.Commands;
 
 /// <summary>One command of a client: all that its method gets.</summary>
-internal sealed class Call : IKeyWriter
+internal sealed class Call
 {
-    public Call(Arguments arguments, Client client, RedisServer server)
-        : this(arguments, client, server, new Transaction(server.Sessions, arguments.Size, client.Waiting.Start(arguments.Size)))
-    { }
+    /// <summary>Arguments, or queued commands.</summary>
+    private const int ShortWork = 32;
 
-    private Call(Arguments arguments, Client client, RedisServer server, Transaction transaction)
+    public Call(Arguments arguments, Client client, RedisServer server)
     {
-        (Arguments, Client, Server, Transaction) = (arguments, client, server, transaction);
+        (Arguments, Client, Server) = (arguments, client, server);
         Command = CommandTable.Find(arguments[0].Span);
         KeyCount = Command?.Takes(arguments.Count) is true ? Command.Keys.CountIn(arguments) : 0;
     }
@@ -30,13 +28,19 @@ internal sealed class Call : IKeyWriter
 
     public RedisServer Server { get; }
 
-    public Transaction Transaction { get; }
+    /// <summary>It is set before the method of the command runs.</summary>
+    public Transaction Transaction { get; set; } = null!;
 
-    /// <summary>Whether one of its keys is <see cref="IEntryStore.IsPlainKey">plain</see>. Without keys, whether the store is.</summary>
-    public bool IsPlain => Server.Sessions.Store is { IsPlain: true } store && (KeyCount == 0 || AllKeys.Any(store.IsPlainKey));
+    /// <summary>What it needs from the store about its keys.</summary>
+    public Reads Reads => Command!.ReadsOf?.Invoke(Arguments) ?? Command.Reads;
 
-    /// <summary>False if the store has only database 0.</summary>
-    public bool HasDatabases => !Server.Sessions.Store.IsPlainKey(Databases.KeyOf(1, default));
+    /// <summary>Whether it may take so long that it must leave a thread that many clients share.</summary>
+    public bool IsLong =>
+        IsLongCommand(Command!, Arguments)
+        || (
+            Client.Pending.Queued is { } queue
+            && (queue.Count > ShortWork || queue.Exists(queued => IsLongCommand(CommandTable.Find(queued[0].Span)!, queued)))
+        );
 
     public int KeyCount { get; }
 
@@ -70,12 +74,56 @@ internal sealed class Call : IKeyWriter
         return number >= least ? number : throw new CommandException(error ?? Errors.OutOfRange(least, long.MaxValue));
     }
 
-    /// <summary>Reads an entry that must be of one kind. Returns null for a missing key.</summary>
-    public async ValueTask<Item?> ReadAsync(SessionKey key, EntryKind kind)
+    /// <summary>Refuses the command if the store does not meet a need for a key.</summary>
+    /// <param name="asked">What the client has asked for. It has nothing that the client sent.</param>
+    public void Require(SessionKey key, Need need, string asked)
     {
-        var item = await Transaction.ReadAsync(key);
-        return item is null || item.Kind == kind ? item : throw Errors.WrongKind();
+        if (Server.Sessions.Store.WhyUnsupported(key, need) is { } reason)
+        {
+            throw Errors.Unsupported(reason, asked);
+        }
     }
+
+    /// <summary>Lets the transaction read the keys together with others.</summary>
+    public void ExpectKeys()
+    {
+        var reads = KeyCount == 0 ? Reads.Nothing : Reads;
+        for (var index = 0; index < KeyCount && reads != Reads.Nothing; index++)
+        {
+            Transaction.Expect(KeyAt(index), reads);
+        }
+    }
+
+    /// <summary>Returns null for a missing key.</summary>
+    /// <exception cref="CommandException">The key has another type.</exception>
+    public ValueTask<StringValue?> StringAsync(SessionKey key) => ReadAsync<StringValue>(key);
+
+    /// <summary>Returns an empty one for a missing key. After an edit, call <see cref="SaveAsync"/>.</summary>
+    /// <exception cref="CommandException">The key has another type.</exception>
+    public async ValueTask<HashValue> HashAsync(SessionKey key) => await ReadAsync<HashValue>(key) ?? new(default, Transaction);
+
+    /// <inheritdoc cref="HashAsync"/>
+    public async ValueTask<SetValue> SetAsync(SessionKey key) => await ReadAsync<SetValue>(key) ?? new(default, Transaction);
+
+    /// <inheritdoc cref="HashAsync"/>
+    public async ValueTask<ListValue> ListAsync(SessionKey key) => await ReadAsync<ListValue>(key) ?? new(default, Transaction);
+
+    /// <summary>Stores a collection that was read and edited. An empty one deletes the key, also if that seemed missing.</summary>
+    /// <param name="expiresAtMs">Null to keep the key's expiry.</param>
+    public async ValueTask SaveAsync(SessionKey key, CollectionValue collection, long? expiresAtMs = null)
+    {
+        if (collection.IsEmpty)
+        {
+            await Transaction.DeleteAsync(key);
+        }
+        else
+        {
+            Transaction.Put(key, collection, expiresAtMs ?? Transaction.ExpiryOf(key));
+        }
+    }
+
+    /// <summary>Another command in this one's transaction.</summary>
+    public Call Nested(Arguments arguments) => new(arguments, Client, Server) { Transaction = Transaction };
 
     /// <summary>Runs another command within this one's transaction, with all checks. Its error is its reply.</summary>
     /// <param name="arguments">Must not change until the transaction is disposed.</param>
@@ -85,9 +133,14 @@ internal sealed class Call : IKeyWriter
     {
         try
         {
-            Call nested = new(arguments, Client, Server, Transaction);
+            var nested = Nested(arguments);
             var operation = Admission.Check(nested);
             admit?.Invoke(nested.Command!, operation);
+            if (nested.KeyCount > 1)
+            {
+                nested.ExpectKeys();
+            }
+
             return await nested.Command!.RunAsync(nested);
         }
         catch (CommandException error)
@@ -105,4 +158,11 @@ internal sealed class Call : IKeyWriter
             Server.Sessions.Refusals.Report(refusal, Client.Address);
         }
     }
+
+    private static bool IsLongCommand(Command command, Arguments arguments) =>
+        arguments.Count > ShortWork || command.Has(Traits.Slow);
+
+    private async ValueTask<TValue?> ReadAsync<TValue>(SessionKey key)
+        where TValue : EntryValue =>
+        await Transaction.ReadAsync(key) is { } value ? value.As<TValue>() ?? throw Errors.WrongKind() : null;
 }

@@ -1,5 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Commands;
 
@@ -34,16 +35,38 @@ internal sealed record Command(
     /// <summary>For a command whose arguments decide what it does. <see cref="Operation"/> is then the usual case.</summary>
     public Func<Arguments, Operation>? OperationOf { get; init; }
 
+    /// <summary>A hint, by which the keys of several commands are read at one moment. A method may still read more.</summary>
+    public Reads Reads { get; init; } = Reads.Values;
+
+    /// <summary>For a command whose arguments decide what it reads.</summary>
+    public Func<Arguments, Reads>? ReadsOf { get; init; }
+
     /// <summary>The position in <see cref="CommandTable.All"/>.</summary>
     public int Index { get; init; }
 
-    /// <summary>Whether it answers correctly for the keys of Kask's table. Of a queue or a script, each command is asked.</summary>
-    public bool WorksOnPlainKeys =>
-        Has(Traits.Plain) || (Operation is Operation.None or Operation.Read && !Has(Traits.NeverPlain));
+    /// <summary>What it needs of the store, whatever its arguments; null for nothing. Of a queue or a script, each command is asked.</summary>
+    public Need? Need
+    {
+        get
+        {
+            if (Has(Traits.WholeDatabase))
+            {
+                return Sessions.Need.WholeDatabase;
+            }
+
+            if (Has(Traits.NeedsNoCondition) || (Operation is Operation.None or Operation.Read && !Has(Traits.NeedsCondition)))
+            {
+                return null;
+            }
+
+            return Keys == Keys.None ? Sessions.Need.AllDatabases : Sessions.Need.Conditions;
+        }
+    }
 
     /// <summary>What holds when a client sends it alone.</summary>
-    public Leniency Leniency =>
-        (Has(Traits.Plain) ? Leniency.ReadThenWrite : Leniency.None) | (Has(Traits.KeyByKey) ? Leniency.KeyByKey : Leniency.None);
+    public Relaxation Relaxation =>
+        (Has(Traits.NeedsNoCondition) ? Relaxation.ReadThenWrite : Relaxation.None)
+        | (Has(Traits.KeyByKey) ? Relaxation.KeyByKey : Relaxation.None);
 
     public bool Has(Traits trait) => (Traits & trait) != 0;
 

@@ -51,26 +51,12 @@ internal sealed class CommandMetrics
     }
 
     /// <summary>Counts the keys that a finished command has looked up. As in Redis, a command that writes has neither hits nor misses.</summary>
-    public void CountLookups(Call call, Operation operation)
+    public void CountLookups(in CommandEffect effect, Operation operation)
     {
-        var transaction = call.Transaction;
-        if (
-            (transaction.Done & Operation.Read) == 0
-            || ((operation | transaction.Done) & (Operation.Write | Operation.Delete)) != 0
-        )
+        if ((effect.Done & Operation.Read) != 0 && ((operation | effect.Done) & (Operation.Write | Operation.Delete)) == 0)
         {
-            return;
-        }
-
-        if (call.KeyCount == 1)
-        {
-            _lookups.Add(transaction.HasFound ? 1 : 0, 1);
-            return;
-        }
-
-        foreach (var slot in transaction.SlotsIn(call.Client.Database))
-        {
-            _lookups.Add(slot.Basis is null ? 0 : 1, 1);
+            _lookups.Add(1, effect.Hits);
+            _lookups.Add(0, effect.Misses);
         }
     }
 

@@ -16,7 +16,7 @@ internal static class ConnectionCommands
         new("RESET", 1, Keys.None, Operation.None, Reset, Handshake | Traits.NeverQueued),
         new("PING", -1, Keys.None, Operation.None, PingAsync),
         new("ECHO", 2, Keys.None, Operation.None, Echo),
-        new("CLIENT", ClientSubcommands.Table, Traits.Plain | Traits.NotInScripts),
+        new("CLIENT", ClientSubcommands.Table, Traits.NotInScripts),
     ];
 
     private static readonly string s_version = BuildInfo.Version.Split('+')[0];

@@ -1,6 +1,5 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using Holdfast.Sessions;
 using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
@@ -44,17 +43,17 @@ internal static class CounterCommands
 
     private static async ValueTask<Reply> AddAsync(Call call, long step)
     {
-        var old = await call.ReadAsync(call.Key, EntryKind.Bytes);
+        var old = await call.StringAsync(call.Key);
         var sum = Add(old?.Bytes, step, Errors.NotAnInteger);
-        call.Transaction.Put(call.Key, EntryKind.Bytes, Integers.Format(sum), old?.EndsAtMs ?? 0);
+        call.Transaction.Put(call.Key, Integers.Format(sum), call.Transaction.ExpiryOf(call.Key));
         return Reply.Integer(sum);
     }
 
     private static async ValueTask<Reply> AddFloatAsync(Call call)
     {
-        var old = await call.ReadAsync(call.Key, EntryKind.Bytes);
+        var old = await call.StringAsync(call.Key);
         var sum = Add(old?.Bytes, FloatAt(call, 2), NotAFloat);
-        call.Transaction.Put(call.Key, EntryKind.Bytes, sum, old?.EndsAtMs ?? 0);
+        call.Transaction.Put(call.Key, sum, call.Transaction.ExpiryOf(call.Key));
         return Reply.String(sum);
     }
 }

@@ -2,6 +2,7 @@ using Holdfast.Access;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
+using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
@@ -15,7 +16,7 @@ internal static class DatabaseCommands
     public static readonly Command[] Rows =
     [
         new("SELECT", 2, Keys.None, Operation.None, Select),
-        new("DBSIZE", 1, Keys.None, Operation.None, CountAsync, Traits.NeverPlain | Traits.WholeDatabase),
+        new("DBSIZE", 1, Keys.None, Operation.None, CountAsync, Traits.WholeDatabase),
         new("SCAN", -2, Keys.None, Operation.List, ScanAsync, Traits.WholeDatabase),
         new("KEYS", 2, Keys.None, Operation.List, ListAllAsync, Traits.WholeDatabase),
         new("FLUSHDB", -1, Keys.None, Operation.Flush, call => Flush(call, [call.Client.Database]), Traits.WholeDatabase),
@@ -43,12 +44,9 @@ internal static class DatabaseCommands
     private static Reply Select(Call call)
     {
         var database = DatabaseAt(call, 1);
-        if (database != 0 && !call.HasDatabases)
+        if (database != 0)
         {
-            throw Errors.NotOffered(
-                "Kask's table on Cassandra has only database 0",
-                "Run 'holdfast schema apply': it creates the table for the others, and for cassandra.atomic_keys."
-            );
+            call.Require(Databases.KeyOf(database, default), Need.Key, "other databases");
         }
 
         call.Client.Database = database;
@@ -138,10 +136,10 @@ internal static class DatabaseCommands
     /// <summary>Only its value tells whether a string is the hash of .NET's distributed cache.</summary>
     private static async ValueTask<bool> HasTypeAsync(Call call, SessionKey key, EntryKind kind, string type)
     {
-        var item =
+        var value =
             kind == EntryKind.Bytes && type is "STRING" or "HASH"
                 ? await call.Transaction.ReadAsync(key)
-                : new Item(kind, default, 0);
-        return KeyCommands.TypeOf(item).Equals(type, StringComparison.OrdinalIgnoreCase);
+                : EntryValue.Decode(kind, default, call.Transaction);
+        return (value?.TypeName ?? "none").Equals(type, StringComparison.OrdinalIgnoreCase);
     }
 }

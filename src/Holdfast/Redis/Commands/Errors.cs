@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Operations;
+using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Commands;
 
@@ -48,10 +49,7 @@ internal static class Errors
     public static CommandException NotOffered(string cause, string remedy) =>
         new($"ERR {cause}. {remedy}", refusal: new(RefusalKind.UnknownCommand, cause, remedy));
 
-    /// <param name="what">Has nothing that a client sent.</param>
-    public static CommandException NotOnPlainStore(string what)
-    {
-        var refusal = PlainRules.NotOnPlainKey(what);
-        return NotOffered(refusal.Cause, refusal.Remedy);
-    }
+    /// <param name="asked">Has nothing that a client sent.</param>
+    public static CommandException Unsupported(Limitation reason, string asked) =>
+        NotOffered(reason.CauseFor(asked), reason.Remedy);
 }

@@ -17,13 +17,17 @@ internal static class HashCommands
         new("HSTRLEN", 3, Keys.First, Operation.Read, async call => Reply.Integer((await FindAsync(call))?.Length ?? 0)),
         new("HMGET", -3, Keys.First, Operation.Read, GetManyAsync),
         new("HGETALL", 2, Keys.First, Operation.Read, async call => Reply.Strings((await ReadAsync(call)).Items, ReplyKind.Map)),
-        new("HKEYS", 2, Keys.First, Operation.Read, call => GetEverySecondAsync(call, first: 0)),
-        new("HVALS", 2, Keys.First, Operation.Read, call => GetEverySecondAsync(call, first: 1)),
-        new("HLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Items.Count / 2)),
+        new("HKEYS", 2, Keys.First, Operation.Read, async call =>
+            Reply.Strings((await ReadAsync(call)).Pairs.Select(pair => pair.Field))
+        ),
+        new("HVALS", 2, Keys.First, Operation.Read, async call =>
+            Reply.Strings((await ReadAsync(call)).Pairs.Select(pair => pair.Value))
+        ),
+        new("HLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Count)),
         new("HRANDFIELD", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
-        new("HSCAN", -3, Keys.First, Operation.Read, call => ScanOptions.ScanAsync(call, EntryKind.Hash, width: 2), Traits.Slow),
-        new("HSET", -4, Keys.First, Operation.Write, async call => Reply.Integer(await SetAsync(call)), Traits.Plain),
-        new("HMSET", -4, Keys.First, Operation.Write, SetManyAsync, Traits.Plain),
+        new("HSCAN", -3, Keys.First, Operation.Read, ScanAsync, Traits.Slow),
+        new("HSET", -4, Keys.First, Operation.Write, async call => Reply.Integer(await SetAsync(call)), Traits.NeedsNoCondition),
+        new("HMSET", -4, Keys.First, Operation.Write, SetManyAsync, Traits.NeedsNoCondition),
         new("HSETNX", 4, Keys.First, Operation.Write, async call =>
             Reply.Integer(await FindAsync(call) is null ? await SetAsync(call) : 0)
         ),
@@ -32,19 +36,26 @@ internal static class HashCommands
         new("HINCRBYFLOAT", 4, Keys.First, ReadAndWrite, AddFloatAsync),
     ];
 
-    private static ValueTask<Collection> ReadAsync(Call call) => Collection.ReadAsync(call, call.Key, EntryKind.Hash);
+    private static ValueTask<HashValue> ReadAsync(Call call) => call.HashAsync(call.Key);
 
-    private static async ValueTask<ReadOnlyMemory<byte>?> FindAsync(Call call) =>
-        new Fields((await ReadAsync(call)).Items).Find(call.Arguments[2]);
+    private static async ValueTask<ReadOnlyMemory<byte>?> FindAsync(Call call) => (await ReadAsync(call)).Find(call.Arguments[2]);
 
     private static async ValueTask<Reply> GetManyAsync(Call call)
     {
-        Fields fields = new((await ReadAsync(call)).Items);
-        return Reply.Array([.. call.Arguments.From(2).Select(field => Reply.StringOrNull(fields.Find(field)))]);
+        var hash = await ReadAsync(call);
+        return Reply.Array([.. call.Arguments.From(2).Select(field => Reply.StringOrNull(hash.Find(field)))]);
     }
 
-    private static async ValueTask<Reply> GetEverySecondAsync(Call call, int first) =>
-        Reply.Strings((await ReadAsync(call)).Items.Where((_, index) => index % 2 == first));
+    private static async ValueTask<Reply> ScanAsync(Call call)
+    {
+        ScanOptions.CursorAt(call, 2);
+        var hash = await ReadAsync(call);
+        var options = ScanOptions.For(call, hash);
+        return ScanOptions.Page(
+            0,
+            hash.Pairs.Where(pair => options.Matches(pair.Field.Span)).SelectMany(pair => new[] { pair.Field, pair.Value })
+        );
+    }
 
     private static async ValueTask<Reply> DrawAsync(Call call)
     {
@@ -61,18 +72,22 @@ internal static class HashCommands
             throw new CommandException("ERR value is out of range");
         }
 
-        var items = (await ReadAsync(call)).Items;
-        var drawn = RandomPicks
-            .Draw(call.Transaction, items.Count / 2, count)
-            .Select(pair => items.Slice(2 * pair, withValues ? 2 : 1));
+        var hash = await ReadAsync(call);
+        var drawn = hash.Draw(RandomPicks.Admit(call, hash, count));
         if (arguments.Count == 2)
         {
-            return Reply.StringOrNull(drawn.FirstOrDefault()?[0]);
+            return drawn is [var only] ? Reply.String(only.Field) : Reply.Null;
         }
 
-        return withValues && call.Client.IsResp3
-            ? Reply.Array([.. drawn.Select(pair => Reply.Strings(pair))])
-            : Reply.Strings(drawn.SelectMany(pair => pair));
+        if (!withValues)
+        {
+            return Reply.Strings(drawn.Select(pair => pair.Field));
+        }
+
+        var pairs = drawn.Select(pair => new[] { pair.Field, pair.Value });
+        return call.Client.IsResp3
+            ? Reply.Array([.. pairs.Select(pair => Reply.Strings(pair))])
+            : Reply.Strings(pairs.SelectMany(pair => pair));
     }
 
     private static async ValueTask<Reply> SetManyAsync(Call call)
@@ -86,32 +101,33 @@ internal static class HashCommands
     {
         var given = call.Arguments.Count % 2 == 0 ? call.Arguments.From(2) : throw Errors.WrongArity(call.Command!);
         var isCacheEntry = DistributedCacheText.Fits(given);
-        if (call.IsPlain && !isCacheEntry)
+
+        // A key that can only be a string can still hold a cache entry. It has no other fields to keep, so the write depends on no read.
+        var onlyStrings = call.Server.Sessions.Store.WhyUnsupported(call.Key, Need.Collections);
+        if (onlyStrings is not null && !isCacheEntry)
         {
-            throw Errors.NotOnPlainStore("other fields than absexp, sldexp and data of .NET's distributed cache, in this order");
+            throw Errors.Unsupported(
+                onlyStrings,
+                "other fields than absexp, sldexp and data of .NET's distributed cache, in this order"
+            );
         }
 
-        // A plain key has no other fields to keep, so its write does not depend on a read.
-        var hash = call.IsPlain && !needsCount ? new Collection(call, call.Key, EntryKind.Hash, [], 0) : await ReadAsync(call);
-        if (call.IsPlain && needsCount)
+        var reads = onlyStrings is null || needsCount;
+        var hash = reads ? await ReadAsync(call) : new(default, call.Transaction);
+        var added = hash.SetAll(given);
+        var hasDefaultTtl = isCacheEntry && !call.Server.Sessions.DefaultLife.Life.IsNever;
+        var keptExpiry = reads && !hasDefaultTtl ? call.Transaction.ExpiryOf(call.Key) : 0;
+        call.Transaction.Put(call.Key, hash, hasDefaultTtl ? ExpiryOfCacheEntry(call, given) : keptExpiry);
+        if (onlyStrings is not null && reads)
         {
             call.Transaction.ForgetRead(call.Key);
         }
 
-        Fields fields = new(hash.Items);
-        var added = 0;
-        for (var index = 0; index < given.Count; index += 2)
-        {
-            added += fields.Set(given[index], given[index + 1]) ? 1 : 0;
-        }
-
-        var hasDefaultLife = isCacheEntry && !call.Server.Sessions.DefaultLife.Life.IsNever;
-        await (hasDefaultLife ? hash with { EndsAtMs = EndOfCacheEntry(call, given) } : hash).WriteAsync();
         return added;
     }
 
-    /// <summary>An EXPIRE with the sliding expiration follows. On a plain store it then finds the right end, and writes nothing.</summary>
-    private static long EndOfCacheEntry(Call call, IReadOnlyList<ReadOnlyMemory<byte>> fields)
+    /// <summary>An EXPIRE with the sliding expiration follows. A store with whole seconds then finds the right TTL, and writes nothing.</summary>
+    private static long ExpiryOfCacheEntry(Call call, IReadOnlyList<ReadOnlyMemory<byte>> fields)
     {
         var seconds = DistributedCacheText.SlidingSeconds(fields);
         return seconds > 0 && seconds <= Math.Min(call.Server.Sessions.Limits.CommandLifeSeconds.Most, SessionTtl.MaxSeconds)
@@ -122,10 +138,10 @@ internal static class HashCommands
     private static async ValueTask<Reply> DeleteAsync(Call call)
     {
         var hash = await ReadAsync(call);
-        var removed = new Fields(hash.Items).Remove(call.Arguments.From(2));
-        if (removed > 0 || hash.IsMissing)
+        var removed = call.Arguments.From(2).Count(hash.Remove);
+        if (removed > 0 || hash.IsEmpty)
         {
-            await hash.WriteAsync();
+            await call.SaveAsync(call.Key, hash);
         }
 
         return Reply.Integer(removed);
@@ -135,10 +151,9 @@ internal static class HashCommands
     {
         var step = call.IntegerAt(3);
         var hash = await ReadAsync(call);
-        Fields fields = new(hash.Items);
-        var sum = CounterCommands.Add(fields.Find(call.Arguments[2]), step, "ERR hash value is not an integer");
-        fields.Set(call.Arguments[2], Integers.Format(sum));
-        await hash.WriteAsync();
+        var sum = CounterCommands.Add(hash.Find(call.Arguments[2]), step, "ERR hash value is not an integer");
+        hash.Set(call.Arguments[2], Integers.Format(sum));
+        await call.SaveAsync(call.Key, hash);
         return Reply.Integer(sum);
     }
 
@@ -146,10 +161,9 @@ internal static class HashCommands
     {
         var step = CounterCommands.FloatAt(call, 3);
         var hash = step.IsInfinite ? throw new CommandException("ERR value is NaN or Infinity") : await ReadAsync(call);
-        Fields fields = new(hash.Items);
-        var sum = CounterCommands.Add(fields.Find(call.Arguments[2]), step, "ERR hash value is not a float");
-        fields.Set(call.Arguments[2], sum);
-        await hash.WriteAsync();
+        var sum = CounterCommands.Add(hash.Find(call.Arguments[2]), step, "ERR hash value is not a float");
+        hash.Set(call.Arguments[2], sum);
+        await call.SaveAsync(call.Key, hash);
         return Reply.String(sum);
     }
 }

@@ -12,26 +12,12 @@ internal static class KeyCommands
 
     public static readonly Command[] Rows =
     [
-        new("EXISTS", -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync)),
-        new("TOUCH", -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync)),
+        Exists("EXISTS"),
+        Exists("TOUCH"),
         new("TYPE", 2, Keys.First, Operation.Read, TypeAsync),
-        new(
-            "DEL",
-            -2,
-            Keys.All,
-            Operation.Delete,
-            call => CountAsync(call, call.Transaction.LogOutAsync),
-            Traits.Plain | Traits.KeyByKey
-        ),
-        new(
-            "UNLINK",
-            -2,
-            Keys.All,
-            Operation.Delete,
-            call => CountAsync(call, call.Transaction.LogOutAsync),
-            Traits.Plain | Traits.KeyByKey
-        ),
-        new("RENAME", 3, Keys.FirstTwo, Move, RenameAsync, Traits.Plain | Traits.KeyByKey),
+        Delete("DEL"),
+        Delete("UNLINK"),
+        new("RENAME", 3, Keys.FirstTwo, Move, RenameAsync, Traits.NeedsNoCondition | Traits.KeyByKey),
         new(
             "RENAMENX",
             3,
@@ -43,15 +29,23 @@ internal static class KeyCommands
         new("COPY", -3, Keys.FirstTwo, Operation.Read | Operation.Write, CopyAsync),
     ];
 
-    /// <summary>What TYPE answers.</summary>
-    public static string TypeOf(Item? item) =>
-        item?.Kind switch
+    private static Command Exists(string name) =>
+        new(name, -2, Keys.All, Operation.Read, call => CountAsync(call, call.Transaction.ExistsAsync))
         {
-            null => "none",
-            EntryKind.Bytes => DistributedCacheText.Unpack(item.Bytes) is null ? "string" : "hash",
-            EntryKind.Hash => "hash",
-            EntryKind.Set => "set",
-            _ => "list",
+            Reads = Reads.Metadata,
+        };
+
+    private static Command Delete(string name) =>
+        new(
+            name,
+            -2,
+            Keys.All,
+            Operation.Delete,
+            call => CountAsync(call, call.Transaction.LogOutAsync),
+            Traits.NeedsNoCondition | Traits.KeyByKey
+        )
+        {
+            Reads = Reads.Metadata,
         };
 
     private static async ValueTask<Reply> CountAsync(Call call, Func<SessionKey, ValueTask<bool>> holdsFor)
@@ -66,7 +60,7 @@ internal static class KeyCommands
     }
 
     private static async ValueTask<Reply> TypeAsync(Call call) =>
-        Reply.Status(TypeOf(await call.Transaction.ReadAsync(call.Key)));
+        Reply.Status((await call.Transaction.ReadAsync(call.Key))?.TypeName ?? "none");
 
     private static async ValueTask<Reply> RenameAsync(Call call)
     {
@@ -77,7 +71,7 @@ internal static class KeyCommands
     private static async ValueTask<bool> MoveAsync(Call call, bool replaces)
     {
         var (from, to) = (call.Key, call.KeyAt(1));
-        var item = await call.Transaction.ReadAsync(from) ?? throw Errors.NoSuchKey();
+        var value = await call.Transaction.ReadAsync(from) ?? throw Errors.NoSuchKey();
         if (from == to)
         {
             return false;
@@ -88,7 +82,7 @@ internal static class KeyCommands
             throw Errors.LoggedOut();
         }
 
-        return await TryPutAsync(call, to, item, replaces, Intent.MoveTo) && await call.Transaction.LogOutAsync(from);
+        return await TryPutAsync(call, to, value, replaces, Intent.MoveTo) && await call.Transaction.LogOutAsync(from);
     }
 
     private static async ValueTask<Reply> CopyAsync(Call call)
@@ -114,18 +108,20 @@ internal static class KeyCommands
         }
 
         return Reply.Integer(
-            await call.Transaction.ReadAsync(call.Key) is { } item && await TryPutAsync(call, to, item, replaces, Intent.None)
+            await call.Transaction.ReadAsync(call.Key) is { } value
+                && await TryPutAsync(call, to, value.Copy(), replaces, Intent.None)
         );
     }
 
-    private static async ValueTask<bool> TryPutAsync(Call call, SessionKey key, Item item, bool replaces, Intent intent)
+    /// <summary>The key gets the expiry of the command's first key.</summary>
+    private static async ValueTask<bool> TryPutAsync(Call call, SessionKey key, EntryValue value, bool replaces, Intent intent)
     {
         if (!replaces && await call.Transaction.ExistsAsync(key))
         {
             return false;
         }
 
-        call.Transaction.Put(key, item.Kind, item.Bytes, item.EndsAtMs, intent);
+        call.Transaction.Put(key, value, call.Transaction.ExpiryOf(call.Key), intent);
         return true;
     }
 }

@@ -1,5 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
 using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
@@ -17,24 +18,25 @@ internal static class LifeCommands
         Expire("PEXPIRE", TimeUnit.Millis),
         Expire("EXPIREAT", TimeUnit.UnixSeconds),
         Expire("PEXPIREAT", TimeUnit.UnixMillis),
-        new("PERSIST", 2, Keys.First, Operation.Renew, PersistAsync, Traits.Plain),
+        new("PERSIST", 2, Keys.First, Operation.Renew, PersistAsync, Traits.NeedsNoCondition),
     ];
 
     private static Command Expire(string name, TimeUnit unit) =>
-        new(name, -3, Keys.First, Operation.Renew, call => ExpireAsync(call, unit), Traits.Plain)
+        new(name, -3, Keys.First, Operation.Renew, call => ExpireAsync(call, unit), Traits.NeedsNoCondition)
         {
             OperationOf = arguments => Integers.Parse(arguments[2].Span) <= 0 ? Operation.Delete : Operation.Renew,
         };
 
     private static async ValueTask<Reply> ReadAsync(Call call, TimeUnit unit)
     {
-        var item = await call.Transaction.ReadAsync(call.Key);
-        if (item is null or { EndsAtMs: 0 })
+        var exists = await call.Transaction.ReadAsync(call.Key) is not null;
+        var end = call.Transaction.ExpiryOf(call.Key);
+        if (end == 0)
         {
-            return Reply.Integer(item is null ? -2 : -1);
+            return Reply.Integer(exists ? -1 : -2);
         }
 
-        var (whole, rest) = Math.DivRem(item.EndsAtMs - (unit.IsFromNow ? call.Transaction.NowMs : 0), unit.Milliseconds);
+        var (whole, rest) = Math.DivRem(end - (unit.IsFromNow ? call.Transaction.NowMs : 0), unit.Milliseconds);
         return Reply.Integer(rest * 2 >= unit.Milliseconds ? whole + 1 : whole);
     }
 
@@ -49,8 +51,8 @@ internal static class LifeCommands
         }
 
         if (
-            await transaction.ReadAsync(call.Key) is not { } item
-            || options?.TrueForAll(option => Allows(option, item.EndsAtMs, end)) is false
+            await transaction.ReadAsync(call.Key) is null
+            || options?.TrueForAll(option => Allows(option, transaction.ExpiryOf(call.Key), end)) is false
         )
         {
             return Reply.Integer(0);
@@ -99,12 +101,13 @@ internal static class LifeCommands
             throw new CommandException("ERR GT and LT options at the same time are not compatible");
         }
 
-        return call.IsPlain ? throw Errors.NotOnPlainStore("the options of EXPIRE") : options;
+        call.Require(call.Key, Need.Conditions, "the options of EXPIRE");
+        return options;
     }
 
     private static async ValueTask<Reply> PersistAsync(Call call)
     {
-        var hasEnd = await call.Transaction.ReadAsync(call.Key) is { EndsAtMs: not 0 };
+        var hasEnd = await call.Transaction.ReadAsync(call.Key) is not null && call.Transaction.ExpiryOf(call.Key) != 0;
         if (hasEnd)
         {
             call.Transaction.Renew(call.Key, 0);

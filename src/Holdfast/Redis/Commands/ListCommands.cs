@@ -1,6 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using Holdfast.Sessions;
+using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
@@ -14,7 +14,7 @@ internal static class ListCommands
 
     public static readonly Command[] Rows =
     [
-        new("LLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Items.Count)),
+        new("LLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Count)),
         new("LINDEX", 3, Keys.First, Operation.Read, GetAsync),
         new("LRANGE", 4, Keys.First, Operation.Read, GetRangeAsync),
         new("LPOS", -3, Keys.First, Operation.Read, FindAsync),
@@ -33,14 +33,8 @@ internal static class ListCommands
         new("RPOPLPUSH", 3, Keys.FirstTwo, ReadAndWrite, call => MoveAsync(call, Side.Right, Side.Left)),
     ];
 
-    private enum Side
-    {
-        Left,
-        Right,
-    }
-
-    private static ValueTask<Collection> ReadAsync(Call call, int key = 0) =>
-        Collection.ReadAsync(call, call.KeyAt(key), EntryKind.List);
+    /// <param name="key">The index among the keys.</param>
+    private static ValueTask<ListValue> ReadAsync(Call call, int key = 0) => call.ListAsync(call.KeyAt(key));
 
     private static Side SideAt(Call call, int index) =>
         call.Arguments.WordAt(index) switch
@@ -51,40 +45,29 @@ internal static class ListCommands
         };
 
     /// <summary>An index below 0 counts from the end. Returns null for one outside the list.</summary>
-    private static int? PlaceOf(long index, Collection list) =>
-        (index < 0 ? index + list.Items.Count : index) is >= 0 and var place && place < list.Items.Count ? (int)place : null;
+    private static int? PlaceOf(long index, ListValue list) =>
+        (index < 0 ? index + list.Count : index) is >= 0 and var place && place < list.Count ? (int)place : null;
 
-    /// <summary>The items from one index to another, as far as the list has them.</summary>
-    private static List<ReadOnlyMemory<byte>> Between(Collection list, long first, long last)
+    /// <summary>The range from one index to another, as far as the list has it.</summary>
+    private static (int Start, int Count) Between(ListValue list, long first, long last)
     {
-        var count = list.Items.Count;
-        first = Math.Max(first < 0 ? first + count : first, 0);
-        last = Math.Min(last < 0 ? last + count : last, count - 1);
-        return first > last ? [] : list.Items[(int)first..((int)last + 1)];
+        first = Math.Max(first < 0 ? first + list.Count : first, 0);
+        last = Math.Min(last < 0 ? last + list.Count : last, list.Count - 1);
+        return first > last ? (0, 0) : ((int)first, (int)(last - first) + 1);
     }
-
-    /// <summary>The places of an item, from one side on.</summary>
-    private static IEnumerable<int> PlacesOf(
-        ReadOnlyMemory<byte> item,
-        Collection list,
-        Side from,
-        long searched = long.MaxValue
-    ) =>
-        Enumerable
-            .Range(0, (int)Math.Min(list.Items.Count, searched))
-            .Select(step => from == Side.Left ? step : list.Items.Count - 1 - step)
-            .Where(place => list.Items[place].Span.SequenceEqual(item.Span));
 
     private static async ValueTask<Reply> GetAsync(Call call)
     {
         var list = await ReadAsync(call);
-        return !list.IsMissing && PlaceOf(call.IntegerAt(2), list) is { } place ? Reply.String(list.Items[place]) : Reply.Null;
+        return !list.IsEmpty && PlaceOf(call.IntegerAt(2), list) is { } place ? Reply.String(list[place]) : Reply.Null;
     }
 
     private static async ValueTask<Reply> GetRangeAsync(Call call)
     {
         var (first, last) = (call.IntegerAt(2), call.IntegerAt(3));
-        return Reply.Strings(Between(await ReadAsync(call), first, last));
+        var list = await ReadAsync(call);
+        var (start, count) = Between(list, first, last);
+        return Reply.Strings(list.Range(start, count));
     }
 
     private static async ValueTask<Reply> FindAsync(Call call)
@@ -111,12 +94,8 @@ internal static class ListCommands
             }
         }
 
-        var places = PlacesOf(
-                arguments[2],
-                await ReadAsync(call),
-                rank > 0 ? Side.Left : Side.Right,
-                searched == 0 ? long.MaxValue : searched
-            )
+        var places = (await ReadAsync(call))
+            .IndexesOf(arguments[2], rank > 0 ? Side.Left : Side.Right, searched == 0 ? long.MaxValue : searched)
             .Skip(int.CreateSaturating(Math.Abs(rank) - 1))
             .Select(place => Reply.Integer(place));
         return count is { } most
@@ -133,26 +112,25 @@ internal static class ListCommands
     private static async ValueTask<Reply> PushAsync(Call call, Side side, bool creates)
     {
         var list = await ReadAsync(call);
-        if (creates || !list.IsMissing)
+        if (creates || !list.IsEmpty)
         {
-            await PushAsync(list, side, call.Arguments.From(2));
+            foreach (var element in call.Arguments.From(2))
+            {
+                list.Push(side, element);
+            }
+
+            await call.SaveAsync(call.Key, list);
         }
 
-        return Reply.Integer(list.Items.Count);
-    }
-
-    private static ValueTask PushAsync(Collection list, Side side, IEnumerable<ReadOnlyMemory<byte>> items)
-    {
-        list.Items.InsertRange(side == Side.Left ? 0 : list.Items.Count, side == Side.Left ? [.. items.Reverse()] : items);
-        return list.WriteAsync();
+        return Reply.Integer(list.Count);
     }
 
     private static async ValueTask<Reply> SetAsync(Call call)
     {
         var list = await ReadAsync(call);
-        var place = list.IsMissing ? throw Errors.NoSuchKey() : PlaceOf(call.IntegerAt(2), list);
-        list.Items[place ?? throw new CommandException("ERR index out of range")] = call.Arguments[3];
-        await list.WriteAsync();
+        var place = list.IsEmpty ? throw Errors.NoSuchKey() : PlaceOf(call.IntegerAt(2), list);
+        list[place ?? throw new CommandException("ERR index out of range")] = call.Arguments[3];
+        await call.SaveAsync(call.Key, list);
         return Reply.Ok;
     }
 
@@ -165,37 +143,38 @@ internal static class ListCommands
             _ => throw Errors.Syntax(),
         };
         var list = await ReadAsync(call);
-        var place = PlacesOf(call.Arguments[3], list, Side.Left).FirstOrDefault(-1);
+        var place = list.IndexesOf(call.Arguments[3], Side.Left).FirstOrDefault(-1);
         if (place < 0)
         {
-            return Reply.Integer(list.IsMissing ? 0 : -1);
+            return Reply.Integer(list.IsEmpty ? 0 : -1);
         }
 
-        list.Items.Insert(place + offset, call.Arguments[4]);
-        await list.WriteAsync();
-        return Reply.Integer(list.Items.Count);
+        list.Insert(place + offset, call.Arguments[4]);
+        await call.SaveAsync(call.Key, list);
+        return Reply.Integer(list.Count);
     }
 
     private static async ValueTask<Reply> RemoveAsync(Call call)
     {
         var count = call.IntegerAt(2);
         var list = await ReadAsync(call);
-        var places = PlacesOf(call.Arguments[3], list, count < 0 ? Side.Right : Side.Left)
-            .Take(count == 0 ? int.MaxValue : int.CreateSaturating(Int128.Abs(count)))
-            .ToHashSet();
-        if (places.Count > 0 || list.IsMissing)
+        var most = count == 0 ? int.MaxValue : int.CreateSaturating(Int128.Abs(count));
+        var removed = list.Remove(call.Arguments[3], count < 0 ? Side.Right : Side.Left, most);
+        if (removed > 0 || list.IsEmpty)
         {
-            await list.WriteAsync([.. list.Items.Where((_, place) => !places.Contains(place))]);
+            await call.SaveAsync(call.Key, list);
         }
 
-        return Reply.Integer(places.Count);
+        return Reply.Integer(removed);
     }
 
     private static async ValueTask<Reply> TrimAsync(Call call)
     {
         var (first, last) = (call.IntegerAt(2), call.IntegerAt(3));
         var list = await ReadAsync(call);
-        await list.WriteAsync(Between(list, first, last));
+        var (start, count) = Between(list, first, last);
+        list.Trim(start, count);
+        await call.SaveAsync(call.Key, list);
         return Reply.Ok;
     }
 
@@ -204,30 +183,28 @@ internal static class ListCommands
         var hasCount = call.Arguments.Count <= 3 ? call.Arguments.Count == 3 : throw Errors.WrongArity(call.Command!);
         var count = hasCount ? call.IntegerAt(2, least: 0, NotPositive) : 1;
         var list = await ReadAsync(call);
-        if (list.IsMissing)
+        if (list.IsEmpty)
         {
             return hasCount ? Reply.NullArray : Reply.Null;
         }
 
-        var popped = await PopAsync(list, side, count);
+        var popped = await PopAsync(call, 0, list, side, count);
         return hasCount ? Reply.Strings(popped) : Reply.String(popped[0]);
     }
 
-    /// <summary>Returns the items in the order in which they leave.</summary>
-    private static async ValueTask<List<ReadOnlyMemory<byte>>> PopAsync(Collection list, Side side, long most)
+    /// <summary>Returns the elements in the order in which they leave.</summary>
+    /// <param name="key">The index of the list's key among the keys.</param>
+    private static async ValueTask<ReadOnlyMemory<byte>[]> PopAsync(Call call, int key, ListValue list, Side side, long most)
     {
-        var count = (int)Math.Min(most, list.Items.Count);
-        var start = side == Side.Left ? 0 : list.Items.Count - count;
-        var popped = list.Items.Slice(start, count);
-        if (side == Side.Right)
+        var popped = new ReadOnlyMemory<byte>[Math.Min(most, list.Count)];
+        for (var index = 0; index < popped.Length; index++)
         {
-            popped.Reverse();
+            popped[index] = list.Pop(side);
         }
 
-        if (count > 0)
+        if (popped.Length > 0)
         {
-            list.Items.RemoveRange(start, count);
-            await list.WriteAsync();
+            await call.SaveAsync(call.KeyAt(key), list);
         }
 
         return popped;
@@ -247,9 +224,12 @@ internal static class ListCommands
 
         for (var key = 0; key < call.KeyCount; key++)
         {
-            if (await ReadAsync(call, key) is { IsMissing: false } list)
+            if (await ReadAsync(call, key) is { IsEmpty: false } list)
             {
-                return Reply.Array(Reply.String(call.NameOfKey(key)), Reply.Strings(await PopAsync(list, side, count)));
+                return Reply.Array(
+                    Reply.String(call.NameOfKey(key)),
+                    Reply.Strings(await PopAsync(call, key, list, side, count))
+                );
             }
         }
 
@@ -259,14 +239,17 @@ internal static class ListCommands
     private static async ValueTask<Reply> MoveAsync(Call call, Side fromSide, Side toSide)
     {
         var from = await ReadAsync(call);
-        if (from.IsMissing)
+        if (from.IsEmpty)
         {
             return Reply.Null;
         }
 
-        var to = call.Key == call.KeyAt(1) ? from : await ReadAsync(call, 1);
-        var moved = await PopAsync(from, fromSide, 1);
-        await PushAsync(to, toSide, moved);
-        return Reply.String(moved[0]);
+        // For one key, both are the same list.
+        var to = await ReadAsync(call, 1);
+        var moved = from.Pop(fromSide);
+        to.Push(toSide, moved);
+        await call.SaveAsync(call.Key, from);
+        await call.SaveAsync(call.KeyAt(1), to);
+        return Reply.String(moved);
     }
 }

@@ -34,9 +34,12 @@ internal static class Lives
             );
         }
 
-        return seconds > SessionTtl.MaxSeconds && call.IsPlain
-            ? throw Errors.NotOnPlainStore("a life of more than twenty years")
-            : Math.Max(end, 1);
+        if (seconds > SessionTtl.MaxSeconds)
+        {
+            call.Require(call.Key, Need.LongTtl, "a life of more than twenty years");
+        }
+
+        return Math.Max(end, 1);
     }
 
     /// <summary>The end of a string that is written without a time; 0 for never.</summary>

@@ -1,21 +1,18 @@
-using System.Security.Cryptography;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
+using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>Draws the members of SPOP, SRANDMEMBER and HRANDFIELD.</summary>
+/// <summary>Limits what SRANDMEMBER and HRANDFIELD may draw. With a count below 0, members repeat, so a small key can fill the memory.</summary>
 internal static class RandomPicks
 {
-    /// <summary>Returns indexes below <paramref name="size"/>.</summary>
-    /// <param name="count">So many different ones at most; or, below 0, exactly so many that may repeat.</param>
-    public static int[] Draw(Transaction transaction, int size, long count)
+    /// <summary>Returns the count.</summary>
+    public static long Admit(Call call, CollectionValue collection, long count)
     {
-        if (count >= 0 || size == 0)
+        if (count >= 0 || collection.IsEmpty)
         {
-            int[] all = [.. Enumerable.Range(0, size)];
-            RandomNumberGenerator.Shuffle(all.AsSpan());
-            return all[..(int)Math.Clamp(count, 0, size)];
+            return count;
         }
 
         if (-count > RespReader.MaxArguments)
@@ -26,7 +23,7 @@ internal static class RandomPicks
             );
         }
 
-        transaction.Hold(-count * Reply.OverheadBytes);
-        return [.. Enumerable.Range(0, (int)-count).Select(_ => RandomNumberGenerator.GetInt32(size))];
+        call.Transaction.Hold(-count * Reply.OverheadBytes);
+        return count;
     }
 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using Holdfast.Sessions;
 using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
@@ -58,15 +57,10 @@ internal record struct ScanOptions(ReadOnlyMemory<byte>? Pattern, long Count, st
     public static Reply Page(long cursor, IEnumerable<ReadOnlyMemory<byte>> found) =>
         Reply.Array(Reply.String(Integers.Format(cursor)), Reply.Strings(found));
 
-    /// <summary>Answers HSCAN or SSCAN. A collection is one entry, so its first page has everything, as that of a small one in Redis.</summary>
-    /// <param name="width">The items that belong to each name.</param>
-    public static async ValueTask<Reply> ScanAsync(Call call, EntryKind kind, int width)
-    {
-        CursorAt(call, 2);
-        var collection = await Collection.ReadAsync(call, call.Key, kind);
-        var options = collection.IsMissing ? default : Parse(call, 3, takesType: false);
-        return Page(0, collection.Items.Chunk(width).Where(items => options.Matches(items[0].Span)).SelectMany(items => items));
-    }
+    /// <summary>The options of HSCAN or SSCAN. As in Redis, those of a missing key are not checked.</summary>
+    /// <remarks>A collection is one entry, so its first page has everything, as that of a small one in Redis.</remarks>
+    public static ScanOptions For(Call call, CollectionValue collection) =>
+        collection.IsEmpty ? default : Parse(call, 3, takesType: false);
 
     /// <summary>As in Redis, an empty name matches a single star, and no other pattern of stars.</summary>
     public readonly bool Matches(ReadOnlySpan<byte> name) =>

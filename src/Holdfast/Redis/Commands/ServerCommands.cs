@@ -89,7 +89,9 @@ internal static class ServerCommands
         Dictionary<string, string> settings = new()
         {
             ["cluster-enabled"] = "no",
-            ["databases"] = Text(call.HasDatabases ? Databases.Count : 1),
+            ["databases"] = Text(
+                call.Server.Sessions.Store.Supports(Databases.KeyOf(1, default), Need.Key) ? Databases.Count : 1
+            ),
             ["latency-monitor-threshold"] = "0",
             ["latency-tracking"] = "no",
             ["maxclients"] = Text(limits.Connections.Most),

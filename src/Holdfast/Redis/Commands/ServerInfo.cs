@@ -55,7 +55,7 @@ internal static class ServerInfo
         [
             $"redis_version:{RedisVersion}",
             $"holdfast_version:{BuildInfo.Version.Split('+')[0]}",
-            $"holdfast_plain_store:{(server.Sessions.Store.IsPlain ? 1 : 0)}",
+            $"holdfast_plain_store:{(server.Sessions.Store.Supports(Need.MultiKeyCommits) ? 0 : 1)}",
             "redis_mode:standalone",
             Invariant($"arch_bits:{nint.Size * 8}"),
             Invariant($"process_id:{Environment.ProcessId}"),

@@ -1,8 +1,7 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using Holdfast.Sessions;
 using Holdfast.Values;
-using Members = System.Collections.Generic.HashSet<System.ReadOnlyMemory<byte>>;
+using Members = System.Collections.Generic.IEnumerable<System.ReadOnlyMemory<byte>>;
 
 namespace Holdfast.Redis.Commands;
 
@@ -16,17 +15,17 @@ internal static class SetCommands
         new("SMEMBERS", 2, Keys.First, Operation.Read, async call =>
             Reply.Strings((await ReadAsync(call, 0)).Items, ReplyKind.Set)
         ),
-        new("SCARD", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call, 0)).Items.Count)),
+        new("SCARD", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call, 0)).Count)),
         new("SISMEMBER", 3, Keys.First, Operation.Read, async call => (await AreMembersAsync(call)).Items[0]),
         new("SMISMEMBER", -3, Keys.First, Operation.Read, AreMembersAsync),
         new("SRANDMEMBER", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
-        new("SSCAN", -3, Keys.First, Operation.Read, call => ScanOptions.ScanAsync(call, EntryKind.Set, width: 1), Traits.Slow),
+        new("SSCAN", -3, Keys.First, Operation.Read, ScanAsync, Traits.Slow),
         new("SINTER", -2, Keys.All, Operation.Read, call => ShowAsync(call, Intersect)),
         new("SUNION", -2, Keys.All, Operation.Read, call => ShowAsync(call, Unite)),
         new("SDIFF", -2, Keys.All, Operation.Read, call => ShowAsync(call, Subtract)),
         new("SINTERCARD", -3, Keys.Counted, Operation.Read, CountIntersectionAsync),
-        new("SADD", -3, Keys.First, Operation.Write, async call => Reply.Integer(await ChangeAsync(call, 0, Unite))),
-        new("SREM", -3, Keys.First, Operation.Write, async call => Reply.Integer(await ChangeAsync(call, 0, Subtract))),
+        new("SADD", -3, Keys.First, Operation.Write, AddAsync),
+        new("SREM", -3, Keys.First, Operation.Write, RemoveAsync),
         new("SPOP", -2, Keys.First, ReadAndWrite, PopAsync),
         new("SMOVE", 4, Keys.FirstTwo, ReadAndWrite, MoveAsync),
         new("SINTERSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Intersect)),
@@ -34,72 +33,97 @@ internal static class SetCommands
         new("SDIFFSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Subtract)),
     ];
 
-    private delegate void Combine(Members members, IEnumerable<ReadOnlyMemory<byte>> others);
+    /// <summary>Returns each member of the result once.</summary>
+    private delegate Members Combine(List<SetValue> sets);
 
-    private static void Intersect(Members members, IEnumerable<ReadOnlyMemory<byte>> others) => members.IntersectWith(others);
+    private static Members Intersect(List<SetValue> sets)
+    {
+        var smallest = sets.MinBy(set => set.Count)!;
+        return smallest.Items.Where(member => sets.TrueForAll(set => set == smallest || set.Contains(member)));
+    }
 
-    private static void Unite(Members members, IEnumerable<ReadOnlyMemory<byte>> others) => members.UnionWith(others);
+    private static Members Unite(List<SetValue> sets) => sets.SelectMany(set => set.Items).Distinct(BytesComparer.Instance);
 
-    private static void Subtract(Members members, IEnumerable<ReadOnlyMemory<byte>> others) => members.ExceptWith(others);
+    private static Members Subtract(List<SetValue> sets) =>
+        sets[0].Items.Where(member => !sets.Skip(1).Any(set => set.Contains(member)));
 
-    private static ValueTask<Collection> ReadAsync(Call call, int key) =>
-        Collection.ReadAsync(call, call.KeyAt(key), EntryKind.Set);
-
-    private static Members MembersOf(Collection set) => new(set.Items, BytesComparer.Instance);
+    /// <param name="key">The index among the keys.</param>
+    private static ValueTask<SetValue> ReadAsync(Call call, int key) => call.SetAsync(call.KeyAt(key));
 
     private static async ValueTask<Reply> AreMembersAsync(Call call)
     {
-        var members = MembersOf(await ReadAsync(call, 0));
-        return Reply.Array([.. call.Arguments.From(2).Select(member => Reply.Integer(members.Contains(member)))]);
+        var set = await ReadAsync(call, 0);
+        return Reply.Array([.. call.Arguments.From(2).Select(member => Reply.Integer(set.Contains(member)))]);
     }
 
-    /// <summary>Adds or removes the arguments after the keys. Returns for how many that changed the set.</summary>
-    private static async ValueTask<int> ChangeAsync(Call call, int key, Combine combine)
+    private static async ValueTask<Reply> ScanAsync(Call call)
     {
-        var set = await ReadAsync(call, key);
-        var members = MembersOf(set);
-        combine(members, call.Arguments.From(1 + call.KeyCount));
-        if (members.Count != set.Items.Count || set.IsMissing)
+        ScanOptions.CursorAt(call, 2);
+        var set = await ReadAsync(call, 0);
+        var options = ScanOptions.For(call, set);
+        return ScanOptions.Page(0, set.Items.Where(member => options.Matches(member.Span)));
+    }
+
+    private static async ValueTask<Reply> AddAsync(Call call)
+    {
+        var set = await ReadAsync(call, 0);
+        return await SaveAsync(call, set, call.Arguments.From(2).Count(set.Add));
+    }
+
+    private static async ValueTask<Reply> RemoveAsync(Call call)
+    {
+        var set = await ReadAsync(call, 0);
+        return await SaveAsync(call, set, call.Arguments.From(2).Count(set.Remove));
+    }
+
+    private static async ValueTask<Reply> SaveAsync(Call call, SetValue set, int changed)
+    {
+        if (changed > 0 || set.IsEmpty)
         {
-            await set.WriteAsync(members);
+            await call.SaveAsync(call.Key, set);
         }
 
-        return Math.Abs(members.Count - set.Items.Count);
+        return Reply.Integer(changed);
     }
 
     private static async ValueTask<Reply> MoveAsync(Call call)
     {
         var from = await ReadAsync(call, 0);
-        if (from.IsMissing)
+        if (from.IsEmpty)
         {
             return Reply.Integer(0);
         }
 
-        await ReadAsync(call, 1); // for its error, before anything changes
-        var isMember = MembersOf(from).Contains(call.Arguments[3]);
-        if (isMember && call.Key != call.KeyAt(1))
+        var (to, member) = (await ReadAsync(call, 1), call.Arguments[3]);
+        if (from == to || !from.Remove(member))
         {
-            await ChangeAsync(call, 0, Subtract);
-            await ChangeAsync(call, 1, Unite);
+            return Reply.Integer(from.Contains(member));
         }
 
-        return Reply.Integer(isMember);
+        await call.SaveAsync(call.Key, from);
+        if (to.Add(member))
+        {
+            await call.SaveAsync(call.KeyAt(1), to);
+        }
+
+        return Reply.Integer(1);
     }
 
     private static async ValueTask<Reply> DrawAsync(Call call)
     {
         var count = HasCount(call) ? call.IntegerAt(2, least: -long.MaxValue) : 1;
-        return DrawnReply(call, Draw(await ReadAsync(call, 0), count), ReplyKind.Array);
+        var set = await ReadAsync(call, 0);
+        return DrawnReply(call, set.Draw(RandomPicks.Admit(call, set, count)), ReplyKind.Array);
     }
 
     private static async ValueTask<Reply> PopAsync(Call call)
     {
         var count = HasCount(call) ? call.IntegerAt(2, least: 0, ListCommands.NotPositive) : 1;
         var set = await ReadAsync(call, 0);
-        var drawn = Draw(set, count);
-        if (drawn.Count > 0)
+        var drawn = set.Draw(count);
+        if (drawn.Count(set.Remove) > 0)
         {
-            await set.WriteAsync([.. set.Items.Except(drawn, BytesComparer.Instance)]);
+            await call.SaveAsync(call.Key, set);
         }
 
         return DrawnReply(call, drawn, ReplyKind.Set);
@@ -107,10 +131,7 @@ internal static class SetCommands
 
     private static bool HasCount(Call call) => call.Arguments.Count <= 3 ? call.Arguments.Count == 3 : throw Errors.Syntax();
 
-    private static List<ReadOnlyMemory<byte>> Draw(Collection set, long count) =>
-        [.. RandomPicks.Draw(set.Call.Transaction, set.Items.Count, count).Select(index => set.Items[index])];
-
-    private static Reply DrawnReply(Call call, List<ReadOnlyMemory<byte>> drawn, ReplyKind kind)
+    private static Reply DrawnReply(Call call, ReadOnlyMemory<byte>[] drawn, ReplyKind kind)
     {
         if (HasCount(call))
         {
@@ -120,25 +141,25 @@ internal static class SetCommands
         return drawn is [var member] ? Reply.String(member) : Reply.Null;
     }
 
-    private static async ValueTask<Members> CombineAsync(Call call, int firstKey, Combine combine)
+    private static async ValueTask<List<SetValue>> ReadFromAsync(Call call, int firstKey)
     {
-        var members = MembersOf(await ReadAsync(call, firstKey));
-        for (var key = firstKey + 1; key < call.KeyCount; key++)
+        List<SetValue> sets = [];
+        for (var key = firstKey; key < call.KeyCount; key++)
         {
-            combine(members, (await ReadAsync(call, key)).Items);
+            sets.Add(await ReadAsync(call, key));
         }
 
-        return members;
+        return sets;
     }
 
     private static async ValueTask<Reply> ShowAsync(Call call, Combine combine) =>
-        Reply.Strings(await CombineAsync(call, 0, combine), ReplyKind.Set);
+        Reply.Strings(combine(await ReadFromAsync(call, 0)), ReplyKind.Set);
 
     private static async ValueTask<Reply> StoreAsync(Call call, Combine combine)
     {
-        var members = await CombineAsync(call, 1, combine);
-        await new Collection(call, call.Key, EntryKind.Set, [], EndsAtMs: 0).WriteAsync(members);
-        return Reply.Integer(members.Count);
+        var result = SetValue.Of(combine(await ReadFromAsync(call, 1)), call.Transaction);
+        await call.SaveAsync(call.Key, result, expiresAtMs: 0);
+        return Reply.Integer(result.Count);
     }
 
     private static async ValueTask<Reply> CountIntersectionAsync(Call call)
@@ -158,7 +179,7 @@ internal static class SetCommands
                     : throw Errors.Syntax();
         }
 
-        var count = (await CombineAsync(call, 0, Intersect)).Count;
-        return Reply.Integer(limit == 0 ? count : Math.Min(count, limit));
+        var count = Intersect(await ReadFromAsync(call, 0)).Take(limit == 0 ? int.MaxValue : int.CreateSaturating(limit)).Count();
+        return Reply.Integer(count);
     }
 }

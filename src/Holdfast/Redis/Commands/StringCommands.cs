@@ -1,6 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using Holdfast.Sessions;
+using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
@@ -12,7 +12,7 @@ internal static class StringCommands
     public static readonly Command[] Rows =
     [
         new("GET", 2, Keys.First, Operation.Read, GetAsync),
-        new("GETEX", -2, Keys.First, Operation.Read | Operation.Renew, GetExAsync, Traits.Plain)
+        new("GETEX", -2, Keys.First, Operation.Read | Operation.Renew, GetExAsync, Traits.NeedsNoCondition)
         {
             OperationOf = arguments => arguments.Count == 2 ? Operation.Read : Operation.Read | Operation.Renew,
         },
@@ -21,30 +21,45 @@ internal static class StringCommands
         new("SUBSTR", 4, Keys.First, Operation.Read, GetRangeAsync),
         new("STRLEN", 2, Keys.First, Operation.Read, StrLenAsync),
         new("MGET", -2, Keys.All, Operation.Read, MGetAsync),
-        new("SET", -3, Keys.First, Operation.Write, SetAsync, Traits.Plain) { OperationOf = OperationOfSet },
-        new("SETNX", 3, Keys.First, Operation.Write, SetAllIfAbsentAsync, Traits.Plain),
-        new("SETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Seconds), Traits.Plain),
-        new("PSETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Millis), Traits.Plain),
+        new("SET", -3, Keys.First, Operation.Write, SetAsync, Traits.NeedsNoCondition)
+        {
+            OperationOf = OperationOfSet,
+            ReadsOf = ReadsOfSet,
+        },
+        new("SETNX", 3, Keys.First, Operation.Write, SetAllIfAbsentAsync, Traits.NeedsNoCondition) { Reads = Reads.Metadata },
+        new("SETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Seconds), Traits.NeedsNoCondition)
+        {
+            Reads = Reads.Nothing,
+        },
+        new("PSETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Millis), Traits.NeedsNoCondition)
+        {
+            Reads = Reads.Nothing,
+        },
         new("GETSET", 3, Keys.First, ReadAndWrite, call => SetAsync(call, new StringOptions { ReturnsOld = true })),
-        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, Intent.None), Traits.Plain | Traits.KeyByKey),
-        new("MSETNX", -3, Keys.Pairs, Operation.Write, SetAllIfAbsentAsync),
+        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, Intent.None), Traits.NeedsNoCondition | Traits.KeyByKey)
+        {
+            Reads = Reads.Nothing,
+        },
+        new("MSETNX", -3, Keys.Pairs, Operation.Write, SetAllIfAbsentAsync) { Reads = Reads.Metadata },
         new("APPEND", 3, Keys.First, Operation.Write, AppendAsync),
         new("SETRANGE", 4, Keys.First, Operation.Write, SetRangeAsync),
     ];
 
-    private static async ValueTask<Reply> GetAsync(Call call) =>
-        Reply.StringOrNull((await call.ReadAsync(call.Key, EntryKind.Bytes))?.Bytes);
+    private static async ValueTask<Reply> GetAsync(Call call) => Reply.StringOrNull((await call.StringAsync(call.Key))?.Bytes);
 
     private static async ValueTask<Reply> GetExAsync(Call call)
     {
         var options = StringOptions.Parse(call, isSet: false);
-        var item = await call.ReadAsync(call.Key, EntryKind.Bytes);
-        if (item is not null && (options.Persists && item.EndsAtMs != 0 ? 0 : options.EndIn(call)) is { } end)
+        var value = await call.StringAsync(call.Key);
+        if (
+            value is not null
+            && (options.Persists && call.Transaction.ExpiryOf(call.Key) != 0 ? 0 : options.EndIn(call)) is { } end
+        )
         {
             call.Transaction.Renew(call.Key, end, isOptional: true, isAbsolute: options.Unit is { IsFromNow: false });
         }
 
-        return Reply.StringOrNull(item?.Bytes);
+        return Reply.StringOrNull(value?.Bytes);
     }
 
     private static async ValueTask<Reply> GetDelAsync(Call call)
@@ -57,41 +72,50 @@ internal static class StringCommands
     private static async ValueTask<Reply> GetRangeAsync(Call call)
     {
         var (start, end) = (call.IntegerAt(2), call.IntegerAt(3));
-        var bytes = (await call.ReadAsync(call.Key, EntryKind.Bytes))?.Bytes ?? default;
+        var value = await call.StringAsync(call.Key) ?? new(default, call.Transaction);
 
         // Unlike a range of a list, one that ends before the start of the string has the first byte.
-        var first = Math.Max(start < 0 ? start + bytes.Length : start, 0);
-        var last = Math.Min(Math.Max(end < 0 ? end + bytes.Length : end, 0), bytes.Length - 1);
-        return Reply.String(first > last || (start < 0 && start > end) ? default : bytes[(int)first..((int)last + 1)]);
+        var first = Math.Max(start < 0 ? start + value.Length : start, 0);
+        var last = Math.Min(Math.Max(end < 0 ? end + value.Length : end, 0), value.Length - 1);
+        return Reply.String(
+            first > last || (start < 0 && start > end) ? default : value.Slice((int)first, (int)(last - first) + 1)
+        );
     }
 
     private static async ValueTask<Reply> StrLenAsync(Call call) =>
-        Reply.Integer((await call.ReadAsync(call.Key, EntryKind.Bytes))?.Bytes.Length ?? 0);
+        Reply.Integer((await call.StringAsync(call.Key))?.Length ?? 0);
 
     private static async ValueTask<Reply> MGetAsync(Call call)
     {
         var values = new Reply[call.KeyCount];
         for (var key = 0; key < values.Length; key++)
         {
-            values[key] = await call.Transaction.ReadAsync(call.KeyAt(key)) is { Kind: EntryKind.Bytes } item
-                ? Reply.String(item.Bytes)
-                : Reply.Null;
+            values[key] = Reply.StringOrNull((await call.Transaction.ReadAsync(call.KeyAt(key)))?.As<StringValue>()?.Bytes);
         }
 
         return Reply.Array(values);
     }
 
-    private static Operation OperationOfSet(Arguments arguments)
+    private static Operation OperationOfSet(Arguments arguments) =>
+        ReadsOfSet(arguments) == Reads.Values ? ReadAndWrite : Operation.Write;
+
+    private static Reads ReadsOfSet(Arguments arguments)
     {
+        var reads = Reads.Nothing;
         for (var index = 3; index < arguments.Count; index++)
         {
             if (arguments.Is(index, "GET"u8))
             {
-                return ReadAndWrite;
+                return Reads.Values;
             }
+
+            reads =
+                arguments.Is(index, "NX"u8) || arguments.Is(index, "XX"u8) || arguments.Is(index, "KEEPTTL"u8)
+                    ? Reads.Metadata
+                    : reads;
         }
 
-        return Operation.Write;
+        return reads;
     }
 
     private static ValueTask<Reply> SetAsync(Call call) => SetAsync(call, StringOptions.Parse(call, isSet: true));
@@ -100,21 +124,17 @@ internal static class StringCommands
     {
         var key = call.Key;
         var end = options.EndIn(call);
-        var needsOld = options.IfAbsent || options.IfPresent || options.ReturnsOld || options.KeepsEnd;
-        var old = needsOld ? await call.Transaction.ReadAsync(key) : null;
-        if (options.ReturnsOld && old is { Kind: not EntryKind.Bytes })
-        {
-            throw Errors.WrongKind();
-        }
-
-        var isWritten = old is null ? !options.IfPresent : !options.IfAbsent;
+        var old = options.ReturnsOld ? await call.StringAsync(key) : null;
+        var exists = options.ReturnsOld
+            ? old is not null
+            : (options.IfAbsent || options.IfPresent || options.KeepsEnd) && await call.Transaction.ExistsAsync(key);
+        var isWritten = exists ? !options.IfAbsent : !options.IfPresent;
         if (isWritten)
         {
             call.Transaction.Put(
                 key,
-                EntryKind.Bytes,
                 call.Arguments[2],
-                end ?? (options.KeepsEnd ? old?.EndsAtMs : null) ?? Lives.DefaultEnd(call),
+                end ?? (options.KeepsEnd && exists ? call.Transaction.ExpiryOf(key) : Lives.DefaultEnd(call)),
                 options.IfAbsent ? Intent.Create : Intent.None
             );
         }
@@ -129,7 +149,7 @@ internal static class StringCommands
 
     private static Reply SetEx(Call call, TimeUnit unit)
     {
-        call.Transaction.Put(call.Key, EntryKind.Bytes, call.Arguments[3], Lives.EndAt(call, 2, unit, mustBePositive: true));
+        call.Transaction.Put(call.Key, call.Arguments[3], Lives.EndAt(call, 2, unit, mustBePositive: true));
         return Reply.Ok;
     }
 
@@ -138,7 +158,7 @@ internal static class StringCommands
         CheckPairs(call);
         for (var key = 0; key < call.KeyCount; key++)
         {
-            call.Transaction.Put(call.KeyAt(key), EntryKind.Bytes, call.Arguments[2 + (2 * key)], Lives.DefaultEnd(call), intent);
+            call.Transaction.Put(call.KeyAt(key), call.Arguments[2 + (2 * key)], Lives.DefaultEnd(call), intent);
         }
 
         return Reply.Ok;
@@ -161,18 +181,18 @@ internal static class StringCommands
 
     private static async ValueTask<Reply> AppendAsync(Call call)
     {
-        var old = await call.ReadAsync(call.Key, EntryKind.Bytes);
-        return Overwrite(call, old, old?.Bytes.Length ?? 0, call.Arguments[2].Span);
+        var old = await call.StringAsync(call.Key);
+        return Overwrite(call, old, old?.Length ?? 0, call.Arguments[2].Span);
     }
 
     private static async ValueTask<Reply> SetRangeAsync(Call call)
     {
         var offset = call.IntegerAt(2) is >= 0 and var valid ? valid : throw new CommandException("ERR offset is out of range");
-        var old = await call.ReadAsync(call.Key, EntryKind.Bytes);
+        var old = await call.StringAsync(call.Key);
         var part = call.Arguments[3];
         if (part.IsEmpty)
         {
-            return Reply.Integer(old?.Bytes.Length ?? 0);
+            return Reply.Integer(old?.Length ?? 0);
         }
 
         return offset > RespReader.MaxStringBytes - part.Length
@@ -180,16 +200,13 @@ internal static class StringCommands
             : Overwrite(call, old, (int)offset, part.Span);
     }
 
-    /// <summary>A gap before the part is filled with zeros.</summary>
-    private static Reply Overwrite(Call call, Item? old, int offset, ReadOnlySpan<byte> part)
+    private static Reply Overwrite(Call call, StringValue? old, int offset, ReadOnlySpan<byte> part)
     {
-        var length = Math.Max(old?.Bytes.Length ?? 0, offset + part.Length);
-        call.Transaction.CheckValueSize(length);
-        var bytes = new byte[length];
-        old?.Bytes.CopyTo(bytes);
-        part.CopyTo(bytes.AsSpan(offset));
-        call.Transaction.Put(call.Key, EntryKind.Bytes, bytes, old?.EndsAtMs ?? Lives.DefaultEnd(call));
-        return Reply.Integer(length);
+        var value = old ?? new(default, call.Transaction);
+        call.Transaction.CheckValueSize(Math.Max(value.Length, offset + part.Length));
+        value.Overwrite(offset, part);
+        call.Transaction.Put(call.Key, value, old is null ? Lives.DefaultEnd(call) : call.Transaction.ExpiryOf(call.Key));
+        return Reply.Integer(value.Length);
     }
 
     private static void CheckPairs(Call call)

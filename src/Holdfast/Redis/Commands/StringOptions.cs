@@ -1,4 +1,5 @@
 using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Commands;
 
@@ -42,8 +43,12 @@ internal record struct StringOptions(
             throw Errors.Syntax();
         }
 
-        var needsOld = options.IfPresent || options.ReturnsOld || options.KeepsEnd;
-        return needsOld && call.IsPlain ? throw Errors.NotOnPlainStore("the options XX, GET and KEEPTTL") : options;
+        if (options.IfPresent || options.ReturnsOld || options.KeepsEnd)
+        {
+            call.Require(call.Key, Need.Conditions, "the options XX, GET and KEEPTTL");
+        }
+
+        return options;
     }
 
     /// <summary>Returns null if no option has a time.</summary>

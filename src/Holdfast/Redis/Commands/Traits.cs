@@ -6,8 +6,8 @@ internal enum Traits
 {
     None = 0,
 
-    /// <summary>It changes keys, and can do that on plain keys too, such as those of Kask's table.</summary>
-    Plain = 1,
+    /// <summary>It changes keys, and may do that on a store that does not meet <see cref="Sessions.Need.Conditions"/>.</summary>
+    NeedsNoCondition = 1,
     BeforeLogin = 2,
 
     /// <summary>It runs at once between MULTI and EXEC.</summary>
@@ -26,10 +26,10 @@ internal enum Traits
     /// <summary>A few arguments can ask for much work, such as a pattern or a count. So it runs on the thread pool.</summary>
     Slow = 128,
 
-    /// <summary>It changes nothing, and still cannot work on plain keys.</summary>
-    NeverPlain = 256,
+    /// <summary>It changes nothing, and still needs <see cref="Sessions.Need.Conditions"/>.</summary>
+    NeedsCondition = 256,
 
-    /// <summary>On a plain store it may change several keys, one after the other.</summary>
+    /// <summary>It may change its keys one after the other, on a store that cannot commit them together.</summary>
     KeyByKey = 512,
 
     /// <summary>It is about all keys of the selected database.</summary>

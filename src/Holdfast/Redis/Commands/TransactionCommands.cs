@@ -14,7 +14,10 @@ internal static class TransactionCommands
         new("MULTI", 1, Keys.None, Operation.None, Multi, Control),
         new("EXEC", 1, Keys.None, Operation.None, ExecAsync, Control | Traits.EndsTransaction | Traits.AbortsIfRefused),
         new("DISCARD", 1, Keys.None, Operation.None, Discard, Control | Traits.EndsTransaction),
-        new("WATCH", -2, Keys.All, Operation.Read, WatchAsync, Control | Traits.Alone | Traits.NeverPlain),
+        new("WATCH", -2, Keys.All, Operation.Read, WatchAsync, Control | Traits.Alone | Traits.NeedsCondition)
+        {
+            Reads = Reads.Metadata,
+        },
         new("UNWATCH", 1, Keys.None, Operation.None, Unwatch, Traits.NotInScripts),
     ];
 
@@ -52,6 +55,7 @@ internal static class TransactionCommands
             throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
         }
 
+        ExpectKeys(call, queued);
         foreach (var watch in pending.Watches)
         {
             if (!watch.IsRead || watch.IsWritten || await call.Transaction.ReadStampAsync(watch.Key) != watch.Seen)
@@ -68,6 +72,20 @@ internal static class TransactionCommands
         }
 
         return Reply.Array(replies);
+    }
+
+    /// <summary>After a SELECT, the names are those of other keys.</summary>
+    private static void ExpectKeys(Call call, List<Arguments> queued)
+    {
+        foreach (var watch in call.Client.Pending.Watches)
+        {
+            call.Transaction.Expect(watch.Key, Reads.Metadata);
+        }
+
+        foreach (var nested in queued.Select(call.Nested).TakeWhile(nested => nested.Command!.Name != "SELECT"))
+        {
+            nested.ExpectKeys();
+        }
     }
 
     private static Reply Discard(Call call) =>

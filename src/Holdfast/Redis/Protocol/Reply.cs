@@ -64,6 +64,10 @@ internal readonly struct Reply
     /// <summary>About as many bytes as the reply takes, in memory and on the wire.</summary>
     public long Size => _items?.Sum(item => item.Size + OverheadBytes) ?? Bytes.Length;
 
+    /// <summary>The same reply in memory of its own.</summary>
+    public Reply Copy() =>
+        new(Kind, Number, Bytes.ToArray(), _items is null ? null : System.Array.ConvertAll(_items, item => item.Copy()));
+
     public static Reply Status(string text) => new(ReplyKind.Status, bytes: Encoding.Latin1.GetBytes(text));
 
     /// <param name="message">Starts with a code, such as <c>ERR</c>. It never contains a key or a value.</param>

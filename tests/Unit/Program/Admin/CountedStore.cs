@@ -20,6 +20,9 @@ internal sealed class CountedStore : IEntryStore, IKeyListing
 
     public bool CanList => false;
 
+    public Limitation? WhyUnsupported(SessionKey key, Need need) =>
+        IsPlain ? Cassandra.CassandraLimits.WhyUnsupported(key, need, _ => true) : null;
+
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 

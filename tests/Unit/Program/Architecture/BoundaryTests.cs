@@ -35,6 +35,18 @@ public sealed class BoundaryTests
             file => !IsIn(file, "Engines") && !IsIn(file, "Configuration"),
             @"(?i:options)\.(Cassandra|Storage)\b"
         ),
+
+        // StringEntries is the store of an old Holdfast, and has the rules of that.
+        ["the program asks a store for its needs, and knows no plain key"] = new(
+            file => file != "Move/Old/StringEntries.cs",
+            @"\bIsPlain(Key|Name)?\b|\bPlainEntryStore\b|\bISessionStore\b"
+        ),
+
+        // Configuration/ and Commands/ describe the settings and options of each engine.
+        ["only a store says what it cannot do"] = new(
+            file => !IsIn(file, "Engines") && !IsIn(file, "Configuration") && !IsIn(file, "Commands"),
+            @"""[^""]*(Kask's|(?i:cassandra)|PostgreSQL|RocksDB|atomic.keys|nodetool)"
+        ),
         ["Engines/ knows no door"] = new(file => IsIn(file, "Engines"), $@"{Http}|\bHoldfast\.Redis\b|(?<![\w.])Redis\.[A-Z]"),
         ["Redis/ knows nothing of HTTP"] = new(file => IsIn(file, "Redis"), $"{Http}|{StatusCode}"),
         ["Scripting/ knows no door"] = new(
@@ -72,6 +84,10 @@ public sealed class BoundaryTests
     [InlineData("Hosting/A.cs", "var name = Cql.CqlCluster.ActivitySourceName;")]
     [InlineData("Hosting/A.cs", "if (_options.Cassandra is not null)")]
     [InlineData("Engines/Embedded/A.cs", "if (kind == StorageEngine.Embedded)")]
+    [InlineData("Redis/Commands/A.cs", "if (store.IsPlainKey(key))")]
+    [InlineData("Health/A.cs", "ISessionStore store,")]
+    [InlineData("Redis/Commands/A.cs", "throw Refuse($\"Kask's table cannot serve {name}\");")]
+    [InlineData("Move/A.cs", "return \"Add a pattern to cassandra.atomic_keys.\";")]
     [InlineData("Engines/A.cs", "using Holdfast.Http;")]
     [InlineData("Redis/A.cs", "using Holdfast.Http;")]
     [InlineData("Redis/Commands/A.cs", "var problem = Http.ProblemDetails.NotFound;")]

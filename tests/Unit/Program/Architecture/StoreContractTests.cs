@@ -6,16 +6,16 @@ using Xunit;
 
 namespace Holdfast.Tests.Architecture;
 
-/// <summary>No session store without the contract: every implementation in src/ is named by a suite that inherits it.</summary>
+/// <summary>No store without the contract: every implementation in src/ is named by a suite that inherits it.</summary>
 public sealed partial class StoreContractTests
 {
-    private const string Contract = "SessionStoreContract";
+    private const string Contract = "EntryStoreContract";
 
     [Fact]
-    public void Every_session_store_of_src_has_a_suite_that_inherits_the_contract()
+    public void Every_store_of_src_has_a_suite_that_inherits_the_contract()
     {
         var stores = Product().SelectMany(assembly => assembly.GetTypes())
-            .Where(type => type is { IsClass: true, IsAbstract: false } && typeof(ISessionStore).IsAssignableFrom(type))
+            .Where(type => type is { IsClass: true, IsAbstract: false } && typeof(IEntryStore).IsAssignableFrom(type))
             .Select(type => type.Name)
             .ToList();
         var suites = Suites().ToList();

@@ -116,7 +116,7 @@ public sealed class EngineFeatureTests : IAsyncLifetime
 
         public IEnumerable<(string Address, string State)> ReadStates() => [(Host, "Up")];
 
-        public IReadOnlyList<(string Address, ISessionStore Sessions)> ThroughEach() => [(Host, Store)];
+        public IReadOnlyList<(string Address, IEntryStore Entries)> ThroughEach() => [(Host, Store)];
 
         public Task<StopAnswer> ClearAsync(string host, CancellationToken cancellationToken) =>
             Task.FromResult(new StopAnswer(StopVerdict.No, $"{host} is the primary."));

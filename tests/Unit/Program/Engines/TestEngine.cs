@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Engines;
 using Holdfast.Sessions;
+using Holdfast.Tests.Http;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Tests.Engines;
@@ -8,15 +9,23 @@ namespace Holdfast.Tests.Engines;
 /// <summary>An engine without features, over any store.</summary>
 internal class TestEngine(Func<ISessionStore> open) : IEngine
 {
+    private ISessionStore? _sessions;
+
     public string Name => "the test store";
 
     public bool NeverBlocks => false;
 
-    protected ISessionStore Store { get; private set; } = null!;
+    protected IEntryStore Store { get; private set; } = null!;
 
     public string Describe() => "in memory";
 
-    public ISessionStore Open(ILoggerFactory loggers, IMeterFactory meters) => Store = open();
+    public IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters)
+    {
+        _sessions = open();
+        return Store = _sessions as IEntryStore ?? new KasksTable(_sessions, ((MemoryStore)_sessions).Time);
+    }
+
+    public ValueTask CloseAsync() => _sessions!.DisposeAsync();
 
     public virtual async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken) =>
         EngineStatus.Of(await Store.CheckHealthAsync(cancellationToken));

@@ -15,7 +15,7 @@ public sealed class CanaryTests : IAsyncDisposable
     private readonly RecordingLog _log = new();
     private readonly MeasuredMeters _meters = new();
     private readonly CancellationTokenSource _stopping = new();
-    private readonly List<(string, ISessionStore)> _coordinators = [];
+    private readonly List<(string, IEntryStore)> _coordinators = [];
     private readonly Canary _canary;
     private readonly Task _running;
 

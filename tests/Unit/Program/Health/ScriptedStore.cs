@@ -1,10 +1,11 @@
 using System.Buffers;
 using Holdfast.Sessions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Tests.Health;
 
 /// <summary>A store in memory whose answers a test may replace. It keeps the keys of all writes.</summary>
-internal sealed class ScriptedStore : ISessionStore
+internal sealed class ScriptedStore : ISessionStore, IEntryStore
 {
     private readonly Dictionary<string, byte[]> _entries = new(StringComparer.Ordinal);
 
@@ -21,6 +22,18 @@ internal sealed class ScriptedStore : ISessionStore
     public int Reads { get; private set; }
 
     public int Count => _entries.Count;
+
+    public long NowMs => Entries.NowMs;
+
+    private PlainEntryStore Entries => field ??= new(this, new FakeTimeProvider());
+
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) => Entries.ReadAsync(key, cancellationToken);
+
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
+        Entries.CommitAsync(changes, cancellationToken);
+
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => null;
 
     public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken)
     {

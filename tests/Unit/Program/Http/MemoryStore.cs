@@ -9,6 +9,8 @@ internal sealed class MemoryStore(TimeProvider time) : ISessionStore
 {
     private readonly ConcurrentDictionary<string, (byte[] Value, long ExpiresAt)> _entries = new(StringComparer.Ordinal);
 
+    public TimeProvider Time => time;
+
     /// <summary>Before each operation: may throw, wait, or answer in its place.</summary>
     public Func<CancellationToken, ValueTask<WriteResult>>? Intercept { get; set; }
 

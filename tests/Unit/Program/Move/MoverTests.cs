@@ -92,7 +92,7 @@ public sealed class MoverTests : IAsyncLifetime
             TimeProvider.System
         );
         old.Fence = move.Fence;
-        await new Arrivals(move, old, _store, new(false, _ => false, 1000, 1000)).CopyAsync(0, ["deleted"u8.ToArray()]);
+        await new Arrivals(move, old, _store, new((_, _) => null, 1000, 1000)).CopyAsync(0, ["deleted"u8.ToArray()]);
 
         Assert.Equal(Missing, await instance.ReadAsync("deleted"));
     }

@@ -147,19 +147,22 @@ public sealed class MarkedCommitTests : IAsyncDisposable
     {
         var (service, _) = Instance(isPlain: false);
         WaitingClient client = new(service.Waits, service.Limits, requests: null!, hasClosed: () => false);
-        using Transaction transaction = new(service, 0, client.Start(0));
+        using StorageWait wait = new(client, client.NextArrival(), commands: 1, bytes: 0);
+        using Transaction transaction = new(service, 0, wait);
+        var (other, isRefused) = (Instance(isPlain: false).Service, false);
 
-        var isRefused = await transaction.RunAsync(Instance(isPlain: false).Service, async other =>
+        Assert.Equal(RunResult.Conflict, await transaction.TryRunAsync(other, MoveAsync));
+        Assert.Equal(RunResult.Done, await transaction.TryRunAsync(other, MoveAsync));
+
+        async ValueTask MoveAsync(SessionService other)
         {
-            if (await transaction.IsLoggedOutAsync(s_key))
+            isRefused = await transaction.IsLoggedOutAsync(s_key);
+            if (!isRefused)
             {
-                return true;
+                transaction.Put(s_key, new byte[1], 0, Intent.MoveTo);
+                await other.DeleteAsync(s_key, Condition.Always);
             }
-
-            transaction.Put(s_key, Sessions.EntryKind.Bytes, new byte[1], 0, Intent.MoveTo);
-            await other.DeleteAsync(s_key, Condition.Always);
-            return false;
-        });
+        }
 
         Assert.True(isRefused);
         Assert.False(await ExistsAsync(service));

@@ -12,7 +12,7 @@ internal sealed class SteppedStore(IEntryStore store) : IEntryStore
 
     public long NowMs => store.NowMs;
 
-    public bool IsPlain => store.IsPlain;
+    public Limitation? WhyUnsupported(SessionKey key, Need need) => store.WhyUnsupported(key, need);
 
     public bool KeepsDefaultLife => store.KeepsDefaultLife;
 

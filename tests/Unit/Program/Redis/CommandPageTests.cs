@@ -66,7 +66,7 @@ public sealed class CommandPageTests
 
     private static string Row(params string[] cells) => $"| {string.Join(" | ", cells)} |\n";
 
-    private static string NameOf(Command command) => command.WorksOnPlainKeys ? $"**`{command.Name}`**" : $"`{command.Name}`";
+    private static string NameOf(Command command) => command.Need is null ? $"**`{command.Name}`**" : $"`{command.Name}`";
 
     private static string RightsOf(Command command) =>
         AccessList.ToText(SessionService.RightsFor(command.Operation)).Replace(" and ", ", ", StringComparison.Ordinal);

@@ -11,7 +11,7 @@ internal sealed class EmbeddedServer : IAsyncDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly LogCapture _log = new();
 
-    private EmbeddedServer(Action<HoldfastOptions>? change, TimeProvider time)
+    private EmbeddedServer(Action<HoldfastOptions>? change, TimeProvider time, StoreRecorder? recorder)
     {
         var options = RedisCommandTests.Options();
         options.Storage.Embedded.Path = _folder.Combine("data");
@@ -20,16 +20,21 @@ internal sealed class EmbeddedServer : IAsyncDisposable
         options.ListingKeyFile = _folder.Combine("listing.key");
         File.WriteAllBytes(options.ListingKeyFile, new byte[32]);
         change?.Invoke(options);
-        Server = new HoldfastServer(options, EngineChoice.For(options, time), time, null, _log);
+        var engine = EngineChoice.For(options, time);
+        Server = new HoldfastServer(options, recorder?.Around(engine) ?? engine, time, null, _log);
     }
 
     public HoldfastServer Server { get; }
 
     public string Log => _log.Text;
 
-    public static async Task<EmbeddedServer> StartAsync(Action<HoldfastOptions>? change = null, TimeProvider? time = null)
+    public static async Task<EmbeddedServer> StartAsync(
+        Action<HoldfastOptions>? change = null,
+        TimeProvider? time = null,
+        StoreRecorder? recorder = null
+    )
     {
-        EmbeddedServer server = new(change, time ?? TimeProvider.System);
+        EmbeddedServer server = new(change, time ?? TimeProvider.System, recorder);
         try
         {
             await server.Server.StartAsync(CancellationToken.None);

@@ -287,31 +287,23 @@ public sealed class StorageWaitTests
     [Fact]
     public async Task Without_room_in_the_budget_one_session_of_each_connection_still_waits()
     {
-        var options = Patient();
-        options.Limits.MaxBufferedBytes = 1;
-        await using var server = await StartAwayAsync(options);
-        await using var client = await ConnectAsync(server);
-        TaskCompletionSource<WriteResult> firstAttempts = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        var begun = 0;
-        server.Store.Intercept = _ =>
-        {
-            Interlocked.Increment(ref begun);
-            return new(firstAttempts.Task);
-        };
-        await client.SendAsync(string.Concat(Enumerable.Range(0, 20).Select(key => RedisSocket.Encode("SET", $"{key}", "v"))));
-        await Eventually.TrueAsync(() => begun >= 20, "all first attempts");
+        StoreRecorder recorder = new() { BeforeCommit = _ => Task.FromResult(s_away) };
+        await using var server = await EmbeddedServer.StartAsync(
+            options => (options.Limits.MaxBufferedBytes, options.Redis.StorageWait) = (1, Eventually.Limit),
+            recorder: recorder
+        );
+        await using var client = await server.ConnectAsync();
 
-        firstAttempts.SetResult(s_away);
-        await Eventually.TrueAsync(() => server.Log.Contains("limits.max_buffered_bytes", StringComparison.Ordinal), "a refusal");
-        server.Store.Intercept = null;
+        var replies = client.PipelineAsync([.. Enumerable.Range(0, 20).Select(key => $"SET {key} v")]);
+        await Eventually.TrueAsync(
+            async () =>
+                (await server.AdminAsync("/metrics")).Contains("holdfast_redis_waiting_commands{} 1\n", StringComparison.Ordinal),
+            "one waiting command"
+        );
+        recorder.BeforeCommit = _ => Task.FromResult(WriteResult.Ok);
 
-        HashSet<string> replies = [];
-        for (var command = 0; command < 20; command++)
-        {
-            replies.Add(await client.ReadReplyAsync());
-        }
-
-        Assert.Equal([Ok, "-LOADING limits.max_buffered_bytes is used up, try again\r\n"], replies.Order(StringComparer.Ordinal));
+        Assert.All(await replies, reply => Assert.Equal("+OK", reply));
+        Assert.DoesNotContain("holdfast_limit_hits_total{limit=\"max_buffered_bytes\"} 0\n", await server.AdminAsync("/metrics"));
     }
 
     [Fact]

@@ -6,17 +6,26 @@ namespace Holdfast.Move.Old;
 /// <summary>The entries of a Holdfast without scripts: one on Kask's table, or version 0.2.</summary>
 /// <remarks>
 /// It looks at the fence after each step. A change that meets the fence may have reached the old store too, which does no harm: each change of
-/// a plain store can be repeated. Conditions are as weak as on <see cref="PlainEntryStore"/>.
+/// such a store can be repeated. A condition is a read before the write.
 /// </remarks>
 /// <param name="nowMs">The clock of the new store.</param>
-internal sealed class PlainEntries(OldConnection connection, Func<long> nowMs) : IOldEntries
+internal sealed class StringEntries(OldConnection connection, Func<long> nowMs) : IOldEntries
 {
     private const int NoEnd = -1;
     private const int Missing = -2;
 
+    private static readonly Limitation s_limitation = new(
+        $"the old store has only strings in database 0, and cannot serve {Limitation.Asked}",
+        "Use that after 'holdfast move finish'."
+    );
+
+    /// <inheritdoc cref="IEntryStore.WhyUnsupported"/>
+    public static Limitation? WhyUnsupported(SessionKey key, Need need) =>
+        need == Need.SessionCount || (need == Need.Key && HasKey(key)) ? null : s_limitation;
+
     public async Task<OldRead> ReadAsync(string fence, int database, IReadOnlyList<byte[]> names, bool needsVersions)
     {
-        var entry = database == 0 && names.Count > 0 && Databases.IsPlainName(names[0]) ? await ReadAsync(names[0]) : null;
+        var entry = names.Count > 0 && HasKey(Databases.KeyOf(database, names[0])) ? await ReadAsync(names[0]) : null;
         return new(await connection.ExistsAsync(fence), names.Count > 0 ? [entry] : []);
     }
 
@@ -32,8 +41,10 @@ internal sealed class PlainEntries(OldConnection connection, Func<long> nowMs) :
         return await connection.ExistsAsync(fence) ? null : first;
     }
 
-    /// <summary>A plain store cannot try a write without making it.</summary>
+    /// <summary>Such a store cannot try a write without making it.</summary>
     public Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence) => Task.FromResult<IReadOnlyList<string>>([]);
+
+    private static bool HasKey(SessionKey key) => Databases.IsPlainName(key.Utf8.Span);
 
     private async Task<OldEntry?> ReadAsync(byte[] name)
     {
@@ -49,11 +60,7 @@ internal sealed class PlainEntries(OldConnection connection, Func<long> nowMs) :
 
     private async Task<WriteResult> ApplyAsync(Change change)
     {
-        if (
-            change.Kind == ChangeKind.Flush
-            || change.EntryKind != EntryKind.Bytes
-            || !Databases.IsPlainName(change.Key.Utf8.Span)
-        )
+        if (change.Kind == ChangeKind.Flush || change.EntryKind != EntryKind.Bytes || !HasKey(change.Key))
         {
             throw new StoreFailedException("the old store has only strings in database 0, until 'holdfast move finish'")
             {

@@ -1,8 +1,6 @@
 using Holdfast.Redis.Clients;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
 
-namespace Holdfast.Redis;
+namespace Holdfast.Redis.Batching;
 
 /// <summary>Knows for how many ticks a connection has waited for its commands, and keeps its client from giving up. Thread-safe.</summary>
 /// <param name="stream">The connection writes nothing to it between <see cref="Begin"/> and <see cref="EndAsync"/>.</param>
@@ -14,15 +12,15 @@ internal sealed class PendingReplies(Client client, Stream stream)
 
     private readonly Lock _lock = new();
     private int? _ticks;
-    private List<(Call Call, ValueTask<Reply> Running)> _commands = [];
+    private (Pipeline Pipeline, Batch Batch)? _running;
     private Task _pushing = Task.CompletedTask;
 
-    /// <param name="commands">Must not change until the end, and neither must their arguments.</param>
-    public void Begin(List<(Call Call, ValueTask<Reply> Running)> commands)
+    /// <param name="pipeline">Its commands must not change until the end, and neither must their arguments.</param>
+    public void Begin(Pipeline pipeline, Batch batch)
     {
         lock (_lock)
         {
-            (_ticks, _commands) = (0, commands);
+            (_ticks, _running) = (0, (pipeline, batch));
         }
     }
 
@@ -31,7 +29,7 @@ internal sealed class PendingReplies(Client client, Stream stream)
     {
         lock (_lock)
         {
-            _ticks = null;
+            (_ticks, _running) = (null, null);
             return _pushing;
         }
     }
@@ -46,9 +44,9 @@ internal sealed class PendingReplies(Client client, Stream stream)
                 _pushing = PushAsync();
             }
 
-            if (_ticks > 1)
+            if (_ticks > 1 && _running is var (pipeline, batch))
             {
-                _commands.ForEach(command => command.Call.Transaction.Wait.HoldPlace());
+                pipeline.HoldPlaces(batch);
             }
 
             return _ticks > 1;

@@ -4,35 +4,9 @@ using Xunit;
 
 namespace Holdfast.Sessions.Contract;
 
-/// <summary>
-/// What every session store must do, as tests that every store's test project inherits. A store adds only how to make one
-/// and how time passes for it.
-/// </summary>
-public abstract partial class SessionStoreContract : IAsyncLifetime
+/// <content>Values, their TTLs, and callers that race or give up.</content>
+public abstract partial class EntryStoreContract
 {
-    private ISessionStore? _store;
-
-    /// <summary>The store under test.</summary>
-    protected ISessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
-
-    private static CancellationToken None => CancellationToken.None;
-
-    /// <summary>Opens an empty store.</summary>
-    protected abstract ValueTask<ISessionStore> OpenAsync();
-
-    /// <summary>Lets so much time pass for the store: a fake clock moves, a real one is waited for.</summary>
-    protected abstract ValueTask PassAsync(TimeSpan time);
-
-    /// <inheritdoc/>
-    public async ValueTask InitializeAsync() => _store = await OpenAsync();
-
-    /// <inheritdoc/>
-    public virtual async ValueTask DisposeAsync()
-    {
-        await Store.DisposeAsync();
-        GC.SuppressFinalize(this);
-    }
-
     [Fact]
     public async Task All_byte_values_come_back_as_they_went()
     {
@@ -62,7 +36,7 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
     {
         byte[] value = Bytes(10_000, seed: 1);
 
-        WriteResult result = await Store.SetAsync(Key("segments"), Segmented(value, 7), SessionTtl.Never, None);
+        WriteResult result = await Sessions.SetAsync(Key("segments"), Segmented(value, 7), SessionTtl.Never, None);
 
         Assert.Equal(StoreStatus.Ok, result.Status);
         Assert.Equal(value, await GetAsync("segments"));
@@ -125,6 +99,7 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
     public async Task Keys_that_differ_in_one_byte_never_meet()
     {
         string[] keys = ["a/b", "a%2Fb", "a%252Fb", "A/b", "a/b ", " a/b", "a/b\0", "a", "..", ".", "ä", "a\u0308"];
+        keys = Array.FindAll(keys, key => Store.Supports(Key(key), Need.Key));
         foreach (string key in keys)
         {
             await SetAsync(key, Encoding.UTF8.GetBytes("value of " + key));
@@ -141,8 +116,11 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
     {
         for (int round = 0; round < 20; round++)
         {
-            await Task.WhenAll(Enumerable.Range(0, 16).Select(i => Task.Run(
-                () => SetAsync("contended", [.. Enumerable.Repeat((byte)i, 500 + i)]), None)));
+            await Task.WhenAll(
+                Enumerable
+                    .Range(0, 16)
+                    .Select(i => Task.Run(() => SetAsync("contended", [.. Enumerable.Repeat((byte)i, 500 + i)]), None))
+            );
             byte[] found = await GetAsync("contended") ?? [];
             Assert.Equal(500 + found[0], found.Length);
             Assert.All(found, b => Assert.Equal(found[0], b));
@@ -167,25 +145,34 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
 
                 await done.CancelAsync();
             },
-            None);
-        Task[] readers = [.. Enumerable.Range(0, 4).Select(_ => Task.Run(
-            async () =>
-            {
-                int last = 0;
-                while (!done.IsCancellationRequested)
-                {
-                    if (await GetAsync("watched") is { } value)
-                    {
-                        int now = BitConverter.ToInt32(value);
-                        Assert.InRange(now, last, writes);
-                        Assert.All(value.Chunk(4), part => Assert.Equal(now, BitConverter.ToInt32(part)));
-                        last = now;
-                    }
+            None
+        );
+        Task[] readers =
+        [
+            .. Enumerable
+                .Range(0, 4)
+                .Select(_ =>
+                    Task.Run(
+                        async () =>
+                        {
+                            int last = 0;
+                            while (!done.IsCancellationRequested)
+                            {
+                                if (await GetAsync("watched") is { } value)
+                                {
+                                    int now = BitConverter.ToInt32(value);
+                                    Assert.InRange(now, last, writes);
+                                    Assert.All(value.Chunk(4), part => Assert.Equal(now, BitConverter.ToInt32(part)));
+                                    last = now;
+                                }
 
-                    await Task.Yield(); // reads from memory never wait, and would keep all pool threads from the writer and from other tests
-                }
-            },
-            None))];
+                                await Task.Yield(); // reads from memory never wait, and would keep all pool threads from the writer and from other tests
+                            }
+                        },
+                        None
+                    )
+                ),
+        ];
 
         await Task.WhenAll([writer, .. readers]).WithinLimitAsync();
     }
@@ -193,15 +180,22 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
     [Fact]
     public async Task Many_keys_at_once_all_come_back()
     {
-        await Task.WhenAll(Enumerable.Range(0, 32).Select(w => Task.Run(
-            async () =>
-            {
-                for (int i = 0; i < 50; i++)
-                {
-                    await SetAsync($"many:{w}:{i}", Bytes(200, (w * 1000) + i));
-                }
-            },
-            None)));
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, 32)
+                .Select(w =>
+                    Task.Run(
+                        async () =>
+                        {
+                            for (int i = 0; i < 50; i++)
+                            {
+                                await SetAsync($"many:{w}:{i}", Bytes(200, (w * 1000) + i));
+                            }
+                        },
+                        None
+                    )
+                )
+        );
 
         for (int w = 0; w < 32; w++)
         {
@@ -218,7 +212,7 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
         foreach (int length in new[] { 1_000, 1_000_000 })
         {
             await SetAsync("leased", Bytes(length, 1));
-            ReadResult read = await Store.GetAsync(Key("leased"), None);
+            ReadResult read = await Sessions.GetAsync(Key("leased"), None);
             await SetAsync("leased", Bytes(length, 2));
             await DeleteAsync("leased");
 
@@ -238,12 +232,11 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
     {
         CancellationToken gaveUp = new(canceled: true);
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            async () => await Store.GetAsync(Key("given-up"), gaveUp));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            async () => await Store.SetAsync(Key("given-up"), new(Bytes(10, 1)), SessionTtl.Never, gaveUp));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            async () => await Store.DeleteAsync(Key("given-up"), gaveUp));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await Sessions.GetAsync(Key("given-up"), gaveUp));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
+            await Sessions.SetAsync(Key("given-up"), new(Bytes(10, 1)), SessionTtl.Never, gaveUp)
+        );
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await Sessions.DeleteAsync(Key("given-up"), gaveUp));
         Assert.Null(await GetAsync("given-up"));
     }
 
@@ -251,25 +244,34 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
     public async Task Callers_that_give_up_midway_leave_whole_values_and_a_store_that_works()
     {
         Random random = new(11);
-        await Task.WhenAll(Enumerable.Range(0, 200).Select(async i =>
-        {
-            using CancellationTokenSource giveUp = new();
-            Task write = SetAsync($"midway:{i % 10}", [.. Enumerable.Repeat((byte)i, 300)], SessionTtl.Never, giveUp.Token);
-            if (i % 2 == 0)
-            {
-                await Task.Yield();
-                await giveUp.CancelAsync();
-            }
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, 200)
+                .Select(async i =>
+                {
+                    using CancellationTokenSource giveUp = new();
+                    Task write = SetAsync(
+                        $"midway:{i % 10}",
+                        [.. Enumerable.Repeat((byte)i, 300)],
+                        SessionTtl.Never,
+                        giveUp.Token
+                    );
+                    if (i % 2 == 0)
+                    {
+                        await Task.Yield();
+                        await giveUp.CancelAsync();
+                    }
 
-            try
-            {
-                await write;
-            }
-            catch (OperationCanceledException)
-            {
-                // It may or may not have been stored; what counts is below.
-            }
-        }));
+                    try
+                    {
+                        await write;
+                    }
+                    catch (OperationCanceledException)
+                    {
+                        // It may or may not have been stored; what counts is below.
+                    }
+                })
+        );
 
         for (int i = 0; i < 10; i++)
         {
@@ -287,11 +289,8 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
         Assert.True((await Store.CheckHealthAsync(None)).IsHealthy);
     }
 
-    /// <summary>A key of its own memory.</summary>
-    protected static SessionKey Key(string text) => new(Encoding.UTF8.GetBytes(text));
-
     /// <summary>Bytes that a seed decides.</summary>
-    protected static byte[] Bytes(int length, int seed)
+    private static byte[] Bytes(int length, int seed)
     {
         byte[] bytes = new byte[length];
         new Random(seed).NextBytes(bytes);
@@ -299,24 +298,23 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
     }
 
     /// <summary>Stores and expects it to be acknowledged.</summary>
-    protected async Task SetAsync(
-        string key, byte[] value, SessionTtl ttl = default, CancellationToken cancellationToken = default)
+    private async Task SetAsync(string key, byte[] value, SessionTtl ttl = default, CancellationToken cancellationToken = default)
     {
-        WriteResult result = await Store.SetAsync(Key(key), new ReadOnlySequence<byte>(value), ttl, cancellationToken);
+        WriteResult result = await Sessions.SetAsync(Key(key), new ReadOnlySequence<byte>(value), ttl, cancellationToken);
         Assert.Equal(StoreStatus.Ok, result.Status);
     }
 
     /// <summary>Deletes and expects it to be acknowledged.</summary>
-    protected async Task DeleteAsync(string key)
+    private async Task DeleteAsync(string key)
     {
-        WriteResult result = await Store.DeleteAsync(Key(key), None);
+        WriteResult result = await Sessions.DeleteAsync(Key(key), None);
         Assert.Equal(StoreStatus.Ok, result.Status);
     }
 
     /// <summary>The value, null when there is none.</summary>
-    protected async Task<byte[]?> GetAsync(string key)
+    private async Task<byte[]?> GetAsync(string key)
     {
-        ReadResult read = await Store.GetAsync(Key(key), None);
+        ReadResult read = await Sessions.GetAsync(Key(key), None);
         if (read.Status == StoreStatus.NotFound)
         {
             return null;
@@ -332,7 +330,7 @@ public abstract partial class SessionStoreContract : IAsyncLifetime
 
     private async Task<int?> TtlLeftAsync(string key)
     {
-        ReadResult read = await Store.GetAsync(Key(key), None);
+        ReadResult read = await Sessions.GetAsync(Key(key), None);
         using SessionValue? lease = read.Value;
         return lease?.TtlSecondsLeft;
     }

@@ -3,15 +3,9 @@ using static Holdfast.Sessions.Contract.EntryCalls;
 
 namespace Holdfast.Sessions.Contract;
 
-/// <summary>Tests atomic keys across two instances. Here a key is atomic if it is in database 1 or starts with "atomic:".</summary>
-public abstract class AtomicKeyContract
+/// <content>Conditions on one key hold across two instances.</content>
+public abstract partial class EntryStoreContract
 {
-    private readonly string _prefix = System.Security.Cryptography.RandomNumberGenerator.GetHexString(8);
-
-    protected abstract IEntryStore One { get; }
-
-    protected abstract IEntryStore Other { get; }
-
     [Theory]
     [InlineData(EntryKind.Bytes, 0)]
     [InlineData(EntryKind.Hash, 0)]
@@ -19,27 +13,29 @@ public abstract class AtomicKeyContract
     [InlineData(EntryKind.List, 1)]
     public async Task An_entry_keeps_its_kind_and_its_exact_end(EntryKind kind, int database)
     {
-        var (key, end) = (KeyOf("\0\u00ff", database), One.NowMs + 3_600_123);
-        await One.Commit(Put(key, "v", end, kind));
+        SkipWithout(Need.Conditions);
+        var (key, end) = (Key("\0\u00ff", database), Store.NowMs + 3_600_123);
+        await Store.Commit(Put(key, "v", end, kind));
         var written = (await Other.Read(key))!.Value;
 
         await Other.Commit(new Change(ChangeKind.Renew, key, Condition.Present) { EndsAtMs = end + 1 });
 
-        var renewed = (await One.Read(key))!.Value;
+        var renewed = (await Store.Read(key))!.Value;
         Assert.Equal((kind, end, kind, end + 1), (written.Kind, written.EndsAtMs, renewed.Kind, renewed.EndsAtMs));
-        Assert.Equal("v", await One.Text(key));
+        Assert.Equal("v", await Store.Text(key));
     }
 
     [Fact]
     public async Task An_ended_and_a_deleted_entry_are_absent()
     {
-        var key = KeyOf("lock");
+        SkipWithout(Need.Conditions);
+        var key = Key("lock");
         var create = Put(key, "v") with { Condition = Condition.Absent };
-        await One.Commit(Put(key, "ended", endsAtMs: One.NowMs - 1));
+        await Store.Commit(Put(key, "ended", endsAtMs: Store.NowMs - 1));
 
         Assert.Equal(StoreStatus.NotFound, await Other.Commit(new Change(ChangeKind.Renew, key, Condition.Present)));
-        Assert.Equal((StoreStatus.Ok, StoreStatus.Exists), (await Other.Commit(create), await One.Commit(create)));
-        await One.Commit(new Change(ChangeKind.Delete, key));
+        Assert.Equal((StoreStatus.Ok, StoreStatus.Exists), (await Other.Commit(create), await Store.Commit(create)));
+        await Store.Commit(new Change(ChangeKind.Delete, key));
         Assert.Null(await Other.Text(key));
         Assert.Equal(StoreStatus.Ok, await Other.Commit(create));
     }
@@ -47,11 +43,12 @@ public abstract class AtomicKeyContract
     [Fact]
     public async Task Each_race_for_a_key_has_one_winner()
     {
+        SkipWithout(Need.Conditions);
         for (var race = 0; race < 30; race++)
         {
-            var create = Put(KeyOf($"race{race}"), "v") with { Condition = Condition.Absent };
+            var create = Put(Key($"race{race}"), "v") with { Condition = Condition.Absent };
 
-            var results = await Task.WhenAll(One.Commit(create), Other.Commit(create));
+            var results = await Task.WhenAll(Store.Commit(create), Other.Commit(create));
 
             Assert.Equal([StoreStatus.Ok, StoreStatus.Exists], results.Order());
         }
@@ -60,12 +57,13 @@ public abstract class AtomicKeyContract
     [Fact]
     public async Task Two_writers_lose_nothing_and_apply_nothing_twice()
     {
-        var key = KeyOf("log");
-        await One.Commit(Put(key, ""));
+        SkipWithout(Need.Conditions);
+        var key = Key("log");
+        await Store.Commit(Put(key, ""));
 
-        await Task.WhenAll(AppendAsync(One, 'a'), AppendAsync(Other, 'b'));
+        await Task.WhenAll(AppendAsync(Store, 'a'), AppendAsync(Other, 'b'));
 
-        Assert.Equal(new string('a', 20) + new string('b', 20), string.Concat((await One.Text(key))!.Order()));
+        Assert.Equal(new string('a', 20) + new string('b', 20), string.Concat((await Store.Text(key))!.Order()));
 
         async Task AppendAsync(IEntryStore store, char letter)
         {
@@ -83,16 +81,14 @@ public abstract class AtomicKeyContract
     [Fact]
     public async Task A_rename_whose_source_has_changed_writes_nothing()
     {
-        var (from, to) = (KeyOf("from"), KeyOf("to"));
-        await One.Commit(Put(from, "first"));
-        var basis = (await One.Read(from))!.Value;
+        SkipWithout(Need.Conditions);
+        var (from, to) = (Key("from"), Key("to"));
+        await Store.Commit(Put(from, "first"));
+        var basis = (await Store.Read(from))!.Value;
         await Other.Commit(Put(from, "second"));
 
-        var status = await One.Commit(new(ChangeKind.Delete, from, Condition.Unchanged) { Basis = basis }, Put(to, "first"));
+        var status = await Store.Commit(new(ChangeKind.Delete, from, Condition.Unchanged) { Basis = basis }, Put(to, "first"));
 
-        Assert.Equal((StoreStatus.Exists, "second", null), (status, await One.Text(from), await One.Text(to)));
+        Assert.Equal((StoreStatus.Exists, "second", null), (status, await Store.Text(from), await Store.Text(to)));
     }
-
-    private SessionKey KeyOf(string name, int database = 0) =>
-        Key($"{(database == 0 ? "atomic:" : "")}{_prefix}{name}", database);
 }

@@ -1,0 +1,111 @@
+using System.Buffers;
+using Holdfast.Cql;
+using Holdfast.Cql.Execution;
+using Holdfast.Sessions;
+
+namespace Holdfast.Cassandra;
+
+/// <summary>Kask's table through whichever coordinators the client chooses. All statements of one change share a deadline.</summary>
+/// <param name="deleteFallback">Null if deletes do not fall back to the local data centre.</param>
+internal sealed class ClusterEntries(
+    CassandraSessionStore store,
+    SessionStatements statements,
+    DeleteFallback? deleteFallback,
+    LongestTtl longestTtl,
+    TimeSpan deadline,
+    TimeProvider time
+) : KaskEntries(store, time)
+{
+    private CqlCluster Cluster => Store.Cluster;
+
+    public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
+        Store.CheckHealthAsync(cancellationToken);
+
+    /// <param name="timestamp">The write time, in microseconds.</param>
+    public async ValueTask<WriteResult> SetAtAsync(
+        SessionKey key,
+        ReadOnlySequence<byte> value,
+        SessionTtl ttl,
+        long timestamp,
+        CancellationToken cancellationToken
+    )
+    {
+        longestTtl.Note(ttl);
+        SessionValues values = new(key, value, ttl);
+        CqlResult result = await Cluster.ExecuteAsync(statements.Set, values, timestamp, cancellationToken).ConfigureAwait(false);
+        return RepeatableWrite.ResultOf(
+            Cluster,
+            statements.Set,
+            values,
+            timestamp,
+            CassandraSessionStore.ToWriteResult(result, cancellationToken)
+        );
+    }
+
+    protected override ValueTask<CqlResult> SelectAsync(SessionKey key, CancellationToken cancellationToken) =>
+        Cluster.ExecuteAsync(statements.Get, new SessionValues(key), null, cancellationToken);
+
+    protected override ValueTask<WriteResult> SetAsync(
+        SessionKey key,
+        ReadOnlySequence<byte> value,
+        SessionTtl ttl,
+        CancellationToken cancellationToken
+    ) => SetAtAsync(key, value, ttl, Cluster.NextTimestamp(), cancellationToken);
+
+    protected override ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) =>
+        DeleteAsync(key, null, cancellationToken);
+
+    protected override ConditionalWrites BeginConditional()
+    {
+        long began = Time.GetTimestamp();
+        return new ConditionalWrites(Cluster, statements, (statement, values, timestamp, cancellationToken) =>
+        {
+            if (values.Ttl is { } ttl)
+            {
+                longestTtl.Note(ttl);
+            }
+
+            return Cluster.ExecuteAsync(statement, values, timestamp, deadline - Time.GetElapsedTime(began), cancellationToken);
+        });
+    }
+
+    /// <param name="earlier">The timestamp of an attempt that is in doubt. With it, the delete spares what was written since.</param>
+    private async ValueTask<WriteResult> DeleteAsync(SessionKey key, long? earlier, CancellationToken cancellationToken)
+    {
+        long began = Time.GetTimestamp();
+        SessionValues values = new(key);
+        (long timestamp, bool isAfterWrite) = earlier is { } kept
+            ? (kept, true)
+            : await NextDeleteTimestampAsync(values, cancellationToken).ConfigureAwait(false);
+        ValueTask<CqlResult> delete = deleteFallback is not null
+            ? deleteFallback.ExecuteAsync(values, timestamp, began, cancellationToken)
+            : Cluster.ExecuteAsync(
+                statements.Delete,
+                values,
+                timestamp,
+                deadline - Time.GetElapsedTime(began),
+                cancellationToken
+            );
+        return CassandraSessionStore
+            .ToWriteResult(await delete.ConfigureAwait(false), cancellationToken)
+            .InDoubt(later => DeleteAsync(key, isAfterWrite ? timestamp : null, later));
+    }
+
+    /// <summary>
+    /// The timestamp of a delete must be later than the write. Another instance with a fast clock may have written. So a delete reads the write time
+    /// first. If that read fails, the time of this instance is used.
+    /// </summary>
+    private async ValueTask<(long Timestamp, bool IsAfterWrite)> NextDeleteTimestampAsync(
+        SessionValues key,
+        CancellationToken cancellationToken
+    )
+    {
+        CqlResult read = await Cluster
+            .ExecuteAsync(statements.GetWriteTime, key, null, deadline / 8, cancellationToken)
+            .ConfigureAwait(false);
+        using CqlRows? row = read.Rows;
+        long written = row is not null && row.Read() ? SessionRow.WriteTime(row, column: 0) ?? 0 : 0;
+        await Cluster.ObserveTimestampAsync(written).ConfigureAwait(false); // the next write of this instance must win
+        return (Math.Max(Cluster.NextTimestamp(), written + TimestampGenerator.AfterRead), read.Outcome == CqlOutcome.Success);
+    }
+}

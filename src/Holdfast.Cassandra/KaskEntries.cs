@@ -1,0 +1,87 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Holdfast.Cql;
+using Holdfast.Sessions;
+
+namespace Holdfast.Cassandra;
+
+/// <summary>Kask's table as entries. A subclass decides which coordinators get the statements.</summary>
+/// <remarks>
+/// The table has strings with TTLs of whole seconds, and no versions. So a condition about the basis counts as checked by the read that gave
+/// the basis. A renewal expires up to a tenth later than it asks.
+/// </remarks>
+internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider time) : IEntryStore
+{
+    public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public bool KeepsDefaultLife => true;
+
+    protected CassandraSessionStore Store => store;
+
+    protected TimeProvider Time => time;
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        long askedAtMs = NowMs;
+        ReadResult read = await store
+            .ToReadResultAsync(SelectAsync(key, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        return read.ToEntryResult(askedAtMs);
+    }
+
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
+        changes.Span is [var only]
+            ? ApplyAsync(only, cancellationToken)
+            : OneByOne.CommitAsync(this, changes, ApplyAsync, cancellationToken);
+
+    public abstract ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken);
+
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => store as TFeature;
+
+    public Limitation? WhyUnsupported(SessionKey key, Need need) => CassandraLimits.WhyUnsupported(key, need, static _ => true);
+
+    protected abstract ValueTask<CqlResult> SelectAsync(SessionKey key, CancellationToken cancellationToken);
+
+    protected abstract ValueTask<WriteResult> SetAsync(
+        SessionKey key,
+        ReadOnlySequence<byte> value,
+        SessionTtl ttl,
+        CancellationToken cancellationToken
+    );
+
+    protected abstract ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken);
+
+    /// <summary>Returns the way for one read and the write that depends on it.</summary>
+    protected abstract ConditionalWrites BeginConditional();
+
+    private ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
+    {
+        if (change.Kind == ChangeKind.Flush || change.EntryKind != EntryKind.Bytes)
+        {
+            throw new NotSupportedException("Kask's table has only strings, and no flush.");
+        }
+
+        (SessionKey key, SessionTtl ttl) = (change.Key, SessionTtl.Until(change.EndsAtMs, NowMs));
+        return (change.Kind, change.Condition) switch
+        {
+            (ChangeKind.Put, Condition.Absent) => BeginConditional().SetIfAbsentAsync(key, change.Value, ttl, cancellationToken),
+            (ChangeKind.Put, Condition.Present) => BeginConditional()
+                .SetIfPresentAsync(key, change.Value, ttl, cancellationToken),
+            (ChangeKind.Put, _) => SetAsync(key, change.Value, ttl, cancellationToken),
+            (ChangeKind.Delete, Condition.Present) => DeleteIfPresentAsync(change, cancellationToken),
+            (ChangeKind.Delete, _) => DeleteAsync(key, cancellationToken),
+            (ChangeKind.Renew, Condition.Present) => BeginConditional().TouchAsync(key, ttl, cancellationToken),
+            (ChangeKind.Renew, _) => BeginConditional()
+                .RenewAsync(key, ((CassandraSessionValue)change.Basis.Value).Rows, ttl, cancellationToken),
+            _ => this.CheckAsync(change, cancellationToken),
+        };
+    }
+
+    private async ValueTask<WriteResult> DeleteIfPresentAsync(Change delete, CancellationToken cancellationToken)
+    {
+        WriteResult found = await this.CheckAsync(delete, cancellationToken).ConfigureAwait(false);
+        return found.Status == StoreStatus.Ok ? await DeleteAsync(delete.Key, cancellationToken).ConfigureAwait(false) : found;
+    }
+}

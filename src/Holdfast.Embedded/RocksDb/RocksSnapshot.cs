@@ -1,0 +1,24 @@
+using static Holdfast.Embedded.RocksDb.NativeMethods;
+
+namespace Holdfast.Embedded.RocksDb;
+
+/// <summary>The state of a database at one moment.</summary>
+internal sealed class RocksSnapshot : IDisposable
+{
+    private readonly nint _database;
+    private readonly nint _snapshot;
+
+    public RocksSnapshot(nint database)
+    {
+        (_database, _snapshot) = (database, rocksdb_create_snapshot(database));
+        rocksdb_readoptions_set_snapshot(ReadOptions, _snapshot);
+    }
+
+    public nint ReadOptions { get; } = rocksdb_readoptions_create();
+
+    public void Dispose()
+    {
+        rocksdb_readoptions_destroy(ReadOptions);
+        rocksdb_release_snapshot(_database, _snapshot);
+    }
+}

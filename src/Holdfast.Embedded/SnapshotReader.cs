@@ -1,0 +1,120 @@
+using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Renewals;
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sessions;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Embedded;
+
+/// <summary>Reads several entries at one moment: from the cache if it has all of them, or else from a snapshot of the database.</summary>
+/// <remarks>An expiry that a renewal has changed only in memory is that of the moment at which its key is read.</remarks>
+internal sealed class SnapshotReader(EntryReader reader, ValueCache cache, RenewalTable renewals, ILogger logger)
+{
+    public ValueTask<Snapshot> ReadAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    )
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return ReadCache(keys, wantsValue) is { } cached ? new(cached) : ReadDatabaseAsync(keys, wantsValue, cancellationToken);
+    }
+
+    /// <summary>A write removes its key from the cache. So objects that a second look still finds were all current between both looks.</summary>
+    private Snapshot? ReadCache(IReadOnlyList<SessionKey> keys, WantsValue wantsValue)
+    {
+        CacheEntry?[] found = new CacheEntry?[keys.Count];
+        for (int look = 0; look < 2; look++)
+        {
+            for (int index = 0; index < found.Length; index++)
+            {
+                CacheEntry? cached = cache.ShardOf(keys[index]).Find(keys[index], out _);
+                if (cached is null || !ReferenceEquals(cached, found[index] ??= cached))
+                {
+                    return null;
+                }
+            }
+        }
+
+        long nowMs = reader.NowMs;
+        Entry?[] entries = new Entry?[found.Length];
+        for (int index = 0; index < found.Length; index++)
+        {
+            (_, byte[] value, EntryState state) = found[index]!;
+            entries[index] = StoredSessionValue
+                .ResultOf(state, value, value.Length, isPooled: false, nowMs)
+                .Entry?.KeepValueIf(wantsValue, index);
+        }
+
+        return new Snapshot(WriteResult.Ok, entries);
+    }
+
+    private async ValueTask<Snapshot> ReadDatabaseAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    )
+    {
+        using RocksDatabase? database = await reader.AcquireOnPoolAsync(cancellationToken).ConfigureAwait(false);
+        if (database is null)
+        {
+            return Snapshot.Failed(WriteResult.Unavailable(CurrentDatabase.Reopening));
+        }
+
+        while (true)
+        {
+            int drops = database.Drops;
+            Snapshot snapshot = new(WriteResult.Ok, new Entry?[keys.Count]);
+            try
+            {
+                Fill(snapshot.Entries, database, keys, wantsValue);
+            }
+            catch (RocksDbException error)
+            {
+                snapshot.DisposeValues();
+                Log.ReadFailed(logger, error.SafeMessage);
+                return Snapshot.Failed(error.ToResult());
+            }
+
+            if (database.Drops == drops)
+            {
+                return snapshot;
+            }
+
+            snapshot.DisposeValues();
+        }
+    }
+
+    private void Fill(Entry?[] entries, RocksDatabase database, IReadOnlyList<SessionKey> keys, WantsValue wantsValue)
+    {
+        // Before the snapshot, so that the cache refuses a value that has been replaced since.
+        long[] cacheVersions = new long[keys.Count];
+        for (int index = 0; index < keys.Count; index++)
+        {
+            cache.ShardOf(keys[index]).Find(keys[index], out cacheVersions[index]);
+        }
+
+        using PinnedRenewals pinnedRenewals = renewals.Pin();
+        using RocksSnapshot snapshot = database.TakeSnapshot();
+        long nowMs = reader.NowMs;
+        Span<byte> digest = stackalloc byte[EntryKey.DigestBytes];
+        for (int index = 0; index < keys.Count; index++)
+        {
+            EntryKey key = new(keys[index].Utf8.Span, digest);
+            using PinnedEntry pinned = database.Get(key, snapshot);
+            if (pinned.Bytes.IsEmpty)
+            {
+                continue;
+            }
+
+            long writeId = EntryKey.WriteIdOf(pinned.Bytes);
+            EntryState state = new(EntryKey.HeaderOf(pinned.Bytes), writeId, pinnedRenewals.Find(writeId));
+            if (state.IsLive(nowMs))
+            {
+                entries[index] = wantsValue(index, EntryKey.ValueLength(pinned.Bytes))
+                    ? reader.Open(key, keys[index], pinned.Bytes, state, cacheVersions[index], nowMs).Entry
+                    : new Entry(state.Kind, BytesValue.Omitted, state.EndsAtMs, state.Version);
+            }
+        }
+    }
+}

@@ -1,0 +1,209 @@
+using System.Runtime.CompilerServices;
+using Holdfast.Sessions;
+using Holdfast.Values;
+
+namespace Holdfast.Operations;
+
+/// <content>What a transaction reads, and what it then depends on.</content>
+internal sealed partial class Transaction
+{
+    /// <summary>From this size on, the work on a value is long, and a copy for each waiting writer would use up the budget.</summary>
+    private const int LargeValueBytes = 64 * 1024;
+
+    private List<KeySlot>? _expected;
+
+    /// <summary>How many different moments the answers of the store may be from.</summary>
+    private int _moments;
+
+    /// <summary>Whether a second answer about a key has contradicted what a command has seen.</summary>
+    private bool _isStale;
+
+    /// <summary>True if the work may take long. It then leaves the thread of each answer, which serves other clients too.</summary>
+    public bool IsLong { get; init; }
+
+    /// <summary>True unless the work only reads. It then locks the key of a large value, so that other writers wait without a copy.</summary>
+    public bool MayWrite { get; init; }
+
+    /// <summary>Returns null for a missing key. A key beyond the limit is missing too, because keys come from cookies.</summary>
+    public async ValueTask<EntryValue?> ReadAsync(SessionKey key) => (await FindAsync(key, Reads.Values))?.Value;
+
+    /// <summary>As <see cref="ReadAsync"/>, but it keeps no value in memory, and does not depend on it.</summary>
+    public async ValueTask<bool> ExistsAsync(SessionKey key) => await FindAsync(key, Reads.Metadata) is not null;
+
+    /// <summary>The version and the expiry that the store has for a key; null for nothing.</summary>
+    public async ValueTask<(long Version, long EndsAtMs)?> ReadStampAsync(SessionKey key) =>
+        await FindAsync(key, Reads.Metadata) is { Basis: { } basis } ? (basis.Version, ExpiryOf(key)) : null;
+
+    /// <summary>The expiry of a key that was read; 0 for never, and for a missing key. From now on, a renewal by another client is a conflict.</summary>
+    public long ExpiryOf(SessionKey key)
+    {
+        if (!_slots.TryGetValue(key, out var slot) || !slot.Exists)
+        {
+            return 0;
+        }
+
+        DependOn(slot, Dependency.Expiry);
+        return slot.ExpiresAtMs;
+    }
+
+    /// <summary>Says that the change of a key that was read does not depend on what it had.</summary>
+    public void ForgetRead(SessionKey key)
+    {
+        if (_slots.TryGetValue(key, out var slot))
+        {
+            slot.Dependency = Dependency.None;
+        }
+    }
+
+    /// <summary>Says that a command is going to read a key. The next call of the store reads all such keys, at one moment.</summary>
+    public void Expect(SessionKey key, Reads reads)
+    {
+        // Any other store would read them one by one, and needs no read for some commands.
+        if (reads == Reads.Nothing || IsTooLong(key) || !service.Store.Supports(Need.MultiKeyCommits))
+        {
+            return;
+        }
+
+        var slot = SlotOf(key);
+        if (slot.Lacks(reads) && reads > slot.Expected)
+        {
+            if (slot.Expected == Reads.Nothing)
+            {
+                (_expected ??= []).Add(slot);
+            }
+
+            slot.Expected = reads;
+        }
+    }
+
+    /// <summary>Whether a write of the key would be dropped. A write with <see cref="Intent.MoveTo"/> demands that it still is not.</summary>
+    public async ValueTask<bool> IsLoggedOutAsync(SessionKey key)
+    {
+        if (!service.Logouts.Covers(key) || (_slots.TryGetValue(key, out var slot) && (slot.Intent & Intent.Create) != 0))
+        {
+            return false;
+        }
+
+        var tombstone = Found(await service.ReadAsync(FinalLogouts.MarkOf(key), wait, CancellationToken.None));
+        tombstone?.Value.Dispose();
+        return tombstone is not null;
+    }
+
+    private static Entry? Found((Outcome Outcome, Entry? Entry) read) =>
+        read.Outcome is Outcome.Done or Outcome.Missing ? read.Entry : throw OperationException.StorageFailed(read.Outcome);
+
+    /// <summary>What the transaction has written itself does not depend on the store.</summary>
+    private static void DependOn(KeySlot slot, Dependency dependency)
+    {
+        if (slot.Change is ChangeKind.Check or ChangeKind.Renew)
+        {
+            slot.DependOn(dependency);
+        }
+    }
+
+    private bool IsFlushed(KeySlot slot) => _flushed != 0 && IsFlushed(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
+
+    /// <summary>Returns null for a missing key.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<KeySlot?> FindAsync(SessionKey key, Reads reads)
+    {
+        _effect.Done |= Operation.Read;
+        var slot = IsTooLong(key) ? null : SlotOf(key);
+        if (slot is not null && !IsFlushed(slot))
+        {
+            if (_expected is [_, _, ..] && slot.Lacks(reads))
+            {
+                await ReadExpectedAsync();
+            }
+
+            if (slot.Lacks(reads))
+            {
+                var reading = service.ReadAsync(key, wait, CancellationToken.None);
+                var hasWaited = !reading.IsCompleted;
+                var keptBytes = TakeOne(
+                    slot,
+                    Found(await reading),
+                    keepsValue: reads == Reads.Values || slot.Expected == Reads.Values
+                );
+                await YieldIfLongAsync(hasWaited, keptBytes);
+            }
+
+            DependOn(slot, reads == Reads.Values ? Dependency.Value : Dependency.Existence);
+        }
+
+        if (slot is not { Exists: true })
+        {
+            _effect.Misses++;
+            return null;
+        }
+
+        _effect.Hits++;
+        return slot;
+    }
+
+    /// <summary>Returns the size of the value that the slot keeps.</summary>
+    private long TakeOne(KeySlot slot, Entry? entry, bool keepsValue)
+    {
+        _moments += Take(slot, entry, keepsValue) ? 1 : 0;
+        var bytes = slot.Value?.Size ?? 0;
+        if (bytes >= LargeValueBytes && MayWrite && wait.Lock is null && service.Store.Supports(slot.Key, Need.Conditions))
+        {
+            wait.Lock = service.Locks.TryTake(slot.Key) ?? throw OperationException.Conflict();
+        }
+
+        Hold(bytes);
+        return bytes;
+    }
+
+    private bool Take(KeySlot slot, Entry? entry, bool keepsValue)
+    {
+        _isStale |= !slot.HoldsFor(entry) && service.Store.Supports(slot.Key, Need.Conditions);
+        return slot.Take(entry, keepsValue, this);
+    }
+
+    /// <summary>A value that it leaves out is read alone when a command needs it.</summary>
+    private async ValueTask ReadExpectedAsync()
+    {
+        var slots = _expected!.FindAll(slot => slot.Lacks(slot.Expected) && !IsFlushed(slot));
+        var wantsValues = slots.ConvertAll(slot => slot.Expected == Reads.Values);
+        if (slots.Count < 2)
+        {
+            _expected.RemoveAll(slot => !slots.Contains(slot));
+            return;
+        }
+
+        _expected.ForEach(slot => slot.Expected = Reads.Nothing);
+        _expected.Clear();
+        Snapshot snapshot;
+        var maxValueBytes = MayWrite && wait.Lock is null ? LargeValueBytes - 1 : int.MaxValue;
+        using (ValueAllowance allowance = new(service.Limits.Buffers, wantsValues, maxValueBytes))
+        {
+            snapshot = await ReadManyAsync(slots, allowance.TryKeep);
+        }
+
+        var (news, keptBytes) = (0, 0L);
+        for (var index = 0; index < slots.Count; index++)
+        {
+            news += Take(slots[index], snapshot.Entries[index], wantsValues[index]) ? 1 : 0;
+            keptBytes += slots[index].Value?.Size ?? 0;
+        }
+
+        _moments += snapshot.IsPiecemeal ? news : Math.Min(news, 1);
+        Hold(keptBytes);
+        await YieldIfLongAsync(hasWaited: true, keptBytes);
+    }
+
+    private async ValueTask<Snapshot> ReadManyAsync(List<KeySlot> slots, WantsValue wantsValue)
+    {
+        var (outcome, snapshot) = await service.ReadManyAsync(slots.ConvertAll(slot => slot.Key), wantsValue, wait);
+        return outcome == Outcome.Done ? snapshot : throw OperationException.StorageFailed(outcome);
+    }
+
+    /// <summary>An answer continues on the thread that delivers those of other clients too.</summary>
+    private ConfiguredTaskAwaitable YieldIfLongAsync(bool hasWaited, long valueBytes = 0) =>
+        Task.CompletedTask.ConfigureAwait(
+            hasWaited && (IsLong || valueBytes >= LargeValueBytes)
+                ? ConfigureAwaitOptions.ForceYielding
+                : ConfigureAwaitOptions.None
+        );
+}

@@ -1,0 +1,211 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using Holdfast.Operations;
+using Holdfast.Operations.Waiting;
+using Holdfast.Redis.Commands;
+using Holdfast.Sessions;
+
+namespace Holdfast.Redis.Batching;
+
+/// <summary>
+/// Commands that run in one transaction, in their order. They take effect together, so no other client and no crash can show them in another
+/// order. A batch may finish only its first commands. The others then run in later batches.
+/// </summary>
+internal sealed class Batch : IKeyWriter, IDisposable
+{
+    /// <summary>A batch ends after this many bytes of replies, so that they leave before more are built.</summary>
+    private const int MaxReplyBytes = 256 * 1024;
+
+    /// <summary>The values of so many commands have been read in any case.</summary>
+    private const int MinReplies = 16;
+
+    private const int NoCommand = -1;
+
+    private readonly ArraySegment<PendingCommand> _commands;
+    private readonly bool _isShared;
+    private int _running = NoCommand;
+    private int _replies;
+    private long _replyBytes;
+    private bool _isServed;
+
+    /// <param name="commands">A single one, or some that a <see cref="BatchPlan"/> has accepted.</param>
+    /// <param name="isShared">True for the commands of several connections. Their replies do not use the transaction's memory.</param>
+    public Batch(
+        ArraySegment<PendingCommand> commands,
+        WaitingClient client,
+        (long Time, long Place) arrival,
+        bool isShared = false
+    )
+    {
+        (_commands, _isShared) = (commands, isShared);
+        var (bytes, isLong, hasWriter) = (0L, false, false);
+        foreach (var command in commands)
+        {
+            bytes += command.Call.Arguments.Size;
+            isLong |= command.Call.IsLong;
+            hasWriter |= command.Operation != Operation.Read;
+        }
+
+        var (first, sessions) = (commands[0], commands[0].Call.Server.Sessions);
+        Wait = new StorageWait(client, arrival, commands.Count, bytes) { Writer = hasWriter ? this : null };
+        Transaction = new Transaction(sessions, bytes, Wait)
+        {
+            Relaxation = commands.Count == 1 ? first.Call.Command!.Relaxation : Relaxation.None,
+            IsLong = isLong,
+            MayWrite = first.MayWrite,
+            MayWait = !isShared,
+            WritesNamedKeys =
+                first.MayWrite && BatchPlan.MayBeBatched(first.Call) && sessions.Store.Supports(first.Call.Key, Need.Conditions),
+        };
+    }
+
+    public ArraySegment<PendingCommand> Commands => _commands;
+
+    public StorageWait Wait { get; }
+
+    public Transaction Transaction { get; }
+
+    public static IEnumerable<SessionKey> KeysWrittenBy(IEnumerable<PendingCommand> commands) =>
+        commands
+            .Where(command => command.IsAdmitted && command.Operation != Operation.Read)
+            .SelectMany(command => command.Call.NamedKeys());
+
+    public IEnumerable<SessionKey> NamedKeys() => KeysWrittenBy(_commands);
+
+    /// <summary>
+    /// As <see cref="Transaction.TryRunAsync"/>, but it throws nothing. When it is done, it has finished its first command, or has said that
+    /// fewer commands must try together.
+    /// </summary>
+    /// <param name="locks">True to lock the keys of the last conflict first.</param>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<RunResult> TryRunAsync(bool locks = false)
+    {
+        if (_commands[0].Span is { } span)
+        {
+            Activity.Current = span; // the parent of the store's spans
+        }
+
+        try
+        {
+            if (locks)
+            {
+                await Transaction.LockAsync();
+            }
+            else if (Transaction.IsLong)
+            {
+                await Task.Yield();
+            }
+
+            var result = await Transaction.TryRunAsync(this, static batch => batch.RunCommandsAsync());
+            if (result == RunResult.Done)
+            {
+                Finish();
+            }
+
+            return result;
+        }
+        catch (Exception failure)
+        {
+            Recover(failure);
+            return RunResult.Done;
+        }
+    }
+
+    /// <summary>Lets the next batch end before a command.</summary>
+    public void SplitAt(int index)
+    {
+        if (index < _commands.Count)
+        {
+            _commands[index].StartsBatch = true;
+        }
+    }
+
+    /// <summary>Releases the lock, and the place among the waiting writes. The replies stay valid until the batch is disposed.</summary>
+    public void End() => Wait.End(_isServed);
+
+    public void Dispose() => Transaction.Dispose();
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask RunCommandsAsync()
+    {
+        (_replies, _replyBytes, _running) = (0, 0, NoCommand);
+        foreach (var command in _commands)
+        {
+            command.Call.Client.Database = command.Database; // an earlier attempt may have selected another
+            command.Call.Transaction = Transaction;
+            if (_commands.Count > 1 || command.Call.KeyCount > 1)
+            {
+                command.Call.ExpectKeys();
+            }
+        }
+
+        for (; _replies < _commands.Count && (_replyBytes < MaxReplyBytes || _replies < MinReplies); _replies++)
+        {
+            var command = _commands[_running = _replies];
+            try
+            {
+                (command.Reply, command.Failure) = (await command.Call.Command!.RunAsync(command.Call), null);
+                _replyBytes += command.Reply.Size;
+            }
+            catch (CommandException error)
+            {
+                (command.Reply, command.Failure) = (default, error);
+            }
+
+            command.Effect = Transaction.EndCommand();
+        }
+
+        _running = NoCommand;
+        Transaction.Cover(_replyBytes);
+    }
+
+    private void Finish()
+    {
+        _isServed = true;
+        foreach (var command in _commands[.._replies])
+        {
+            command.Reserved = _replyBytes > BufferBudget.ExemptBytes ? Transaction.TakeReservation(command.Reply.Size) : 0;
+            command.Reply = _isShared ? command.Reply.Copy() : command.Reply;
+            (command.IsFinished, command.HasWaited) = (true, Wait.HasBegun);
+        }
+    }
+
+    /// <summary>A command fails only for what would also fail it alone, or because it may have taken effect.</summary>
+    private void Recover(Exception failure)
+    {
+        var outcome = (failure as OperationException)?.Outcome;
+        if (_commands.Count > 1 && outcome == Outcome.OutOfSpace)
+        {
+            // Alone, a command may need no space, as a logout. One that edits a value is not repeated: the failed write may be in the log.
+            for (var index = 0; index < _commands.Count; index++)
+            {
+                SplitAt(index + 1);
+                if (index < _replies && _commands[index].Effect.Done.HasFlag(Operation.Read | Operation.Write))
+                {
+                    Fail(_commands[index], failure);
+                }
+            }
+        }
+        else if (_commands.Count == 1 || Transaction.HasSentCommit || (outcome == Outcome.Unavailable && !Wait.HasFailedForGood))
+        {
+            foreach (var command in _commands)
+            {
+                Fail(command, failure);
+            }
+        }
+        else
+        {
+            SplitAt(Math.Max(_running, 1));
+            if (_running != NoCommand && outcome is Outcome.Invalid or Outcome.ValueTooLarge)
+            {
+                Fail(_commands[_running], failure); // a second attempt would count the refusal twice
+            }
+        }
+    }
+
+    private void Fail(PendingCommand command, Exception failure)
+    {
+        command.Fail(failure);
+        (command.Effect, command.HasWaited) = (new(Transaction.Done), Wait.HasBegun);
+    }
+}

@@ -1,0 +1,34 @@
+namespace Holdfast.Values;
+
+/// <summary>A hash, set or list. An empty one stands for a missing key, and is never stored.</summary>
+/// <param name="stored">Empty for a new collection.</param>
+internal abstract class CollectionValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : EntryValue
+{
+    /// <summary>Empty after an edit.</summary>
+    private ReadOnlyMemory<byte> _encoded = stored;
+
+    /// <summary>The number of fields, members or elements.</summary>
+    public abstract int Count { get; }
+
+    public bool IsEmpty => Count == 0;
+
+    /// <summary>As the command that creates the collection takes them: for a hash, its fields and values in turn.</summary>
+    public abstract IEnumerable<ReadOnlyMemory<byte>> Items { get; }
+
+    public sealed override ReadOnlyMemory<byte> Encode() => _encoded.IsEmpty ? _encoded = Pack() : _encoded;
+
+    public sealed override EntryValue Copy()
+    {
+        meter.Hold(_encoded.IsEmpty ? Size : 0);
+        return Decode(Kind, Encode(), meter);
+    }
+
+    protected abstract ReadOnlyMemory<byte> Pack();
+
+    /// <summary>Returns its argument.</summary>
+    protected bool NoteEdit(bool hasChanged = true)
+    {
+        _encoded = hasChanged ? default : _encoded;
+        return hasChanged;
+    }
+}

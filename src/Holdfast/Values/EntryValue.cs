@@ -1,0 +1,40 @@
+using Holdfast.Sessions;
+
+namespace Holdfast.Values;
+
+/// <summary>
+/// What a key holds, as commands see it. Each type owns its layout. A transaction decodes a value once, edits it in memory, and encodes it
+/// once. Use it from one thread at a time.
+/// </summary>
+/// <remarks>Bytes that a value was given must not change, and bytes that it has returned never do.</remarks>
+internal abstract class EntryValue
+{
+    /// <summary>The kind as which it is stored.</summary>
+    public abstract EntryKind Kind { get; }
+
+    /// <summary>The length of <see cref="Encode"/>. It costs no encoding.</summary>
+    public abstract long Size { get; }
+
+    /// <summary>What TYPE answers.</summary>
+    public abstract string TypeName { get; }
+
+    /// <summary>Takes constant time: a collection is unpacked only when a command needs its items.</summary>
+    public static EntryValue Decode(EntryKind kind, ReadOnlyMemory<byte> bytes, IMemoryMeter meter) =>
+        kind switch
+        {
+            EntryKind.Bytes => new StringValue(bytes, meter),
+            EntryKind.Hash => new HashValue(bytes, meter),
+            EntryKind.Set => new SetValue(bytes, meter),
+            EntryKind.List => new ListValue(bytes, meter),
+        };
+
+    /// <summary>The bytes to store.</summary>
+    public abstract ReadOnlyMemory<byte> Encode();
+
+    /// <summary>Later edits of one do not change the other.</summary>
+    public abstract EntryValue Copy();
+
+    /// <summary>Returns null if the value has another type.</summary>
+    public virtual TValue? As<TValue>()
+        where TValue : EntryValue => this as TValue;
+}

@@ -1,0 +1,109 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using System.Text;
+using Holdfast.Engines;
+using Holdfast.Sessions;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Tests.Redis;
+
+/// <summary>Stands between a server and its store. It notes the calls for the keys of clients, and lets a test act in them.</summary>
+internal sealed class StoreRecorder : IEngine, IEntryStore
+{
+    private readonly ConcurrentQueue<string> _calls = [];
+    private IEngine _engine = null!;
+    private IEntryStore _store = null!;
+
+    /// <summary>Any other result than Ok is the answer in the store's place.</summary>
+    public Func<Change[], Task<WriteResult>> BeforeCommit { get; set; } = _ => Task.FromResult(WriteResult.Ok);
+
+    /// <summary>The caller of a read continues on the thread that completes this.</summary>
+    public Func<Task> AfterRead { get; set; } = () => Task.CompletedTask;
+
+    public IEntryStore Store => _store;
+
+    public string Name => _engine.Name;
+
+    public bool NeverBlocks => false;
+
+    public long NowMs => _store.NowMs;
+
+    /// <summary>The calls since the last time, such as "read a b" and "commit a".</summary>
+    public List<string> TakeCalls()
+    {
+        List<string> calls = [];
+        while (_calls.TryDequeue(out var call))
+        {
+            calls.Add(call);
+        }
+
+        return calls;
+    }
+
+    public IEngine Around(IEngine engine)
+    {
+        _engine = engine;
+        return this;
+    }
+
+    public string Describe() => _engine.Describe();
+
+    public IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters)
+    {
+        _store = _engine.Open(loggers, meters);
+        return this;
+    }
+
+    public ValueTask CloseAsync() => _engine.CloseAsync();
+
+    public Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken) => _engine.ReadStatusAsync(cancellationToken);
+
+    public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        var read = await _store.ReadAsync(key, cancellationToken);
+        await (Note("read", [key]) ? AfterRead() : Task.CompletedTask);
+        return read;
+    }
+
+    public async ValueTask<Snapshot> ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    )
+    {
+        var read = await _store.ReadManyAsync(keys, wantsValue, cancellationToken);
+        await (Note("read", keys) ? AfterRead() : Task.CompletedTask);
+        return read;
+    }
+
+    public async ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
+    {
+        var all = changes.ToArray();
+        return
+            Note("commit", all.Select(change => change.Key)) && await BeforeCommit(all) is { Status: not StoreStatus.Ok } answer
+            ? answer
+            : await _store.CommitAsync(changes, cancellationToken);
+    }
+
+    TFeature? IEntryStore.GetFeature<TFeature>()
+        where TFeature : class => _store.GetFeature<TFeature>();
+
+    TFeature? IEngine.GetFeature<TFeature>()
+        where TFeature : class => _engine.GetFeature<TFeature>();
+
+    /// <summary>Returns false for a call that has only Holdfast's own keys.</summary>
+    private bool Note(string call, IEnumerable<SessionKey> keys)
+    {
+        string[] names =
+        [
+            .. keys.Where(key => Databases.DatabaseOf(key.Utf8.Span) is not null)
+                .Select(key => Encoding.Latin1.GetString(Databases.NameOf(key).Span)),
+        ];
+        if (names.Length > 0)
+        {
+            _calls.Enqueue($"{call} {string.Join(' ', names)}");
+        }
+
+        return names.Length > 0;
+    }
+}
