@@ -1,0 +1,76 @@
+using System.Globalization;
+using System.Net.Sockets;
+using Xunit;
+
+namespace Holdfast.Acceptance.History;
+
+/// <summary>A client that connects again after a kill, to any of the instances.</summary>
+internal sealed class HistoryClient(Uri[] instances, Random random) : IAsyncDisposable
+{
+    private RedisSocket? _socket;
+
+    public Random Random => random;
+
+    /// <summary>The number in an integer reply, or in a string.</summary>
+    public static long NumberIn(string reply) => long.Parse(reply.Split("\r\n")[^1].TrimStart(':'), CultureInfo.InvariantCulture);
+
+    /// <summary>Returns null if the connection broke. Any first part of the commands may then take effect, now or later.</summary>
+    /// <param name="commands">They are sent together. None of them may get an error.</param>
+    public async Task<string[]?> TryAsync(params string[] commands)
+    {
+        await Eventually.TrueAsync(TryConnectAsync, "an instance that serves");
+        try
+        {
+            var replies = await _socket!.PipelineAsync(commands);
+            Assert.DoesNotContain(replies, reply => reply.StartsWith('-'));
+            return replies;
+        }
+        catch (IOException)
+        {
+            await DisposeAsync();
+            return null;
+        }
+    }
+
+    /// <summary>For commands that may be repeated.</summary>
+    public async Task<string[]> AskAsync(params string[] commands)
+    {
+        while (true)
+        {
+            if (await TryAsync(commands) is { } replies)
+            {
+                return replies;
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_socket?.DisposeAsync() ?? default);
+        _socket = null;
+    }
+
+    private async Task<bool> TryConnectAsync()
+    {
+        if (_socket is not null)
+        {
+            return true;
+        }
+
+        try
+        {
+            _socket = await RedisSocket.ConnectAsync(instances[random.Next(instances.Length)]);
+            if (await _socket.AskAsync("PING") == "+PONG\r\n")
+            {
+                return true;
+            }
+        }
+        catch (Exception down) when (down is IOException or SocketException)
+        {
+            // It was killed, or has not started yet.
+        }
+
+        await DisposeAsync();
+        return false;
+    }
+}

@@ -1,0 +1,105 @@
+using Holdfast.Acceptance.Postgres;
+using Holdfast.Acceptance.Programs;
+using Xunit;
+
+namespace Holdfast.Acceptance.History;
+
+/// <summary>Clients race on registers, counters, transfers, pipelines and renewals while instances are killed. Their history must be possible.</summary>
+/// <remarks>The seed decides the requests of each client and the kills. The machine decides how they interleave.</remarks>
+[Trait(TestRun.Trait, TestRun.Long)]
+public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+{
+    private const int Clients = 16;
+    private const int Kills = 8;
+
+    [Fact]
+    public async Task The_history_holds_on_the_embedded_store()
+    {
+        await using var instance = KillableHoldfast.OnEmbeddedStore();
+        await RaceAsync(instance);
+    }
+
+    [Fact]
+    public async Task The_history_holds_through_two_instances_on_PostgreSQL()
+    {
+        var (url, _) = await postgres.NewSchemaAsync();
+        await using KillableHoldfast one = new(
+            (_, port) => HoldfastProcess.StartOnPostgresAsync(url, port, HoldfastProcess.LongPostgresTimeout)
+        );
+        await using KillableHoldfast other = new(
+            (_, port) => HoldfastProcess.StartOnPostgresAsync(url, port, HoldfastProcess.LongPostgresTimeout)
+        );
+        await RaceAsync(one, other);
+    }
+
+    [Theory]
+    [InlineData(5, 6, 1, true)] // an old value after a newer write
+    [InlineData(5, 6, 3, true)] // a value that nobody wrote
+    [InlineData(-2, -1, 1, true)] // a value from the future
+    [InlineData(5, 6, 2, false)]
+    [InlineData(3, 6, 1, false)] // beside the newer write
+    public void The_check_of_a_register_finds_impossible_reads(long began, long ended, long value, bool isImpossible) =>
+        Assert.Equal(isImpossible, Register.FindViolation([new(0, 1, 1), new(2, 4, 2)], [new(began, ended, value)]) is not null);
+
+    private static async Task RaceAsync(params IKillableStore[] instances)
+    {
+        TestContext.Current.TestOutputHelper!.WriteLine(TestRun.Replay);
+        Random random = new(TestRun.Seed);
+        Uri[] addresses = [.. instances.Select(instance => instance.Address)];
+        IWorkload[] workloads =
+        [
+            new Register("first"),
+            new Register("second"),
+            new Counter(),
+            new Transfers(),
+            new OrderedPipelines(),
+            new Renewals(),
+        ];
+        await Task.WhenAll(instances.Select(instance => instance.StartAsync()));
+        await using HistoryClient checker = new(addresses, new Random(random.Next()));
+        foreach (var workload in workloads)
+        {
+            await workload.BeginAsync(checker);
+        }
+
+        using CancellationTokenSource done = new();
+        var steps = 0;
+        Task[] clients = [.. Enumerable.Range(0, Clients).Select(_ => StepAsync(new Random(random.Next())))];
+        for (var round = 0; round <= Kills && !Array.Exists(clients, client => client.IsCompleted); round++)
+        {
+            if (round > 0)
+            {
+                var victim = instances[random.Next(instances.Length)];
+                await victim.KillAsync();
+                await victim.StartAsync();
+            }
+
+            var goal = Volatile.Read(ref steps) + random.Next(500, 2000);
+            await Eventually.TrueAsync(
+                () => Volatile.Read(ref steps) >= goal || Array.Exists(clients, client => client.IsCompleted),
+                "more steps"
+            );
+        }
+
+        await done.CancelAsync();
+        await Task.WhenAll(clients);
+        foreach (var workload in workloads)
+        {
+            await workload.CheckAsync(checker);
+        }
+
+        async Task StepAsync(Random own)
+        {
+            while (!done.IsCancellationRequested)
+            {
+                // A new connection now and then, or all clients would end up on the instance that was not killed.
+                await using HistoryClient client = new(addresses, own);
+                for (var step = 0; step < 20; step++)
+                {
+                    await workloads[own.Next(workloads.Length)].StepAsync(client);
+                    Interlocked.Increment(ref steps);
+                }
+            }
+        }
+    }
+}
