@@ -24,6 +24,9 @@ internal enum Need
     /// <summary>A commit applies the changes of several keys in one step. Not about one key.</summary>
     MultiKeyCommits,
 
+    /// <summary>The store finds out whether any commit in doubt took effect. Not about one key.</summary>
+    Receipts,
+
     /// <summary>A command can flush or export all databases. Not about one key.</summary>
     AllDatabases,
 

@@ -50,10 +50,14 @@ internal sealed class CommitBatch(
             return error.ToResult();
         }
 
+        bool staysInMemory = OnlyRenewsInMemory(request.Changes, nowMs);
         foreach (ref readonly Change change in request.Changes)
         {
             switch (change.Kind)
             {
+                case ChangeKind.Renew when staysInMemory:
+                    _entries[change.Key].State.Renewal!.Apply(change);
+                    break;
                 case ChangeKind.Put:
                     Put(change.Key, change.EntryKind, change.Value, change.EndsAtMs);
                     break;
@@ -170,6 +174,20 @@ internal sealed class CommitBatch(
         }
 
         return null;
+    }
+
+    /// <summary>Renewals come here with the checks of the reads between them. They still need no disk if the ends there are late enough.</summary>
+    private bool OnlyRenewsInMemory(ReadOnlySpan<Change> changes, long nowMs)
+    {
+        foreach (ref readonly Change change in changes)
+        {
+            if (change.Kind != ChangeKind.Check && (change.Kind != ChangeKind.Renew || _entries[change.Key].State.Renewal?.Covers(change, nowMs) is not true))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private WriteResult? FindFormatObstacle(SessionKey key, EntryKind kind) =>

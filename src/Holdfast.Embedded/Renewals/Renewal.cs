@@ -50,7 +50,7 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
                 }
 
                 locked++;
-                if (!renewal.Covers(change, nowMs))
+                if (renewal._isFrozen || !renewal.Covers(change, nowMs))
                 {
                     return false;
                 }
@@ -58,7 +58,7 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
 
             foreach (ref readonly Change change in changes)
             {
-                Volatile.Write(ref Of(change)!._endsAtMs, change.EndsAtMs);
+                Of(change)!.Apply(change);
             }
 
             return locked > 0;
@@ -81,18 +81,17 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
         }
     }
 
+    /// <summary>For a renewal that this object <see cref="Covers"/>.</summary>
+    public void Apply(in Change change) => Volatile.Write(ref _endsAtMs, change.EndsAtMs);
+
     private static Renewal? Of(in Change change) =>
         change is { Kind: ChangeKind.Renew, Basis.Value: StoredSessionValue basis } ? basis.State.Renewal : null;
 
-    private bool Covers(in Change change, long nowMs)
+    /// <summary>Whether the end on the disk serves for a renewal too. The caller has the lock, or has frozen this object.</summary>
+    public bool Covers(in Change change, long nowMs)
     {
         long end = change.EndsAtMs;
         bool isNear = change.IsAbsolute ? end == storedEndMs : end >= _endsAtMs || WithMargin(end, nowMs) >= storedEndMs;
-        return !_isFrozen
-            && _endsAtMs > nowMs
-            && end > nowMs
-            && end <= storedEndMs
-            && isNear
-            && change.Accepts(version, _endsAtMs);
+        return _endsAtMs > nowMs && end > nowMs && end <= storedEndMs && isNear && change.Accepts(version, _endsAtMs);
     }
 }

@@ -38,7 +38,7 @@ internal static class CoordinatorEndpoints
             }
 
             var name = char.ToUpperInvariant(engine.Name[0]) + engine.Name[1..];
-            var refusal = AdminError.NotImplemented($"{name} has no coordinators; storage.engine is not cassandra.");
+            var refusal = AdminError.NotImplemented($"{name} has no coordinators. Check storage.engine.");
             return AdminHttp.RefuseAsync(context, refusal);
         };
 

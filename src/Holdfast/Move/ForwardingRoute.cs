@@ -10,6 +10,8 @@ namespace Holdfast.Move;
 /// <param name="changeOver">Called when the fence is there. Returns the route that the request takes instead.</param>
 internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake intake, Func<Task<IRoute>> changeOver) : IRoute
 {
+    public static readonly Limitation NoReceipts = new("the old store keeps no receipts", "Run 'holdfast move finish'.");
+
     private static readonly WriteResult s_unknown = WriteResult.Permanent(
         "the old store did not answer a write, and cannot tell whether it took effect"
     );

@@ -38,6 +38,10 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     public Limitation? WhyUnsupported(SessionKey key, Need need)
     {
         var route = _route;
+        if (need == Need.Receipts && route is ForwardingRoute)
+        {
+            return ForwardingRoute.NoReceipts;
+        }
 
         // A store that cannot list database 0 only searches the others, and that search knows nothing of the old store.
         var asked = need == Need.WholeDatabase && route is not DirectRoute ? Databases.KeyOf(0, default) : key;

@@ -89,7 +89,7 @@ internal sealed partial class Transaction
         }
     }
 
-    /// <summary>Waits for the lock on the <see cref="ContendedKeys"/>. Later writes of them wait behind it, so they cannot starve it.</summary>
+    /// <summary>Waits for the lock on the <see cref="ContendedKeys"/>. Later writes queue up behind the transaction, and cannot starve it.</summary>
     /// <exception cref="OperationException">There were too many conflicts.</exception>
     public async Task LockAsync()
     {

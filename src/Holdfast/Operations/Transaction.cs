@@ -24,6 +24,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private int _flushed; // a bit for each database
     private long _heldBytes;
     private long _writtenBytes;
+    private long _replyBytes;
     private long _reserved;
     private bool _hasChange;
     private bool _needsCommit;
@@ -42,6 +43,9 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
     /// <summary>What the attempt has asked of its keys so far.</summary>
     public Operation Done => _doneBefore | _effect.Done;
+
+    /// <summary>The memory of what the attempt has read.</summary>
+    public long HeldBytes => _heldBytes;
 
     public Relaxation Relaxation { get; init; }
 
@@ -169,17 +173,14 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     public void Hold(long bytes)
     {
         _heldBytes += bytes;
-        Cover(0);
+        Cover();
     }
 
     /// <summary>Makes sure that the budget has room for the replies. Before the commit, so that no change loses its reply.</summary>
-    public void Cover(long replyBytes)
+    public void CoverReplies(long bytes)
     {
-        var bytes = Math.Max(replyBytes, _heldBytes + Math.Max(0, _writtenBytes - borrowedBytes));
-        if (!service.Limits.Buffers.TryCover(ref _reserved, bytes))
-        {
-            throw OperationException.Busy(service.Limits.BufferedBytes);
-        }
+        _replyBytes = bytes;
+        Cover();
     }
 
     /// <summary>Hands a part of the reservation in the budget to the caller, who releases it when a reply has left.</summary>
@@ -191,6 +192,15 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     }
 
     public void Dispose() => Clear();
+
+    private void Cover()
+    {
+        var bytes = Math.Max(_replyBytes, _heldBytes + Math.Max(0, _writtenBytes - borrowedBytes));
+        if (!service.Limits.Buffers.TryCover(ref _reserved, bytes))
+        {
+            throw OperationException.Busy(service.Limits.BufferedBytes);
+        }
+    }
 
     private bool IsOver(long expiresAtMs) => expiresAtMs != 0 && expiresAtMs <= NowMs;
 
@@ -222,7 +232,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _writtenBytes += writtenBytes - slot.WrittenBytes;
         slot.WrittenBytes = writtenBytes;
         _hasChange = _needsCommit = true;
-        Cover(0);
+        Cover();
     }
 
     /// <summary>Drops all that the attempt has read and changed, and gives back its memory.</summary>
@@ -235,7 +245,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
         _slots.Clear();
         _expected?.Clear();
-        (_flushed, _heldBytes, _writtenBytes, _moments) = (0, 0, 0, 0);
+        (_flushed, _heldBytes, _writtenBytes, _replyBytes, _moments) = (0, 0, 0, 0, 0);
         _isStale = _hasChange = _needsCommit = _hasDelete = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Holdfast.Acceptance.Cluster;
 using Holdfast.Sessions;
 using Holdfast.Sessions.Contract;
@@ -14,7 +15,7 @@ public sealed class AtomicKeyContractTests(AtomicKeyContractTests.TwoInstances i
 {
     protected override IEntryStore Other => instances.Stores[1].Entries!;
 
-    protected override string Prefix { get; } = $"atomic:{Guid.NewGuid():N}:";
+    protected override string Prefix { get; } = $"atomic:{RandomNumberGenerator.GetHexString(8)}:";
 
     protected override ValueTask<IEntryStore> OpenAsync() => new(instances.Stores[0].Entries!);
 

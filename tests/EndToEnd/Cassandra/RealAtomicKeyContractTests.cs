@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Holdfast.Cql;
 using Holdfast.Sessions;
 using Holdfast.Sessions.Contract;
@@ -15,7 +16,7 @@ public sealed class RealAtomicKeyContractTests(RealAtomicKeyContractTests.TwoIns
 {
     protected override IEntryStore Other => instances.Entries(1);
 
-    protected override string Prefix { get; } = $"atomic:{Guid.NewGuid():N}:";
+    protected override string Prefix { get; } = $"atomic:{RandomNumberGenerator.GetHexString(8)}:";
 
     protected override ValueTask<IEntryStore> OpenAsync() => new(instances.Entries(0));
 

@@ -54,7 +54,7 @@ public sealed class CheckTests
         var (exitCode, output) = await CheckAsync(redis, ("HOLDFAST__STORAGE__ENGINE", "cassandra"));
 
         Assert.Equal(1, exitCode);
-        Assert.Contains("1 key of database 0: Kask's table lacks the type hash", output);
+        Assert.Contains("1 key of database 0: Kask's table on Cassandra cannot serve the type hash", output);
         Assert.Contains("would not work: INCR (1 call): Kask's table on Cassandra cannot serve this", output);
         Assert.Equal(0, (await CheckAsync(redis, ("HOLDFAST__CASSANDRA__ATOMIC_KEYS", "*"))).ExitCode);
     }

@@ -126,8 +126,11 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
         await redis.Address.AskAsync("FLUSHALL");
 
         Assert.Equal(Bulk("2"), await cassandra.Redis!.AskAsync("SELECT 2", "HGET hash b"));
-        Assert.Contains("1 key of database 0: Kask's table lacks the type hash", output);
-        Assert.Contains("1 key of database 0: Kask's table has only keys of UTF-8 without NUL", output);
+        Assert.Contains("1 key of database 0: Kask's table on Cassandra cannot serve the type hash", output);
+        Assert.Contains(
+            "1 key of database 0: Kask's table on Cassandra cannot serve a key that is empty, has a NUL or is not UTF-8",
+            output
+        );
         Assert.InRange(await cassandra.Redis!.AskNumberAsync("TTL string"), 5001, 6001);
         Assert.Equal($"*1\r\n{Bulk("d")}", await cassandra.Redis!.AskAsync("HMGET aspnet data"));
 

@@ -13,11 +13,8 @@ namespace Holdfast.Redis.Batching;
 /// </summary>
 internal sealed class Batch : IKeyWriter, IDisposable
 {
-    /// <summary>A batch ends after this many bytes of replies, so that they leave before more are built.</summary>
-    private const int MaxReplyBytes = 256 * 1024;
-
-    /// <summary>The values of so many commands have been read in any case.</summary>
-    private const int MinReplies = 16;
+    /// <summary>A batch ends when its replies exceed the values that it has read by so much. They then leave before more are built.</summary>
+    private const int MaxExtraReplyBytes = 256 * 1024;
 
     private const int NoCommand = -1;
 
@@ -52,7 +49,7 @@ internal sealed class Batch : IKeyWriter, IDisposable
         {
             Relaxation = commands.Count == 1 ? first.Call.Command!.Relaxation : Relaxation.None,
             IsLong = isLong,
-            MayWrite = first.MayWrite,
+            MayWrite = first.MayWrite && first.Call.MayWrite,
             MayWait = !isShared,
             WritesNamedKeys =
                 first.MayWrite && BatchPlan.MayBeBatched(first.Call) && sessions.Store.Supports(first.Call.Key, Need.Conditions),
@@ -120,7 +117,7 @@ internal sealed class Batch : IKeyWriter, IDisposable
         }
     }
 
-    /// <summary>Releases the lock, and the place among the waiting writes. The replies stay valid until the batch is disposed.</summary>
+    /// <summary>Releases the place among the waiting writes. The replies stay valid until the batch is disposed.</summary>
     public void End() => Wait.End(_isServed);
 
     public void Dispose() => Transaction.Dispose();
@@ -139,13 +136,13 @@ internal sealed class Batch : IKeyWriter, IDisposable
             }
         }
 
-        for (; _replies < _commands.Count && (_replyBytes < MaxReplyBytes || _replies < MinReplies); _replies++)
+        for (; _replies < _commands.Count && _replyBytes < Transaction.HeldBytes + MaxExtraReplyBytes; _replies++)
         {
             var command = _commands[_running = _replies];
             try
             {
                 (command.Reply, command.Failure) = (await command.Call.Command!.RunAsync(command.Call), null);
-                _replyBytes += command.Reply.Size;
+                Transaction.CoverReplies(_replyBytes += command.Reply.Size);
             }
             catch (CommandException error)
             {
@@ -156,7 +153,12 @@ internal sealed class Batch : IKeyWriter, IDisposable
         }
 
         _running = NoCommand;
-        Transaction.Cover(_replyBytes);
+
+        // The read may have hung in an outage. The commands of a client that has left meanwhile must not be committed.
+        if (_isShared && _commands.Any(command => command.Call.Client.Waiting.Stopped.IsCancellationRequested))
+        {
+            throw OperationException.Conflict();
+        }
     }
 
     private void Finish()
@@ -180,7 +182,7 @@ internal sealed class Batch : IKeyWriter, IDisposable
             for (var index = 0; index < _commands.Count; index++)
             {
                 SplitAt(index + 1);
-                if (index < _replies && _commands[index].Effect.Done.HasFlag(Operation.Read | Operation.Write))
+                if (index < _replies && HasEdited(_commands[index]))
                 {
                     Fail(_commands[index], failure);
                 }
@@ -202,6 +204,11 @@ internal sealed class Batch : IKeyWriter, IDisposable
             }
         }
     }
+
+    private static bool HasEdited(PendingCommand command) =>
+        command.Operation.HasFlag(Operation.Write)
+        && command.Effect.Done.HasFlag(Operation.Read)
+        && command.Effect.Done != Operation.Read;
 
     private void Fail(PendingCommand command, Exception failure)
     {

@@ -4,7 +4,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Batching;
 
-/// <summary>Decides which commands may share one transaction. Each must get the reply that it would get alone.</summary>
+/// <summary>Decides which commands may share one transaction. docs/internals/decisions/transactions.md has the reasons.</summary>
 internal sealed class BatchPlan(SessionService sessions)
 {
     /// <summary>More keys would make PostgreSQL lock whole databases.</summary>
@@ -15,6 +15,7 @@ internal sealed class BatchPlan(SessionService sessions)
 
     private readonly Dictionary<SessionKey, KeyUse> _keys = [];
     private int _readKeys;
+    private (bool Reads, bool WritesValue)? _sort;
 
     /// <summary>Whether a command works only on the keys that it names, and leaves its connection as it is.</summary>
     public static bool MayBeBatched(Call call) =>
@@ -44,6 +45,13 @@ internal sealed class BatchPlan(SessionService sessions)
     {
         var call = command.Call;
         if (command.IsFinished || !MayBeBatched(call) || call.KeyCount > MaxKeys)
+        {
+            return false;
+        }
+
+        // Without receipts, a lost commit is sent again only if it does not both read and write a value. So such commands stay apart.
+        var sort = (call.Reads != Reads.Nothing, command.Operation.HasFlag(Operation.Write));
+        if ((_sort ??= sort) != sort && !sessions.Store.Supports(Need.Receipts))
         {
             return false;
         }

@@ -35,7 +35,7 @@ internal sealed class BatchRunner(SessionService sessions)
         }
         finally
         {
-            batch.End();
+            batch.Wait.Unlock();
         }
     }
 }

@@ -49,8 +49,9 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     public async ValueTask RunNextAsync()
     {
         using var batch = _commands[_answered].IsFinished ? null : NextBatch();
-        if (batch is not null && runner.Batches.RunAsync(batch) is var running)
+        if (batch is not null)
         {
+            var running = runner.Batches.RunAsync(batch);
             var isPending = !running.IsCompleted;
             if (isPending)
             {
@@ -58,7 +59,16 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
             }
 
             await running;
-            await (isPending ? pending.EndAsync() : Task.CompletedTask);
+            var pushing = isPending ? pending.EndAsync() : Task.CompletedTask;
+
+            // Without a gap, or a logout that has waited for the batch could overtake the commands that it has left.
+            if (batch.Wait.HoldsPlace && _commands[_answered.._count].Any(command => !command.IsFinished))
+            {
+                HoldPlaceOfRest(batch);
+            }
+
+            batch.End();
+            await pushing;
         }
 
         // The replies may use the memory of the batch.
@@ -80,8 +90,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         running.Wait.HoldPlace();
         if (_answered + running.Commands.Count < _count && (running.Wait.HoldsPlace || running.Wait.Writer is null))
         {
-            _behind ??= new(client.Waiting, (running.Wait.Arrival.Time, long.MaxValue), commands: 0, bytes: 0) { Writer = this };
-            _behind.HoldPlace();
+            HoldPlaceOfRest(running);
         }
     }
 
@@ -108,6 +117,12 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
 
         Clear();
         ReleaseReplies();
+    }
+
+    private void HoldPlaceOfRest(Batch running)
+    {
+        _behind ??= new(client.Waiting, (running.Wait.Arrival.Time, long.MaxValue), commands: 0, bytes: 0) { Writer = this };
+        _behind.HoldPlace();
     }
 
     private Batch NextBatch()

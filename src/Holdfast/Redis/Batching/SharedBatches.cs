@@ -75,7 +75,11 @@ internal sealed class SharedBatches(SessionService sessions)
         using Batch shared = new(commands, clients, members.Min(member => member.Wait.Arrival), isShared: true);
         (shared.Wait.Lock, leader.Lock) = (leader.Lock, null);
         var result = await shared.TryRunAsync();
-        while (result == RunResult.Conflict && shared.Transaction.Conflicts < MaxConflicts)
+        while (
+            result == RunResult.Conflict
+            && shared.Transaction.Conflicts < MaxConflicts
+            && !members.Exists(member => member.Wait.IsOver)
+        )
         {
             result = await shared.TryRunAsync(locks: true);
         }

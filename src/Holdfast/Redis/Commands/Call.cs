@@ -34,6 +34,12 @@ internal sealed class Call
     /// <summary>What it needs from the store about its keys.</summary>
     public Reads Reads => Command!.ReadsOf?.Invoke(Arguments) ?? Command.Reads;
 
+    /// <summary>False for a script or a queue that is known to only read, and for every other command that only reads.</summary>
+    public bool MayWrite =>
+        Command!.Has(Traits.EndsTransaction)
+            ? Client.Pending.Queued?.Exists(queued => Nested(queued).MayWrite) is true
+            : Command.Has(Traits.RunsScript) || Command.Operation is not (Operation.None or Operation.Read);
+
     /// <summary>Whether it may take so long that it must leave a thread that many clients share.</summary>
     public bool IsLong =>
         IsLongCommand(Command!, Arguments)
@@ -90,7 +96,7 @@ internal sealed class Call
         var reads = KeyCount == 0 ? Reads.Nothing : Reads;
         for (var index = 0; index < KeyCount && reads != Reads.Nothing; index++)
         {
-            Transaction.Expect(KeyAt(index), reads);
+            Transaction.Expect(KeyAt(index), index == Command!.ReplacedKey ? Reads.Nothing : reads);
         }
     }
 

@@ -41,6 +41,9 @@ internal sealed record Command(
     /// <summary>For a command whose arguments decide what it reads.</summary>
     public Func<Arguments, Reads>? ReadsOf { get; init; }
 
+    /// <summary>The index of a key whose value it replaces without a read, although it reads the others.</summary>
+    public int? ReplacedKey { get; init; }
+
     /// <summary>The position in <see cref="CommandTable.All"/>.</summary>
     public int Index { get; init; }
 

@@ -17,7 +17,7 @@ internal static class KeyCommands
         new("TYPE", 2, Keys.First, Operation.Read, TypeAsync),
         Delete("DEL"),
         Delete("UNLINK"),
-        new("RENAME", 3, Keys.FirstTwo, Move, RenameAsync, Traits.NeedsNoCondition | Traits.KeyByKey),
+        new("RENAME", 3, Keys.FirstTwo, Move, RenameAsync, Traits.NeedsNoCondition | Traits.KeyByKey) { ReplacedKey = 1 },
         new(
             "RENAMENX",
             3,
@@ -26,7 +26,7 @@ internal static class KeyCommands
             async call => Reply.Integer(await MoveAsync(call, replaces: false)),
             Traits.KeyByKey
         ),
-        new("COPY", -3, Keys.FirstTwo, Operation.Read | Operation.Write, CopyAsync),
+        new("COPY", -3, Keys.FirstTwo, Operation.Read | Operation.Write, CopyAsync) { ReplacedKey = 1 },
     ];
 
     private static Command Exists(string name) =>

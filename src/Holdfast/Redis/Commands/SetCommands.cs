@@ -28,9 +28,9 @@ internal static class SetCommands
         new("SREM", -3, Keys.First, Operation.Write, RemoveAsync),
         new("SPOP", -2, Keys.First, ReadAndWrite, PopAsync),
         new("SMOVE", 4, Keys.FirstTwo, ReadAndWrite, MoveAsync),
-        new("SINTERSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Intersect)),
-        new("SUNIONSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Unite)),
-        new("SDIFFSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Subtract)),
+        new("SINTERSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Intersect)) { ReplacedKey = 0 },
+        new("SUNIONSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Unite)) { ReplacedKey = 0 },
+        new("SDIFFSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Subtract)) { ReplacedKey = 0 },
     ];
 
     /// <summary>Returns each member of the result once.</summary>
@@ -121,7 +121,8 @@ internal static class SetCommands
         var count = HasCount(call) ? call.IntegerAt(2, least: 0, ListCommands.NotPositive) : 1;
         var set = await ReadAsync(call, 0);
         var drawn = set.Draw(count);
-        if (drawn.Count(set.Remove) > 0)
+        Array.ForEach(drawn, member => set.Remove(member));
+        if (drawn.Length > 0)
         {
             await call.SaveAsync(call.Key, set);
         }

@@ -13,6 +13,7 @@ public sealed class PipelineTests
     [InlineData("SET data 1,SET pointer 1", "commit data pointer")]
     [InlineData("HSET data f v,DEL lock", "read data lock,commit data lock")]
     [InlineData("HSET s f v,EXPIRE s 100", "read s,commit s")]
+    [InlineData("SADD a 1,SUNIONSTORE to a b", "read a b,commit a b to")]
     [InlineData("GET a,GET b,GET a", "read a b")]
     [InlineData("GET a,SET b 1,GET c,SET d 1,GET e", "read a,read c,commit c b d,read e")]
     [InlineData("SET a 1,SET b 1,SELECT 1,SET c 1,SET d 1", "commit a b,commit c d")]
@@ -140,6 +141,68 @@ public sealed class PipelineTests
         var replies = await client.PipelineAsync([.. Enumerable.Range(0, 8).Select(number => $"INCR n{number}")]);
 
         Assert.All(replies, reply => Assert.Equal(":1", reply));
+    }
+
+    [Fact]
+    public async Task Renewals_between_reads_stay_in_memory()
+    {
+        await using var server = await StartAsync();
+        await using var client = await server.ConnectAsync();
+        await client.PipelineAsync("SET a v", "SET b v", "PING", "EXPIRE a 36000", "EXPIRE b 36000");
+        var commits = await CountDiskCommitsAsync();
+
+        var replies = await client.PipelineAsync(
+            "EXPIRE a 37000",
+            "GET b",
+            "GET missing",
+            "EXPIRE a 38000",
+            "PING",
+            "EXPIRE a 39000",
+            "EXPIRE b 39000"
+        );
+
+        Assert.Equal([":1", "$1\r\nv", "$-1", ":1", "+PONG", ":1", ":1"], replies);
+        Assert.Equal(commits, await CountDiskCommitsAsync());
+        Assert.Matches(@"^:3[89]\d{3}\r", await client.AskAsync("TTL", "b"));
+
+        async Task<string> CountDiskCommitsAsync() =>
+            (await server.AdminAsync("/metrics"))
+                .Split('\n')
+                .Single(line => line.StartsWith("holdfast_embedded_batch_size_count", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_logout_does_not_overtake_the_rest_of_a_batch_that_has_waited()
+    {
+        await using var server = await StartAsync(options => options.Redis.StorageWait = Eventually.Limit);
+        await using var page = await server.ConnectAsync();
+        await using var logout = await server.ConnectAsync();
+        var isAway = true;
+        _recorder.BeforeCommit = changes =>
+            Task.FromResult(
+                Volatile.Read(ref isAway) ? WriteResult.Unavailable("away")
+                : changes.Length > 1 ? WriteResult.Exists
+                : WriteResult.Ok
+            );
+        var writing = page.PipelineAsync("SET a 1", "SET b 1", "SET c 1", "SET session v");
+        await WaitingAsync(4);
+        var deleting = logout.AskAsync("DEL", "session");
+        await WaitingAsync(5);
+
+        Volatile.Write(ref isAway, false);
+
+        Assert.Equal(("+OK", ":1\r\n"), ((await writing)[^1], await deleting));
+        Assert.Equal(":0\r\n", await page.AskAsync("EXISTS", "session"));
+
+        Task WaitingAsync(int commands) =>
+            Eventually.TrueAsync(
+                async () =>
+                    (await server.AdminAsync("/metrics")).Contains(
+                        $"holdfast_redis_waiting_commands{{}} {commands}\n",
+                        StringComparison.Ordinal
+                    ),
+                $"{commands} waiting commands"
+            );
     }
 
     [Fact]

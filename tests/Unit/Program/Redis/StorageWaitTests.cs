@@ -43,22 +43,17 @@ public sealed class StorageWaitTests
     }
 
     [Fact]
-    public async Task Commands_that_began_together_try_again_one_after_the_other()
+    public async Task No_command_begins_behind_one_that_waits()
     {
         await using var server = await StartAwayAsync();
         await using var client = await ConnectAsync(server);
-        TaskCompletionSource<WriteResult> firstAttempts = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        var begun = 0;
-        server.Store.Intercept = _ => new(firstAttempts.Task);
-        server.Store.Asked = key => Interlocked.Add(ref begun, key.Utf8.Length == 1 ? 1 : 0);
-        string[] keys = [.. "jihgfedcba".Select(letter => $"{letter}")];
-        await client.SendAsync(string.Concat(keys.Select(key => RedisSocket.Encode("GET", key))));
-        await Eventually.TrueAsync(() => begun == keys.Length, "all first attempts");
-        firstAttempts.SetResult(s_away);
-        await WaitingAsync(server, keys.Length);
-
         ConcurrentQueue<string> asked = [];
         server.Store.Asked = key => asked.Enqueue(Encoding.UTF8.GetString(key.Utf8.Span));
+        string[] keys = [.. "jihgfedcba".Select(letter => $"{letter}")];
+        await client.SendAsync(string.Concat(keys.Select(key => RedisSocket.Encode("GET", key))));
+        await WaitingAsync(server, 1);
+        Assert.DoesNotContain(asked, keys[1..].Contains);
+
         server.Store.Intercept = null;
         foreach (var _ in keys)
         {
