@@ -98,7 +98,7 @@ public sealed class RedisListenerTests
     }
 
     [Fact]
-    public async Task Commands_in_one_packet_run_together_except_for_the_same_key()
+    public async Task Commands_in_one_packet_wait_for_a_slow_one_before_them()
     {
         await using var server = await RedisCommandTests.StartAsync();
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
@@ -109,7 +109,9 @@ public sealed class RedisListenerTests
         await client.SendAsync(RedisSocket.Encode("SET", "a", "1") + RedisSocket.Encode("SET", "b", "2") + RedisSocket.Encode("GET", "c")
             + RedisSocket.Encode("PING") + RedisSocket.Encode("GET", "a") + RedisSocket.Encode("DEL", "a", "b") + RedisSocket.Encode("GET", "b"));
 
-        await Eventually.TrueAsync(() => Volatile.Read(ref calls) == 3, "the commands for b and c");
+        await Eventually.TrueAsync(() => Volatile.Read(ref calls) > 0, "the first command");
+        await server.AdminAsync("/healthz"); // time for the others to begin, if they could
+        Assert.Equal(0, server.Store.Count);
         first.SetResult(WriteResult.Ok);
         foreach (var reply in (string[])[Ok, Ok, "$-1\r\n", "+PONG\r\n", "$1\r\n1\r\n", ":2\r\n", "$-1\r\n"])
         {
