@@ -56,8 +56,8 @@ public sealed class AtomicFaultTests
         );
         Assert.All(counted, count => Assert.InRange(count, 20, int.MaxValue));
 
-        // Paxos waits for a paused node whenever the other two disagree. So a write that competes can reach its deadline.
-        Assert.InRange(_doubts, 0, fault == "pause" ? 1 : 0);
+        // Paxos waits for a silent node whenever the other two disagree. So a write that competes can reach its deadline.
+        Assert.InRange(_doubts, 0, fault is "pause" or "cut" ? 1 : 0);
 
         async Task VisitAsync(IEntryStore store, int key)
         {
