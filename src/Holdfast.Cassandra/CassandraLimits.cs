@@ -2,7 +2,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Cassandra;
 
-/// <summary>What Kask's table and Cassandra cannot do, and what clients and operators are told about it.</summary>
+/// <summary>The limits of Kask's table and of Cassandra, with their messages for clients and operators.</summary>
 internal static class CassandraLimits
 {
     private const string AddPattern =

@@ -85,7 +85,7 @@ public sealed class AtomicKeyContractTests : EntryStoreContract
 }
 
 /// <summary>Lets many threads call a store whose time is virtual: a caller that waits runs the scheduler.</summary>
-/// <remarks>Nobody closes it: the store holds nothing outside the simulation, and closing it uses other threads.</remarks>
+/// <remarks>The tests leave the store open. It holds nothing outside the simulation, and its disposal would use other threads.</remarks>
 internal sealed class InVirtualTime(IEntryStore store, Scheduler scheduler) : IEntryStore
 {
     public long NowMs => store.NowMs;

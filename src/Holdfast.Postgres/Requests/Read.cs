@@ -4,7 +4,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Postgres.Requests;
 
-/// <summary>A request for the entries of some keys. One statement reads all of them, so they are those of one moment.</summary>
+/// <summary>A request for the entries of some keys. One statement reads all entries from one snapshot.</summary>
 internal sealed class Read : Request<Snapshot>
 {
     private static readonly WriteResult s_damaged = WriteResult.Permanent("an entry in PostgreSQL is damaged");

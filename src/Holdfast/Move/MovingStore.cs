@@ -100,7 +100,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     }
 
     /// <summary>
-    /// Drops the value of the basis. It may be from the other store, and its owner may dispose of it before a route is done. A key without
+    /// Drops the value of the basis. That value may come from the other store, or be disposed before a route is done. A key without
     /// versions needs a value to renew. With the condition <see cref="Condition.Present"/> its store reads that itself.
     /// </summary>
     private Change Detach(Change change) =>

@@ -4,7 +4,7 @@ using Holdfast.Values;
 
 namespace Holdfast.Operations;
 
-/// <content>What a transaction reads, and what it then depends on.</content>
+/// <content>The reads of a transaction, and the conditions that they add to its commit.</content>
 internal sealed partial class Transaction
 {
     /// <summary>From this size on, the work on a value is long, and a copy for each waiting writer would use up the budget.</summary>
@@ -46,7 +46,7 @@ internal sealed partial class Transaction
         return slot.ExpiresAtMs;
     }
 
-    /// <summary>Says that the change of a key that was read does not depend on what it had.</summary>
+    /// <summary>Removes the condition that a read of the key has added to the commit.</summary>
     public void ForgetRead(SessionKey key)
     {
         if (_slots.TryGetValue(key, out var slot))

@@ -41,7 +41,7 @@ internal sealed record Command(
     /// <summary>For a command whose arguments decide what it reads.</summary>
     public Func<Arguments, Reads>? ReadsOf { get; init; }
 
-    /// <summary>The index of a key whose value it replaces without a read, although it reads the others.</summary>
+    /// <summary>The index of the destination key, which the command overwrites without a read.</summary>
     public int? ReplacedKey { get; init; }
 
     /// <summary>The position in <see cref="CommandTable.All"/>.</summary>

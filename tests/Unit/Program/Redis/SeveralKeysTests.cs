@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Redis;
 
-/// <summary>A command on several keys reads them at one moment, and depends only on what it has seen of them.</summary>
+/// <summary>A command reads its keys at one moment. Only a change to the data that the command has used is a conflict.</summary>
 public sealed class SeveralKeysTests
 {
     private static readonly string s_keys = string.Join(' ', Enumerable.Range(0, 50).Select(number => $"s{number}"));
