@@ -122,6 +122,25 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
         Assert.Equal(0, site.Transport.Since(lost).Count(asked => !site.Local.Contains(asked.Node)));
     }
 
+    [Theory]
+    [InlineData("eqiad")]
+    [InlineData("eqiad-1 eqiad-2")] // the third node is connected, and reaches no quorum
+    public void A_short_outage_of_the_other_data_centre_sends_nothing_back_to_the_lost_one(string lost)
+    {
+        using RequestSite site = new();
+        SteadyLoad load = new(site, Rate);
+        site.Lab.Fault("kill", lost);
+        site.Run(10);
+        site.Lab.Fault("pause", "codfw", "for=3s");
+        site.Run(3);
+        TimeSpan back = site.Now;
+        site.Run(20);
+        load.Stop();
+
+        Assert.DoesNotContain(load.Arrived(back + TimeSpan.FromSeconds(1), site.Now), request => !request.IsServed);
+        Assert.DoesNotContain(site.Log, line => line.Contains("eqiad serves again", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void When_both_data_centres_were_lost_the_local_one_serves_as_soon_as_it_is_back()
     {
@@ -132,7 +151,7 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
         Assert.Equal("codfw", site.Cluster.DataCenterInUse);
         site.Lab.Fault("kill", "codfw");
         site.Run(5);
-        Assert.Equal("eqiad", site.Cluster.DataCenterInUse);
+        Assert.Equal("codfw", site.Cluster.DataCenterInUse);
 
         Assert.True(site.Lab.Scheduler.RunUntil(
             () => site.Lab.Cluster.Nodes.Where(node => node.Datacenter == "eqiad").All(node => node.Process is { IsOpen: true }), TimeSpan.FromMinutes(2)));
@@ -143,6 +162,7 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
         LoadedRequest[] failed = [.. load.Arrived(back + TimeSpan.FromSeconds(2), site.Now).Where(request => !request.IsServed)];
         output.WriteLine($"{failed.Length} requests failed that arrived more than 2 s after the last local node was back");
         Assert.Empty(failed);
+        Assert.Equal("eqiad", site.Cluster.DataCenterInUse);
     }
 
     [Theory]

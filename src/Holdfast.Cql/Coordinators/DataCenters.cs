@@ -141,7 +141,8 @@ internal sealed class DataCenters
                 pool.SubtractPause(gap - s_gapMax);
             }
 
-            pool.Maintain(pool == InUse && (need || pool.UnservedFor >= s_reconnectAfter));
+            bool isStalled = InUse.UnservedFor >= s_reconnectAfter;
+            pool.Maintain(pool == InUse ? need || isStalled : pool == Local && isStalled);
         }
 
         return Choose(_core.Now);
@@ -200,12 +201,23 @@ internal sealed class DataCenters
             return true;
         }
 
+        if (InUse.UnservedFor >= s_reconnectAfter)
+        {
+            Local.HurryProbes();
+        }
+
         _localServesSince = Local.UpCount > 0 && Local.UpCount * 2 >= Local.All.Length ? _localServesSince ?? now : null;
         CoordinatorPool? other = _localServesSince is { } since && (isUnserved || (now - since >= s_hintsTake && Serves(Local))) ? Local
-            : isUnserved || !Remote.Contains(InUse) ? Remote.FirstOrDefault(pool => pool != InUse && HasAllWrites(pool)) ?? Local : null;
+            : isUnserved || !Remote.Contains(InUse) ? FindSuccessor() : null;
         InUse = other ?? InUse;
         return other is not null;
     }
+
+    /// <summary>
+    /// Replaces the remote data centre in use. Returns null while no other one serves: this one has the latest writes, and may only be slow.
+    /// </summary>
+    private CoordinatorPool? FindSuccessor() => Remote.FirstOrDefault(pool => pool != InUse && HasAllWrites(pool))
+        ?? (Local.LastServed > InUse.UnservedSince || !Remote.Contains(InUse) ? Local : null);
 
     private bool IsLocalStarting(TimeSpan now) =>
         now - _startedAt < s_startMax && Array.Exists(Local.All, coordinator => IsStarting(coordinator.Connector, now));
