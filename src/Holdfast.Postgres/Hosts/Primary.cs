@@ -18,21 +18,27 @@ internal readonly record struct Primary(HostAddress Address, HostAnswer Answer, 
     /// server must end the wait.
     /// </summary>
     public NpgsqlBatchCommand Guard() =>
-        Commands.Statement(
-            "SELECT pg_postmaster_start_time(), set_config('statement_timeout', $1, true)",
-            Commands.Value(((long)StatementTimeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture))
-        );
+        Commands.Statement("SELECT pg_postmaster_start_time(), set_config('statement_timeout', $1, true)", TimeoutParameter());
+
+    /// <summary><see cref="StatementTimeout"/> for <c>set_config</c>.</summary>
+    public NpgsqlParameter TimeoutParameter() =>
+        Commands.Value(((long)StatementTimeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Reads the result of <see cref="Guard"/>, and moves on to the next one.</summary>
     /// <exception cref="IOException">Another server has answered.</exception>
     public async Task ConfirmAsync(NpgsqlDataReader results)
     {
         await results.ReadAsync().ConfigureAwait(false);
-        if (results.GetDateTime(0) != Answer.StartedAt)
+        Confirm(results.GetDateTime(0));
+        await results.NextResultAsync().ConfigureAwait(false);
+    }
+
+    /// <exception cref="IOException">Another server has answered.</exception>
+    public void Confirm(DateTime startedAt)
+    {
+        if (startedAt != Answer.StartedAt)
         {
             throw new IOException(OtherServer);
         }
-
-        await results.NextResultAsync().ConfigureAwait(false);
     }
 }

@@ -10,6 +10,12 @@ namespace Holdfast.Postgres.Requests;
 /// <param name="nowMs">The time by which entries end.</param>
 internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> nowMs) : ISender<Read>
 {
+    /// <summary>Does the work of <see cref="Primary.Guard"/> itself, because a second statement costs the server a fifth more.</summary>
+    private const string ReadSql = """
+        SELECT *, pg_postmaster_start_time()
+        FROM holdfast_read($1, CASE WHEN set_config('lock_timeout', $3, true) IS NOT NULL THEN $2 END)
+        """;
+
     public async Task SendAsync(List<Read> batch)
     {
         metrics.CountBatch("read", batch.Count);
@@ -28,7 +34,7 @@ internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> 
     private async Task ReadAsync(NpgsqlConnection connection, Primary primary, List<Read> batch)
     {
         long now = nowMs();
-        List<(Read Read, int Index)> places = [];
+        List<(Read Read, int Index)> places = new(batch.Count);
         foreach (Read read in batch)
         {
             read.Restart();
@@ -39,13 +45,10 @@ internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> 
         }
 
         byte[][] keys = [.. places.Select(place => place.Read.RowKeys[place.Index])];
-        await using NpgsqlBatch statements = connection.Batch(
-            primary.Guard(),
-            Statement("SELECT * FROM holdfast_read($1, $2)", Value(keys), Value(now))
-        );
-        await using NpgsqlDataReader rows = await statements.ExecuteReaderAsync().ConfigureAwait(false);
-        await primary.ConfirmAsync(rows).ConfigureAwait(false);
-        await rows.ReadAsync().ConfigureAwait(false); // the timeline, for Holdfast 0.3
+        await using NpgsqlCommand command = connection.Command(ReadSql, Value(keys), Value(now), primary.TimeoutParameter());
+        await using NpgsqlDataReader rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
+        await rows.ReadAsync().ConfigureAwait(false); // the first row is that of no key
+        primary.Confirm(startedAt: rows.GetDateTime(4));
         while (await rows.ReadAsync().ConfigureAwait(false))
         {
             primary.Replaced.ThrowIfCancellationRequested();
