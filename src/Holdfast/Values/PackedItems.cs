@@ -41,7 +41,7 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
         for (int index = 0, offset = NumberBytes; index < Count; index++)
         {
             handles[index] = offset;
-            offset += NumberBytes + BinaryPrimitives.ReadInt32LittleEndian(bytes[offset..]);
+            offset = EndOf(bytes, offset);
         }
 
         return handles;
@@ -70,9 +70,23 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
         var packed = GC.AllocateUninitializedArray<byte>(checked((int)Size));
         BinaryPrimitives.WriteInt32LittleEndian(packed, Count);
         var rest = packed.AsSpan(NumberBytes);
-        foreach (var handle in handles)
+        var bytes = stored.Span;
+        for (var index = 0; index < handles.Length; )
         {
-            if (handle != NoHandle)
+            var handle = handles[index++];
+            if (handle > NoHandle)
+            {
+                // Stored items that are still neighbours are copied at once.
+                var end = EndOf(bytes, handle);
+                for (; index < handles.Length && handles[index] == end; index++)
+                {
+                    end = EndOf(bytes, end);
+                }
+
+                bytes[handle..end].CopyTo(rest);
+                rest = rest[(end - handle)..];
+            }
+            else if (handle != NoHandle)
             {
                 var item = this[handle].Span;
                 BinaryPrimitives.WriteInt32LittleEndian(rest, item.Length);
@@ -83,4 +97,7 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
 
         return packed;
     }
+
+    private static int EndOf(ReadOnlySpan<byte> stored, int offset) =>
+        offset + NumberBytes + BinaryPrimitives.ReadInt32LittleEndian(stored[offset..]);
 }
