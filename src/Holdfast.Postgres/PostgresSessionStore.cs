@@ -98,19 +98,14 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     internal Sweeper Sweeper { get; }
 
     /// <inheritdoc/>
-    public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
-    {
-        Snapshot read = await ReadManyAsync(new[] { key }, static (_, _) => true, cancellationToken).ConfigureAwait(false);
-        return read.Entries is [var entry]
-            ? new EntryResult(entry is null ? StoreStatus.NotFound : StoreStatus.Ok, entry)
-            : EntryResult.Failed(read.Result);
-    }
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+        SendAsync(new Read([key], static (_, _) => true, WaitingFor(_options.Timeout)), SingleEntry, cancellationToken);
 
     ValueTask<Snapshot> IEntryStore.ReadManyAsync(
         IReadOnlyList<SessionKey> keys,
         WantsValue wantsValue,
         CancellationToken cancellationToken
-    ) => ReadManyAsync(keys, wantsValue, cancellationToken);
+    ) => SendAsync(new Read(keys, wantsValue, WaitingFor(_options.Timeout)), static read => read, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
@@ -180,17 +175,17 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     internal Task<string?> WaitForPrimaryAsync(CancellationToken cancellationToken) =>
         _opening.WaitForPrimaryAsync(cancellationToken);
 
+    private static EntryResult SingleEntry(Snapshot read) =>
+        read.Entries is [var entry]
+            ? new EntryResult(entry is null ? StoreStatus.NotFound : StoreStatus.Ok, entry)
+            : EntryResult.Failed(read.Result);
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<Snapshot> ReadManyAsync(
-        IReadOnlyList<SessionKey> keys,
-        WantsValue wantsValue,
-        CancellationToken cancellationToken
-    )
+    private async ValueTask<T> SendAsync<T>(Read read, Func<Snapshot, T> select, CancellationToken cancellationToken)
     {
-        Read read = new(keys, wantsValue, WaitingFor(_options.Timeout));
         if (await EnqueueAsync(_reads, read, cancellationToken).ConfigureAwait(false) is { } obstacle)
         {
-            return Snapshot.Failed(WriteResult.Unavailable(obstacle));
+            return select(Snapshot.Failed(WriteResult.Unavailable(obstacle)));
         }
 
         await WaitAsync(read.Task, read.Waiting, cancellationToken);
@@ -201,7 +196,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        return await read.Task.ConfigureAwait(false);
+        return select(await read.Task.ConfigureAwait(false));
     }
 
     private ValueTask<WriteResult> CommitAsync(RowChange[] rows, CancellationToken cancellationToken)

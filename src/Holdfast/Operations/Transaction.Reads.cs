@@ -25,14 +25,14 @@ internal sealed partial class Transaction
     public bool MayWrite { get; init; }
 
     /// <summary>Returns null for a missing key. A key beyond the limit is missing too, because keys come from cookies.</summary>
-    public async ValueTask<EntryValue?> ReadAsync(SessionKey key) => (await FindAsync(key, Reads.Values))?.Value;
+    public ValueTask<EntryValue?> ReadAsync(SessionKey key) => FindAsync(key, Reads.Values, static slot => slot?.Value);
 
     /// <summary>As <see cref="ReadAsync"/>, but it keeps no value in memory, and does not depend on it.</summary>
-    public async ValueTask<bool> ExistsAsync(SessionKey key) => await FindAsync(key, Reads.Metadata) is not null;
+    public ValueTask<bool> ExistsAsync(SessionKey key) => FindAsync(key, Reads.Metadata, static slot => slot is not null);
 
     /// <summary>The version and the expiry that the store has for a key; null for nothing.</summary>
     public async ValueTask<(long Version, long EndsAtMs)?> ReadStampAsync(SessionKey key) =>
-        await FindAsync(key, Reads.Metadata) is { Basis: { } basis } ? (basis.Version, ExpiryOf(key)) : null;
+        await FindAsync(key, Reads.Metadata, static slot => slot?.Basis) is { } basis ? (basis.Version, ExpiryOf(key)) : null;
 
     /// <summary>The expiry of a key that was read; 0 for never, and for a missing key. From now on, a renewal by another client is a conflict.</summary>
     public long ExpiryOf(SessionKey key)
@@ -103,9 +103,10 @@ internal sealed partial class Transaction
 
     private bool IsFlushed(KeySlot slot) => _flushed != 0 && IsFlushed(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
 
-    /// <summary>Returns null for a missing key.</summary>
+    /// <summary>Reads a key unless its slot has the answer.</summary>
+    /// <param name="select">Gets null for a missing key. It saves the caller an async method, which costs CPU in each read that waits.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<KeySlot?> FindAsync(SessionKey key, Reads reads)
+    private async ValueTask<T> FindAsync<T>(SessionKey key, Reads reads, Func<KeySlot?, T> select)
     {
         _effect.Done |= Operation.Read;
         var slot = IsTooLong(key) ? null : SlotOf(key);
@@ -134,11 +135,11 @@ internal sealed partial class Transaction
         if (slot is not { Exists: true })
         {
             _effect.Misses++;
-            return null;
+            return select(null);
         }
 
         _effect.Hits++;
-        return slot;
+        return select(slot);
     }
 
     /// <summary>Returns the size of the value that the slot keeps.</summary>

@@ -204,7 +204,13 @@ internal sealed class RedisConnection : IDisposable
                 }
             }
 
-            await RunPipelineAsync();
+            // As RunPipelineAsync. Most commands wait here, and each async method between them and the store costs CPU.
+            while (!_pipeline.IsIdle)
+            {
+                await _pipeline.RunNextAsync();
+                await SendIfLargeAsync();
+            }
+
             await SendAsync();
             if (_client.HasQuit || result == RespResult.Malformed)
             {

@@ -102,17 +102,24 @@ internal sealed class Call
 
     /// <summary>Returns null for a missing key.</summary>
     /// <exception cref="CommandException">The key has another type.</exception>
-    public ValueTask<StringValue?> StringAsync(SessionKey key) => ReadAsync<StringValue>(key);
+    public static TValue? OfType<TValue>(EntryValue? value)
+        where TValue : EntryValue => value is null ? null : value.As<TValue>() ?? throw Errors.WrongKind();
+
+    /// <inheritdoc cref="OfType"/>
+    public async ValueTask<StringValue?> StringAsync(SessionKey key) => OfType<StringValue>(await Transaction.ReadAsync(key));
 
     /// <summary>Returns an empty one for a missing key. After an edit, call <see cref="SaveAsync"/>.</summary>
     /// <exception cref="CommandException">The key has another type.</exception>
-    public async ValueTask<HashValue> HashAsync(SessionKey key) => await ReadAsync<HashValue>(key) ?? new(default, Transaction);
+    public async ValueTask<HashValue> HashAsync(SessionKey key) =>
+        OfType<HashValue>(await Transaction.ReadAsync(key)) ?? new(default, Transaction);
 
     /// <inheritdoc cref="HashAsync"/>
-    public async ValueTask<SetValue> SetAsync(SessionKey key) => await ReadAsync<SetValue>(key) ?? new(default, Transaction);
+    public async ValueTask<SetValue> SetAsync(SessionKey key) =>
+        OfType<SetValue>(await Transaction.ReadAsync(key)) ?? new(default, Transaction);
 
     /// <inheritdoc cref="HashAsync"/>
-    public async ValueTask<ListValue> ListAsync(SessionKey key) => await ReadAsync<ListValue>(key) ?? new(default, Transaction);
+    public async ValueTask<ListValue> ListAsync(SessionKey key) =>
+        OfType<ListValue>(await Transaction.ReadAsync(key)) ?? new(default, Transaction);
 
     /// <summary>Stores a collection that was read and edited. An empty one deletes the key, also if that seemed missing.</summary>
     /// <param name="expiresAtMs">Null to keep the key's expiry.</param>
@@ -167,8 +174,4 @@ internal sealed class Call
 
     private static bool IsLongCommand(Command command, Arguments arguments) =>
         arguments.Count > ShortWork || command.Has(Traits.Slow);
-
-    private async ValueTask<TValue?> ReadAsync<TValue>(SessionKey key)
-        where TValue : EntryValue =>
-        await Transaction.ReadAsync(key) is { } value ? value.As<TValue>() ?? throw Errors.WrongKind() : null;
 }

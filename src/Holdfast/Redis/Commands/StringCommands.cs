@@ -45,7 +45,8 @@ internal static class StringCommands
         new("SETRANGE", 4, Keys.First, Operation.Write, SetRangeAsync),
     ];
 
-    private static async ValueTask<Reply> GetAsync(Call call) => Reply.StringOrNull((await call.StringAsync(call.Key))?.Bytes);
+    private static async ValueTask<Reply> GetAsync(Call call) =>
+        Reply.StringOrNull(Call.OfType<StringValue>(await call.Transaction.ReadAsync(call.Key))?.Bytes);
 
     private static async ValueTask<Reply> GetExAsync(Call call)
     {
