@@ -85,7 +85,7 @@ public sealed class AtomicKeyContractTests : EntryStoreContract
 }
 
 /// <summary>Lets many threads call a store whose time is virtual: a caller that waits runs the scheduler.</summary>
-/// <remarks>The tests leave the store open. It holds nothing outside the simulation, and its disposal would use other threads.</remarks>
+/// <remarks>The tests leave the store open. The store has only simulated resources. Disposing of it would use other threads.</remarks>
 internal sealed class InVirtualTime(IEntryStore store, Scheduler scheduler) : IEntryStore
 {
     public long NowMs => store.NowMs;

@@ -27,7 +27,7 @@ internal sealed partial class Transaction
     /// <summary>Returns null for a missing key. A key beyond the limit is missing too, because keys come from cookies.</summary>
     public ValueTask<EntryValue?> ReadAsync(SessionKey key) => FindAsync(key, Reads.Values, static slot => slot?.Value);
 
-    /// <summary>As <see cref="ReadAsync"/>, but it keeps no value in memory, and does not depend on it.</summary>
+    /// <summary>Returns whether the key exists. The value stays out of memory, and a new value is no conflict.</summary>
     public ValueTask<bool> ExistsAsync(SessionKey key) => FindAsync(key, Reads.Metadata, static slot => slot is not null);
 
     /// <summary>The version and the expiry that the store has for a key; null for nothing.</summary>

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace Holdfast.Acceptance.RealNodes;
 
-/// <summary>A Redis connection whose commands count in a tally. It connects again after the instance has closed it.</summary>
+/// <summary>A Redis connection whose commands count in a tally. A closed connection is opened again.</summary>
 internal sealed class CountedRedis(Uri instance, RedisSocket first, Tally tally) : IAsyncDisposable
 {
     private RedisSocket? _socket = first;
