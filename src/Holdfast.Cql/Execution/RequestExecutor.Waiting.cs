@@ -66,11 +66,17 @@ internal sealed partial class RequestExecutor
                 request.ForgetTries(_core.Now);
             }
         }
-        else if (request.Out.Count == 0)
+        else if (request.Out.Count == 0 && !TryWaitForRoom(request))
         {
             Fail(request);
         }
     }
+
+    /// <summary>Even without a pause, a failing write goes to several coordinators. It waits for one that is full.</summary>
+    private bool TryWaitForRoom(Request request) =>
+        request.WriteErrors < FailingWrites.AtOnceMax
+        && _loadBalancing.IsAnyFull(request)
+        && Waiting.TryDelay(request, budget: null);
 
     private void Wait(Request request)
     {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net;
 using Holdfast.Cassandra;
 using Holdfast.Cql.Protocol;
 using Holdfast.Sessions;
@@ -83,6 +84,32 @@ public sealed class FailingWritesTests
         Assert.Equal((StoreStatus.Unavailable, 3), (result.Status, site.Transport.Since(began).Count));
         Assert.InRange(took, TimeSpan.Zero, TimeSpan.FromMilliseconds(50));
         Assert.Single(site.Log, line => line.Contains("The cluster fails writes", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void While_the_failure_lasts_a_write_waits_for_a_full_coordinator_that_it_has_not_asked()
+    {
+        using RequestSite site = new(
+            set: options => options with { SpeculativeDelayMin = null, InFlightMax = 1 },
+            store: new CassandraStoreOptions()
+        );
+        FailWrites(site, s_failures["write failure"]);
+        for (int i = 0; i < 4; i++)
+        {
+            site.Await(Write(site));
+            site.Run(0.1);
+        }
+
+        TimeSpan began = site.Now;
+        site.Transport.Script = asked => asked.IsUsers ? Reply.Nothing.Late(200) : null;
+        Task<ReadResult> read = site.Store!.GetAsync(s_key, CancellationToken.None).AsTask();
+        site.Run(0.01);
+        IPEndPoint full = Assert.Single(site.Transport.Since(began)).Node;
+        site.Transport.Script = asked =>
+            asked is { IsUsers: true, Timestamp: not null } && !asked.Node.Equals(full) ? s_failures["write failure"] : null;
+
+        Assert.Equal(WriteResult.Ok, site.Await(Write(site)).Result);
+        Assert.True(read.IsCompleted);
     }
 
     [Theory]
