@@ -45,9 +45,7 @@ internal sealed class SimulatedSite : IDisposable
         Schema.Create(Lab);
         for (int i = 0; i < options.Instances; i++)
         {
-            _instances.Add(Start(i));
-            _deletes.Add(new DeleteFallback(
-                _instances[i], _statements.DeleteEverywhere, _statements.Delete, TimeSpan.FromSeconds(2), Lab.Time, NullLogger.Instance));
+            Start(i);
         }
 
         TimeSpan began = Lab.Scheduler.Now;
@@ -133,7 +131,7 @@ internal sealed class SimulatedSite : IDisposable
         }
     }
 
-    private CqlCluster Start(int number)
+    private void Start(int number)
     {
         TimeSpan skew = _options.Skew * (number % 2 == 0 ? 1 : -1);
         string name = string.Create(CultureInfo.InvariantCulture, $"instance-{number}");
@@ -148,8 +146,9 @@ internal sealed class SimulatedSite : IDisposable
             Instance = name,
             CompleteInline = true,
         };
+        client = _options.Client(_options.Protection ? client : client.Unprotected);
         CqlCluster cluster = new(
-            _options.Client(_options.Protection ? client : client.Unprotected),
+            client,
             _statements.All,
             new SkewedTime(Lab.Time, skew),
             _log.Of(name),
@@ -157,7 +156,8 @@ internal sealed class SimulatedSite : IDisposable
             new LabTransport(Lab.Clients),
             new Random(unchecked((int)_random.NextInt64())));
         cluster.Start();
-        return cluster;
+        _instances.Add(cluster);
+        _deletes.Add(new DeleteFallback(cluster, _statements.DeleteEverywhere, _statements.Delete, client.Deadline, Lab.Time, NullLogger.Instance));
     }
 
     private void One()
