@@ -165,9 +165,10 @@ def main():
 
     def changed():
         cluster.refresh_nodes()
-        return [h for h in cluster.metadata.all_hosts() if h.is_up and before[h.endpoint.address] != h.host_id]
+        return [h for h in cluster.metadata.all_hosts() if before[h.endpoint.address] != h.host_id]
 
-    wait_until(changed, "a host id has changed")
+    # The driver's threads can mark the host down and up again later, so only the wait looks at its state.
+    wait_until(lambda: any(h.is_up for h in changed()), "a host with a new id is up")
     assert len(cluster.metadata.all_hosts()) == args.nodes and len(changed()) == 1, before
     for i in range(50):
         assert session.execute(select, ("after%d" % i,)).one().value == b"x"
