@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Holdfast.Postgres.Connecting;
 
-/// <summary>Short ways to write statements. None is prepared, because PgBouncer may give each one another server.</summary>
+/// <summary>Short ways to write statements. Prepare one only on a direct link, because PgBouncer may give each one another server.</summary>
 internal static class Commands
 {
     public static NpgsqlParameter Value<T>(T value) => new NpgsqlParameter<T> { TypedValue = value };

@@ -22,6 +22,12 @@ internal sealed class Link : IAsyncDisposable
 
     public bool IsOpen { get; private set; } = true;
 
+    /// <summary>True if it is known that no pooler stands between, so that a prepared statement stays with the connection.</summary>
+    public bool IsDirect { get; private set; }
+
+    /// <summary>Takes the result of <c>pg_backend_pid()</c>. A pooler makes up the process id that it gives at the login.</summary>
+    public void NoteBackend(int processId) => IsDirect = processId == _connection.ProcessID;
+
     /// <param name="source">Belongs to the link from now on.</param>
     public static async Task<Link> OpenAsync(NpgsqlDataSource source, CancellationToken cancellationToken)
     {

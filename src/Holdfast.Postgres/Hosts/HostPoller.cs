@@ -172,8 +172,9 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
     private async Task AskOnAsync(NpgsqlConnection connection, bool withDetails)
     {
         TimeSpan askedAt = watch.Now;
-        (HostAnswer answer, double clockMs) = await Probe.AskRoleAsync(connection).ConfigureAwait(false);
+        (HostAnswer answer, double clockMs, int backend) = await Probe.AskRoleAsync(connection).ConfigureAwait(false);
         TimeSpan clockReadBy = watch.Now;
+        _link!.NoteBackend(backend); // the pool may get this link
         HostAnswer? earlier = withDetails || Report.State == HostState.Behind ? null : Report.Answer;
         (Receipt? sought, Receipt? newest) = (watch.LastLogout, null);
         bool isKnown = earlier?.StartedAt == answer.StartedAt && earlier.IsStandby == answer.IsStandby;

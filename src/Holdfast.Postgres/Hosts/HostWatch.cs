@@ -181,7 +181,8 @@ internal sealed class HostWatch : IAsyncDisposable
 
         async Task CheckAsync(NpgsqlConnection connection)
         {
-            (HostAnswer role, _) = await Probe.AskRoleAsync(connection).ConfigureAwait(false);
+            (HostAnswer role, _, int backend) = await Probe.AskRoleAsync(connection).ConfigureAwait(false);
+            link.NoteBackend(backend);
             if (role.StartedAt != startedAt)
             {
                 (HostAnswer other, _) = await new Probe().AskDetailsAsync(connection, role, null).ConfigureAwait(false);

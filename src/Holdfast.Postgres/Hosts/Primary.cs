@@ -13,6 +13,9 @@ internal readonly record struct Primary(HostAddress Address, HostAnswer Answer, 
     /// <summary>How long the server may work on a guarded statement.</summary>
     public TimeSpan StatementTimeout { get; init; }
 
+    /// <inheritdoc cref="Link.IsDirect"/>
+    public bool IsDirect { get; init; }
+
     /// <summary>
     /// Must precede a statement that can wait for a lock. A backend that waits does not notice that its client has left, so the
     /// server must end the wait.

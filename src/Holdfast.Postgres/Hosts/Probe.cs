@@ -11,7 +11,7 @@ internal sealed class Probe
     private const string RoleSql = """
         SELECT pg_postmaster_start_time(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on',
           extract(epoch FROM clock_timestamp())::float8 * 1000,
-          current_setting('synchronous_standby_names'), current_setting('synchronous_commit')
+          current_setting('synchronous_standby_names'), current_setting('synchronous_commit'), pg_backend_pid()
         """;
 
     /// <summary>The timeline in the control file changes only with the first checkpoint after a promotion.</summary>
@@ -47,8 +47,8 @@ internal sealed class Probe
     private DateTimeOffset _startedAt;
 
     /// <summary>Asks only who the server is. A primary has <see cref="HostAnswer.NoTimeline"/> in the answer.</summary>
-    /// <returns>Also the time on the host's clock.</returns>
-    public static async Task<(HostAnswer Answer, double ClockMs)> AskRoleAsync(NpgsqlConnection connection)
+    /// <returns>Also the time on the host's clock, and the id of the process that has answered.</returns>
+    public static async Task<(HostAnswer Answer, double ClockMs, int Backend)> AskRoleAsync(NpgsqlConnection connection)
     {
         await using NpgsqlCommand command = connection.Command(RoleSql);
         await using NpgsqlDataReader row = await command.ExecuteReaderAsync().ConfigureAwait(false);
@@ -58,7 +58,7 @@ internal sealed class Probe
         {
             IsReadOnly = row.GetBoolean(2),
         };
-        return (answer, row.GetDouble(3));
+        return (answer, row.GetDouble(3), row.GetInt32(6));
     }
 
     /// <summary>Completes the answer about the role.</summary>

@@ -84,7 +84,8 @@ internal sealed class PrimaryLink(HostWatch hosts, StoreMetrics metrics, TimePro
         try
         {
             giveUp.CancelAfter(timeout); // the wait for the link does not count
-            await link.RunAsync(connection => work(connection, primary), giveUp.Token).ConfigureAwait(false);
+            Primary linked = primary with { IsDirect = link.IsDirect };
+            await link.RunAsync(connection => work(connection, linked), giveUp.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (primary.Pool.Refusal is null)
         {

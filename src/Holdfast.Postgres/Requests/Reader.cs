@@ -46,6 +46,11 @@ internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> 
 
         byte[][] keys = [.. places.Select(place => place.Read.RowKeys[place.Index])];
         await using NpgsqlCommand command = connection.Command(ReadSql, Value(keys), Value(now), primary.TimeoutParameter());
+        if (primary.IsDirect)
+        {
+            await command.PrepareAsync().ConfigureAwait(false); // only the first call on a connection reaches the server
+        }
+
         await using NpgsqlDataReader rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
         await rows.ReadAsync().ConfigureAwait(false); // the first row is that of no key
         primary.Confirm(startedAt: rows.GetDateTime(4));

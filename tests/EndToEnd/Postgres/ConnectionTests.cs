@@ -54,6 +54,34 @@ public sealed class ConnectionTests : IAsyncLifetime
         await Eventually.TrueAsync(async () => await store.Commit(Put(Key("a"), "v")) == StoreStatus.Ok, "a write");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Reads_are_prepared_only_without_a_pooler(bool isBehindPgBouncer)
+    {
+        await _server.SetAsync("log_statement", "all");
+        using PgBouncer? bouncer = isBehindPgBouncer ? await PgBouncer.StartAsync(_server) : null;
+        await using PostgresSessionStore store = await Stores.OpenAsync(RealPostgres.UrlOf(bouncer?.Address ?? _server.Address));
+        await store.Commit(Put(Key("a"), "v"));
+
+        for (int read = 0; read < 20; read++)
+        {
+            Assert.Equal(StoreStatus.Ok, (await store.ReadAsync(Key("a"), CancellationToken.None)).Status);
+        }
+
+        await Eventually.TrueAsync(() => Reads().Length >= 20, "the reads in the server's log");
+        Assert.All(Reads(), line =>
+            Assert.Equal(isBehindPgBouncer, line.Contains("execute <unnamed>", StringComparison.Ordinal))
+        );
+
+        string[] Reads() =>
+            [
+                .. _server
+                    .Log.Split('\n')
+                    .Where(line => line.Contains("SELECT *, pg_postmaster_start_time()", StringComparison.Ordinal)),
+            ];
+    }
+
     [Fact]
     public async Task Refused_connections_fail_no_request_while_one_works()
     {

@@ -22,6 +22,8 @@ internal sealed class RealPostgres : IAsyncDisposable
 
     public string Address => $"127.0.0.1:{Port}";
 
+    public string Log => _server!.Printed;
+
     public string Data => _folder.Combine("data");
 
     /// <summary>Has the user "holdfast", who is no superuser, and its database "sessions".</summary>
