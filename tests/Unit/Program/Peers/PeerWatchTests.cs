@@ -58,7 +58,8 @@ public sealed class PeerWatchTests
             "the exit from the pool"
         );
         await stopping.CancelAsync();
-        await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(running)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
     private static InstanceRow Row(string id, int port) =>
