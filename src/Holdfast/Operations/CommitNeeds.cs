@@ -6,7 +6,7 @@ namespace Holdfast.Operations;
 internal static class CommitNeeds
 {
     /// <exception cref="OperationException">The changes cannot be committed.</exception>
-    public static void Check(IEntryStore store, IEnumerable<KeySlot> slots, Relaxation relaxation)
+    public static void Check(IEntryStore store, ReadOnlySpan<KeySlot> slots, Relaxation relaxation)
     {
         var changed = 0;
         foreach (var slot in slots)

@@ -71,7 +71,8 @@ internal sealed class KeySlot(SessionKey key)
 
     /// <summary>Whether all that the commands have seen is also true of an entry.</summary>
     public bool HoldsFor(Entry? entry) =>
-        new Change(ChangeKind.Check, key, Condition) { Basis = Basis ?? default }
+        Dependency == Dependency.None
+        || new Change(ChangeKind.Check, key, Condition) { Basis = Basis ?? default }
             .Judge(entry)
             .Status == StoreStatus.Ok;
 

@@ -41,7 +41,7 @@ internal sealed partial class Transaction
                 if (!MustQueueUp())
                 {
                     await work(state);
-                    if (!((_needsCommit || _hasDelete) && IsBehindWrite(_slots.Keys)) && !_isStale && await TryCommitAsync())
+                    if (!MustFollowWrite() && !_isStale && await TryEndAsync())
                     {
                         return RunResult.Done;
                     }
@@ -109,6 +109,8 @@ internal sealed partial class Transaction
         && service.Locks.IsAnyTaken
         && wait is { Lock: null, IsOver: false }
         && wait.Writer!.NamedKeys().Any(key => service.Locks.IsTaken(key));
+
+    private bool MustFollowWrite() => (_needsCommit || _hasDelete) && !service.Waits.Writes.IsEmpty && IsBehindWrite(_slots.Keys);
 
     private bool IsBehindWrite(IEnumerable<SessionKey> keys) =>
         !service.Waits.Writes.IsEmpty && !wait.IsOver && keys.Any(key => wait.IsBehindWrite(key));

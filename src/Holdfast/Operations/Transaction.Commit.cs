@@ -10,15 +10,20 @@ internal sealed partial class Transaction
     public bool HasSentCommit { get; private set; }
 
     /// <summary>Returns false after a conflict.</summary>
+    private ValueTask<bool> TryEndAsync()
+    {
+        if (_hasChange || _needsCommit)
+        {
+            return TryCommitAsync();
+        }
+
+        return _moments <= 1 ? new(true) : AreReadsCurrentAsync();
+    }
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<bool> TryCommitAsync()
     {
-        if (!_hasChange && !_needsCommit)
-        {
-            return _moments <= 1 || await AreReadsCurrentAsync();
-        }
-
-        CommitNeeds.Check(service.Store, _slots.Values, Relaxation);
+        CommitNeeds.Check(service.Store, _slots.All, Relaxation);
         if (!TryPlanCommit(out var changes, out var tombstones))
         {
             return false;
@@ -49,7 +54,7 @@ internal sealed partial class Transaction
             }
         }
 
-        foreach (var slot in _slots.Values)
+        foreach (var slot in _slots.All)
         {
             if (!slot.IsUsed)
             {
@@ -77,7 +82,10 @@ internal sealed partial class Transaction
     /// <summary>If all that the commands have seen holds in one snapshot, they took effect at its moment. That works on a full disk, too.</summary>
     private async ValueTask<bool> AreReadsCurrentAsync()
     {
-        List<KeySlot> seen = [.. _slots.Values.Where(slot => slot.IsUsed && service.Store.Supports(slot.Key, Need.Conditions))];
+        List<KeySlot> seen =
+        [
+            .. _slots.All.ToArray().Where(slot => slot.IsUsed && service.Store.Supports(slot.Key, Need.Conditions)),
+        ];
         if (seen.Count <= 1)
         {
             return true;

@@ -37,7 +37,7 @@ internal sealed partial class Transaction
     /// <summary>The expiry of a key that was read; 0 for never, and for a missing key. From now on, a renewal by another client is a conflict.</summary>
     public long ExpiryOf(SessionKey key)
     {
-        if (!_slots.TryGetValue(key, out var slot) || !slot.Exists)
+        if (_slots.Find(key) is not { Exists: true } slot)
         {
             return 0;
         }
@@ -49,7 +49,7 @@ internal sealed partial class Transaction
     /// <summary>Removes the condition that a read of the key has added to the commit.</summary>
     public void ForgetRead(SessionKey key)
     {
-        if (_slots.TryGetValue(key, out var slot))
+        if (_slots.Find(key) is { } slot)
         {
             slot.Dependency = Dependency.None;
         }
@@ -79,7 +79,7 @@ internal sealed partial class Transaction
     /// <summary>Whether a write of the key would be dropped. A write with <see cref="Intent.MoveTo"/> demands that it still is not.</summary>
     public async ValueTask<bool> IsLoggedOutAsync(SessionKey key)
     {
-        if (!service.Logouts.Covers(key) || (_slots.TryGetValue(key, out var slot) && (slot.Intent & Intent.Create) != 0))
+        if (!service.Logouts.Covers(key) || (_slots.Find(key) is { } slot && (slot.Intent & Intent.Create) != 0))
         {
             return false;
         }

@@ -20,7 +20,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     /// <summary>A slot, its value, its change, and their places in the dictionary and the commit.</summary>
     private const int SlotBytes = 400;
 
-    private readonly Dictionary<SessionKey, KeySlot> _slots = [];
+    private KeySlots _slots;
     private int _flushed; // a bit for each database
     private long _heldBytes;
     private long _writtenBytes;
@@ -83,7 +83,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     /// <param name="isAbsolute">True if the client has named the time, and not a TTL.</param>
     public void Renew(SessionKey key, long expiresAtMs, bool isOptional = false, bool isAbsolute = false)
     {
-        var slot = _slots[key];
+        var slot = SlotOf(key);
         var neededCommit = _needsCommit;
         DependOn(slot, Dependency.Expiry);
         slot.IsExpiryAbsolute = isAbsolute;
@@ -108,7 +108,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         if (service.Store.Supports(key, Need.Conditions) && !await ExistsAsync(key))
         {
             // If changes are applied one by one, a further one could meet a key that another client has created meanwhile.
-            var staysMissing = _slots[key].StaysMissing = service.Store.Supports(Need.MultiKeyCommits);
+            var staysMissing = SlotOf(key).StaysMissing = service.Store.Supports(Need.MultiKeyCommits);
             _needsCommit |= staysMissing || service.Store.MayReadUnconfirmed;
             return false;
         }
@@ -158,7 +158,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     public bool IsFlushed(int database) => (_flushed & (1 << database)) != 0;
 
     public IEnumerable<KeySlot> SlotsIn(int database) =>
-        _slots.Values.Where(slot => Databases.DatabaseOf(slot.Key.Utf8.Span) == database);
+        _slots.All.ToArray().Where(slot => Databases.DatabaseOf(slot.Key.Utf8.Span) == database);
 
     /// <summary>Call this before a large value is built.</summary>
     public void CheckValueSize(long bytes)
@@ -208,10 +208,10 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
     private KeySlot SlotOf(SessionKey key)
     {
-        if (!_slots.TryGetValue(key, out var slot))
+        if (_slots.Find(key) is not { } slot)
         {
             Hold(_slots.Count == 0 ? 0 : SlotBytes);
-            _slots.Add(key, slot = new KeySlot(key));
+            _slots.Add(slot = new KeySlot(key));
         }
 
         return slot;
@@ -238,12 +238,12 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     /// <summary>Drops all that the attempt has read and changed, and gives back its memory.</summary>
     private void Clear()
     {
-        foreach (var slot in _slots.Values)
+        foreach (var slot in _slots.All)
         {
             slot.ReleaseValue();
         }
 
-        _slots.Clear();
+        _slots = default;
         _expected?.Clear();
         (_flushed, _heldBytes, _writtenBytes, _replyBytes, _moments) = (0, 0, 0, 0, 0);
         _isStale = _hasChange = _needsCommit = _hasDelete = false;

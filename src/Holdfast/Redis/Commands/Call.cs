@@ -103,7 +103,7 @@ internal sealed class Call
     /// <summary>Returns null for a missing key.</summary>
     /// <exception cref="CommandException">The key has another type.</exception>
     public static TValue? OfType<TValue>(EntryValue? value)
-        where TValue : EntryValue => value is null ? null : value.As<TValue>() ?? throw Errors.WrongKind();
+        where TValue : EntryValue => value is null ? null : value as TValue ?? value.As<TValue>() ?? throw Errors.WrongKind();
 
     /// <inheritdoc cref="OfType"/>
     public async ValueTask<StringValue?> StringAsync(SessionKey key) => OfType<StringValue>(await Transaction.ReadAsync(key));
