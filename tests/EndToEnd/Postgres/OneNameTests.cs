@@ -32,20 +32,28 @@ public sealed class OneNameTests : IAsyncLifetime
         await _first.DisposeAsync();
     }
 
-    [Fact]
-    public async Task After_a_blue_green_switch_a_logout_holds_on_an_instance_that_only_reads()
+    /// <summary>Reads wait ten seconds for the name to move, so the second case takes that long.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = [TestRun.Trait, TestRun.Long])]
+    public async Task After_a_blue_green_switch_a_logout_holds_on_an_instance_that_only_reads(bool readsFromOldServer)
     {
         await using RealPostgres green = await _first.CopyByDumpAsync();
         await _writer.Commit(Put(new SessionKey("\0holdfast-canary"u8.ToArray()), "not in the dump"));
         await _first.AskAsync("ALTER DATABASE sessions SET default_transaction_read_only = on");
         await _first.DropConnectionsAsync();
         await Eventually.TrueAsync(() => _reader.Hosts.Read()[0].IsReadOnlyPrimary, "a new connection to the old server");
+        if (readsFromOldServer)
+        {
+            await ReadOnEachConnectionAsync("alice", "in");
+        }
 
         _name.MoveTo(green.Port);
 
         Assert.Equal(StoreStatus.Ok, await LogOutAsync("alice"));
         await Eventually.TrueAsync(() => _reader.Hosts.PrimaryAnswer is { IsReadOnly: false }, "the new server");
-        Assert.Equal((null, "in"), (await _reader.Text(Key("alice")), await _reader.Text(Key("bob"))));
+        await ReadOnEachConnectionAsync("alice", null);
+        await ReadOnEachConnectionAsync("bob", "in");
     }
 
     [Fact]
@@ -165,6 +173,15 @@ public sealed class OneNameTests : IAsyncLifetime
     }
 
     private Task<StoreStatus> LogOutAsync(string user) => _writer.Commit(new Change(ChangeKind.Delete, Key(user)));
+
+    /// <summary>Reads take turns on several connections, and each is opened by its first read.</summary>
+    private async Task ReadOnEachConnectionAsync(string user, string? expected)
+    {
+        for (int read = 0; read < 20; read++)
+        {
+            Assert.Equal(expected, await _reader.Text(Key(user)));
+        }
+    }
 
     private Task UntilBothSeeAsync(HostState state) =>
         Eventually.TrueAsync(() => _writer.Hosts.Read()[0].State == state && _reader.Hosts.Read()[0].State == state, $"{state}");
