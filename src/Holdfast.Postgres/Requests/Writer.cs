@@ -178,6 +178,11 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         try
         {
             await using NpgsqlBatch transaction = connection.Transaction(Statement(Sql, ArgumentsOf(batch, commits, primary)));
+            if (primary.IsDirect)
+            {
+                await transaction.PrepareAsync().ConfigureAwait(false);
+            }
+
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
             answer = await row.ReadAsync().ConfigureAwait(false)
                 ? (row.GetFieldValue<short[]>(0), new Receipt(batch.Writer, batch.Number, row.GetDateTime(1)))

@@ -57,29 +57,28 @@ public sealed class ConnectionTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Reads_are_prepared_only_without_a_pooler(bool isBehindPgBouncer)
+    public async Task Reads_and_commits_are_prepared_only_without_a_pooler(bool isBehindPgBouncer)
     {
         await _server.SetAsync("log_statement", "all");
         using PgBouncer? bouncer = isBehindPgBouncer ? await PgBouncer.StartAsync(_server) : null;
         await using PostgresSessionStore store = await Stores.OpenAsync(RealPostgres.UrlOf(bouncer?.Address ?? _server.Address));
-        await store.Commit(Put(Key("a"), "v"));
 
-        for (int read = 0; read < 20; read++)
+        for (int round = 0; round < 20; round++)
         {
+            Assert.Equal(StoreStatus.Ok, await store.Commit(Put(Key("a"), "v")));
             Assert.Equal(StoreStatus.Ok, (await store.ReadAsync(Key("a"), CancellationToken.None)).Status);
         }
 
-        await Eventually.TrueAsync(() => Reads().Length >= 20, "the reads in the server's log");
-        Assert.All(Reads(), line =>
-            Assert.Equal(isBehindPgBouncer, line.Contains("execute <unnamed>", StringComparison.Ordinal))
-        );
+        foreach (string statement in (string[])["SELECT *, pg_postmaster_start_time()", "SELECT holdfast_commit("])
+        {
+            await Eventually.TrueAsync(() => LinesWith(statement).Length >= 20, $"{statement} in the server's log");
+            Assert.All(LinesWith(statement), line =>
+                Assert.Equal(isBehindPgBouncer, line.Contains("execute <unnamed>", StringComparison.Ordinal))
+            );
+        }
 
-        string[] Reads() =>
-            [
-                .. _server
-                    .Log.Split('\n')
-                    .Where(line => line.Contains("SELECT *, pg_postmaster_start_time()", StringComparison.Ordinal)),
-            ];
+        string[] LinesWith(string statement) =>
+            [.. _server.Log.Split('\n').Where(line => line.Contains(statement, StringComparison.Ordinal))];
     }
 
     [Fact]
