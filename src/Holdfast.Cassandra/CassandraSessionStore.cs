@@ -12,7 +12,7 @@ namespace Holdfast.Cassandra;
 /// Sessions in a Cassandra cluster, with Kask's table and statements, so that Kask can run beside Holdfast. The client handles failures of single
 /// coordinators. If the cluster cannot serve a request, that is a result.
 /// </summary>
-public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation
+public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IWriteTimestamps
 {
     private readonly SessionStatements _statements;
     private readonly CassandraStoreOptions _options;
@@ -135,6 +135,8 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation
         await _watch.DisposeAsync();
         await Cluster.DisposeAsync();
     }
+
+    long IWriteTimestamps.NextTimestamp() => Cluster.NextTimestamp();
 
     /// <inheritdoc cref="ThroughEach"/>
     internal IReadOnlyList<(string Address, IEntryStore Entries)> EntriesThroughEach() =>

@@ -49,16 +49,20 @@ internal sealed class ClusterEntries(
         SessionKey key,
         ReadOnlySequence<byte> value,
         SessionTtl ttl,
+        Fence? fence,
         CancellationToken cancellationToken
-    ) => SetAtAsync(key, value, ttl, Cluster.NextTimestamp(), cancellationToken);
+    ) =>
+        fence is null
+            ? SetAtAsync(key, value, ttl, Cluster.NextTimestamp(), cancellationToken)
+            : SetWithinAsync(key, value, ttl, fence, cancellationToken);
 
-    protected override ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken) =>
-        DeleteAsync(key, null, cancellationToken);
+    protected override ValueTask<WriteResult> DeleteAsync(SessionKey key, Fence? fence, CancellationToken cancellationToken) =>
+        DeleteAsync(key, fence, earlier: null, cancellationToken);
 
-    protected override ConditionalWrites BeginConditional()
+    protected override ConditionalWrites BeginConditional(Fence? fence)
     {
         long began = Time.GetTimestamp();
-        return new ConditionalWrites(Cluster, statements, (statement, values, timestamp, cancellationToken) =>
+        return new ConditionalWrites(Cluster, statements, fence, (statement, values, timestamp, cancellationToken) =>
         {
             if (values.Ttl is { } ttl)
             {
@@ -69,14 +73,35 @@ internal sealed class ClusterEntries(
         });
     }
 
+    private async ValueTask<WriteResult> SetWithinAsync(
+        SessionKey key,
+        ReadOnlySequence<byte> value,
+        SessionTtl ttl,
+        Fence fence,
+        CancellationToken cancellationToken
+    ) =>
+        await Cluster.StampAsync(fence).ConfigureAwait(false) is { } timestamp
+            ? await SetAtAsync(key, value, ttl, timestamp, cancellationToken).ConfigureAwait(false)
+            : Fence.Late;
+
     /// <param name="earlier">The timestamp of an attempt that is in doubt. With it, the delete spares what was written since.</param>
-    private async ValueTask<WriteResult> DeleteAsync(SessionKey key, long? earlier, CancellationToken cancellationToken)
+    private async ValueTask<WriteResult> DeleteAsync(
+        SessionKey key,
+        Fence? fence,
+        long? earlier,
+        CancellationToken cancellationToken
+    )
     {
         long began = Time.GetTimestamp();
         SessionValues values = new(key);
-        (long timestamp, bool isAfterWrite) = earlier is { } kept
-            ? (kept, true)
-            : await NextDeleteTimestampAsync(values, cancellationToken).ConfigureAwait(false);
+        (long? stamped, bool isAfterWrite) = earlier is not null
+            ? (earlier, true)
+            : await NextDeleteTimestampAsync(values, fence, cancellationToken).ConfigureAwait(false);
+        if (stamped is not { } timestamp)
+        {
+            return Fence.Late;
+        }
+
         ValueTask<CqlResult> delete = deleteFallback is not null
             ? deleteFallback.ExecuteAsync(values, timestamp, began, cancellationToken)
             : Cluster.ExecuteAsync(
@@ -88,15 +113,16 @@ internal sealed class ClusterEntries(
             );
         return CassandraSessionStore
             .ToWriteResult(await delete.ConfigureAwait(false), cancellationToken)
-            .InDoubt(later => DeleteAsync(key, isAfterWrite ? timestamp : null, later));
+            .InDoubt(later => DeleteAsync(key, fence, isAfterWrite ? timestamp : null, later));
     }
 
     /// <summary>
     /// The timestamp of a delete must be later than the write. Another instance with a fast clock may have written. So a delete reads the write time
     /// first. If that read fails, the time of this instance is used.
     /// </summary>
-    private async ValueTask<(long Timestamp, bool IsAfterWrite)> NextDeleteTimestampAsync(
+    private async ValueTask<(long? Timestamp, bool IsAfterWrite)> NextDeleteTimestampAsync(
         SessionValues key,
+        Fence? fence,
         CancellationToken cancellationToken
     )
     {
@@ -106,6 +132,7 @@ internal sealed class ClusterEntries(
         using CqlRows? row = read.Rows;
         long written = row is not null && row.Read() ? SessionRow.WriteTime(row, column: 0) ?? 0 : 0;
         await Cluster.ObserveTimestampAsync(written).ConfigureAwait(false); // the next write of this instance must win
-        return (Math.Max(Cluster.NextTimestamp(), written + TimestampGenerator.AfterRead), read.Outcome == CqlOutcome.Success);
+        long? timestamp = await Cluster.StampAsync(fence, written + TimestampGenerator.AfterRead).ConfigureAwait(false);
+        return (timestamp, read.Outcome == CqlOutcome.Success);
     }
 }

@@ -13,7 +13,7 @@ internal delegate ValueTask<CqlResult> ExecuteStatement(
 /// Cassandra keeps the value with the highest write time. A renewal writes the value again, 1 µs after the write time that it read. So a new
 /// value or a delete wins on every replica, in any order. Of two renewals at the same moment, the later expiry wins.
 /// </remarks>
-internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements statements, ExecuteStatement execute)
+internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements statements, Fence? fence, ExecuteStatement execute)
 {
     public async ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken)
     {
@@ -48,6 +48,13 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
 
         SessionValues renewed = new(key, new ReadOnlySequence<byte>(row.Column(0).ToArray()), ttl.WithMargin);
         await cluster.ObserveTimestampAsync(written).ConfigureAwait(false);
+
+        // The renewal keeps its own timestamp. The fence still stops one that is late, or that has read a later write.
+        if (fence is not null && await cluster.StampAsync(fence, written + 1).ConfigureAwait(false) is null)
+        {
+            return Fence.Late;
+        }
+
         return CassandraSessionStore.ToWriteResult(
             await execute(statements.Set, renewed, written + 1, cancellationToken).ConfigureAwait(false), cancellationToken);
     }
@@ -96,7 +103,11 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
 
     private async ValueTask<WriteResult> SetAsync(SessionValues values, CancellationToken cancellationToken)
     {
-        long timestamp = cluster.NextTimestamp();
+        if (await cluster.StampAsync(fence).ConfigureAwait(false) is not { } timestamp)
+        {
+            return Fence.Late;
+        }
+
         CqlResult result = await execute(statements.Set, values, timestamp, cancellationToken).ConfigureAwait(false);
         return RepeatableWrite.ResultOf(cluster, statements.Set, values, timestamp, CassandraSessionStore.ToWriteResult(result, cancellationToken));
     }

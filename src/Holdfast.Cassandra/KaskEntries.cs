@@ -48,13 +48,14 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
         SessionKey key,
         ReadOnlySequence<byte> value,
         SessionTtl ttl,
+        Fence? fence,
         CancellationToken cancellationToken
     );
 
-    protected abstract ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken);
+    protected abstract ValueTask<WriteResult> DeleteAsync(SessionKey key, Fence? fence, CancellationToken cancellationToken);
 
     /// <summary>Returns the way for one read and the write that depends on it.</summary>
-    protected abstract ConditionalWrites BeginConditional();
+    protected abstract ConditionalWrites BeginConditional(Fence? fence);
 
     private ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
     {
@@ -64,16 +65,18 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
         }
 
         (SessionKey key, SessionTtl ttl) = (change.Key, SessionTtl.Until(change.EndsAtMs, NowMs));
+        Fence? fence = change.Fences?[0];
         return (change.Kind, change.Condition) switch
         {
-            (ChangeKind.Put, Condition.Absent) => BeginConditional().SetIfAbsentAsync(key, change.Value, ttl, cancellationToken),
-            (ChangeKind.Put, Condition.Present) => BeginConditional()
+            (ChangeKind.Put, Condition.Absent) => BeginConditional(fence)
+                .SetIfAbsentAsync(key, change.Value, ttl, cancellationToken),
+            (ChangeKind.Put, Condition.Present) => BeginConditional(fence)
                 .SetIfPresentAsync(key, change.Value, ttl, cancellationToken),
-            (ChangeKind.Put, _) => SetAsync(key, change.Value, ttl, cancellationToken),
+            (ChangeKind.Put, _) => SetAsync(key, change.Value, ttl, fence, cancellationToken),
             (ChangeKind.Delete, Condition.Present) => DeleteIfPresentAsync(change, cancellationToken),
-            (ChangeKind.Delete, _) => DeleteAsync(key, cancellationToken),
-            (ChangeKind.Renew, Condition.Present) => BeginConditional().TouchAsync(key, ttl, cancellationToken),
-            (ChangeKind.Renew, _) => BeginConditional()
+            (ChangeKind.Delete, _) => DeleteAsync(key, fence, cancellationToken),
+            (ChangeKind.Renew, Condition.Present) => BeginConditional(fence).TouchAsync(key, ttl, cancellationToken),
+            (ChangeKind.Renew, _) => BeginConditional(fence)
                 .RenewAsync(key, ((CassandraSessionValue)change.Basis.Value).Rows, ttl, cancellationToken),
             _ => this.CheckAsync(change, cancellationToken),
         };
@@ -82,6 +85,8 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
     private async ValueTask<WriteResult> DeleteIfPresentAsync(Change delete, CancellationToken cancellationToken)
     {
         WriteResult found = await this.CheckAsync(delete, cancellationToken).ConfigureAwait(false);
-        return found.Status == StoreStatus.Ok ? await DeleteAsync(delete.Key, cancellationToken).ConfigureAwait(false) : found;
+        return found.Status == StoreStatus.Ok
+            ? await DeleteAsync(delete.Key, delete.Fences?[0], cancellationToken).ConfigureAwait(false)
+            : found;
     }
 }

@@ -16,13 +16,14 @@ internal sealed class SingleCoordinatorStore(CassandraSessionStore store, Sessio
         ExecuteAsync(statements.Get, new SessionValues(key), null, cancellationToken);
 
     protected override async ValueTask<WriteResult> SetAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) => CassandraSessionStore.ToWriteResult(
-        await ExecuteAsync(statements.Set, new SessionValues(key, value, ttl), _cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false),
-        cancellationToken);
+        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, Fence? fence, CancellationToken cancellationToken) =>
+        CassandraSessionStore.ToWriteResult(
+            await ExecuteAsync(statements.Set, new SessionValues(key, value, ttl), _cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false),
+            cancellationToken);
 
-    protected override ConditionalWrites BeginConditional() => new(_cluster, statements, ExecuteAsync);
+    protected override ConditionalWrites BeginConditional(Fence? fence) => new(_cluster, statements, fence, ExecuteAsync);
 
-    protected override async ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken)
+    protected override async ValueTask<WriteResult> DeleteAsync(SessionKey key, Fence? fence, CancellationToken cancellationToken)
     {
         SessionValues values = new(key);
         long timestamp = _cluster.NextTimestamp();

@@ -69,6 +69,12 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for a renewal to a time that the client has named. It must not end later, even after a crash.</summary>
     internal bool IsAbsolute { get; init; }
 
+    /// <summary>
+    /// For a store without <see cref="Need.MultiKeyCommits"/>: the fences that the change must pass; null for none. A key without
+    /// <see cref="Need.Conditions"/> has one at most. Other stores get a check of each fence's key in the commit.
+    /// </summary>
+    internal Fence[]? Fences { get; init; }
+
     /// <summary>Whether the condition holds for a live entry.</summary>
     public bool Accepts(long version, long endsAtMs) =>
         Condition switch

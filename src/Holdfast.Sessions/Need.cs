@@ -27,6 +27,9 @@ internal enum Need
     /// <summary>The store finds out whether any commit in doubt took effect. Not about one key.</summary>
     Receipts,
 
+    /// <summary>No write passes a <see cref="Fence"/> that was raised before it. Not about one key.</summary>
+    Fences,
+
     /// <summary>A command can flush or export all databases. Not about one key.</summary>
     AllDatabases,
 

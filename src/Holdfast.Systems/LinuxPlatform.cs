@@ -97,6 +97,11 @@ internal sealed partial class LinuxPlatform : UnixPlatform
 
     public override bool HasPeerClosed(Socket socket)
     {
+        if (socket.AddressFamily == AddressFamily.Unix)
+        {
+            return base.HasPeerClosed(socket);
+        }
+
         Span<byte> state = stackalloc byte[1];
         socket.GetRawSocketOption(TcpLevel, TcpInfo, state);
         return state[0] != TcpEstablished;

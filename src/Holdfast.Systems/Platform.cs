@@ -55,6 +55,9 @@ internal abstract class Platform
     /// <summary>Lets other accounts read a new file that has no secret.</summary>
     public abstract void LetOthersRead(SafeFileHandle file);
 
+    /// <summary>Says who may open a Unix socket. On Windows, it has the rights of its folder.</summary>
+    public virtual void SetSocketMode(string path, UnixFileMode mode) { }
+
     /// <summary>Renames a file in one step, and replaces the target. Sync the folder afterwards.</summary>
     public virtual void Rename(string from, string to) => File.Move(from, to, overwrite: true);
 

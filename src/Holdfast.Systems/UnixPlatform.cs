@@ -57,6 +57,8 @@ internal abstract partial class UnixPlatform : Platform
 
     public override void CreatePrivateFolder(string path) => Directory.CreateDirectory(path, OwnerOnly);
 
+    public override void SetSocketMode(string path, UnixFileMode mode) => File.SetUnixFileMode(path, mode);
+
     public override bool Restrict(string path)
     {
         if (!Allows(path, ~OwnerOnly))

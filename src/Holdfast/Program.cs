@@ -4,7 +4,7 @@ using Holdfast.Systems;
 
 const string ExitCodes = """
     Exit codes:
-      0   done; for serve: stopped in good order
+      0   done; for serve and proxy: stopped in good order
       1   the storage could not be opened, an address could not be bound, a backup, restore or question to the running server failed,
           or move check found what would not work
       75  not now, ask again later (ok-to-stop, status --wait, move finish)
@@ -14,9 +14,11 @@ const string ExitCodes = """
 Platform.Current.PrepareProcess(); // before any file is created, because files contain sessions
 Terminal terminal = new();
 var serve = ServeCommand.Create(terminal);
+var proxy = ProxyCommand.Create(terminal);
 RootCommand root = new($"Holdfast is a server that keeps web sessions.{Environment.NewLine}{Environment.NewLine}{ExitCodes}")
 {
     serve,
+    proxy,
     ConfigCommand.Create(terminal),
     TokenCommand.Create(terminal),
     SchemaCommand.Create(terminal),
@@ -35,7 +37,7 @@ RootCommand root = new($"Holdfast is a server that keeps web sessions.{Environme
 var parsed = root.Parse(args);
 InvocationConfiguration invocation = new()
 {
-    // The server handles signals itself and has its own drain time. Other commands have ten seconds to clean up.
-    ProcessTerminationTimeout = parsed.CommandResult.Command == serve ? null : TimeSpan.FromSeconds(10),
+    // The servers handle signals themselves and have their own drain time. Other commands have ten seconds to clean up.
+    ProcessTerminationTimeout = parsed.CommandResult.Command == serve || parsed.CommandResult.Command == proxy ? null : TimeSpan.FromSeconds(10),
 };
 return await parsed.InvokeAsync(invocation);

@@ -51,6 +51,12 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
                     return verdict;
                 }
 
+                // After the row was read: a repeat that comes later than this check changes the version, and the swap fails.
+                if (await IsFencedAsync(change, cancellationToken))
+                {
+                    return WriteResult.Exists;
+                }
+
                 AtomicRow next = row.After(change);
                 if (change.Kind == ChangeKind.Delete && CassandraLimits.FitsKasksTable(change.Key))
                 {
@@ -90,6 +96,22 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
     }
 
     private static long DrawNumber() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+
+    private async ValueTask<bool> IsFencedAsync(Change change, CancellationToken cancellationToken)
+    {
+        foreach (Fence fence in change.Fences ?? [])
+        {
+            ReadResult read = await plain.GetAtQuorumAsync(fence.Key, cancellationToken);
+            ClusterFailedException.Check(new WriteResult(read.Status, read.Reason));
+            read.Value?.Dispose();
+            if (read.Status == StoreStatus.Ok)
+            {
+                return fence.IsRaised = true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Reads the row. An entry that only Kask's table has is first taken over, so that all conditions are about one row.</summary>
     private async ValueTask<AtomicRow> LoadAsync(SessionKey key, long began, CancellationToken cancellationToken)

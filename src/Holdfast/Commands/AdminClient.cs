@@ -150,7 +150,9 @@ internal static class AdminClient
         if (admin.Passed.Concat(admin.Sockets).FirstOrDefault(IsDenied) is not { } denied)
         {
             return new(
-                $"no Holdfast answers at {places}. Is it running? Give the --port, --data or --config that it was started with."
+                admin.IsProxy
+                    ? $"no proxy answers at {places}. Is it running? Give its --config, or its admin port with --admin."
+                    : $"no Holdfast answers at {places}. Is it running? Give the --port, --data or --config that it was started with."
             )
             {
                 MayPass = true,

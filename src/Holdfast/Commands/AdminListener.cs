@@ -35,6 +35,9 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
     /// <summary>The data folder of the instance that the user has named; null for any.</summary>
     public IDataFolder? Data { get; init; }
 
+    /// <summary>Whether the configuration is that of a proxy.</summary>
+    public bool IsProxy { get; private init; }
+
     /// <summary>The sockets at which <see cref="Locate"/> found no server, in the order of the search.</summary>
     public IReadOnlyList<string> Passed { get; private init; } = [];
 
@@ -66,6 +69,10 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
         var socket = Sockets.FirstOrDefault(path => AdminSocket.Connect(path) == SocketError.Success);
         return socket ?? (Port is null ? Sockets[^1] : null);
     }
+
+    /// <summary>The admin port of a proxy. Unless the user has named one, that is its default port.</summary>
+    public AdminListener OfProxy() =>
+        new(Sockets.Count == 0 && Port is not null ? Port : new UriBuilder(Url) { Port = ProxyOptions.DefaultAdminPort }.Uri) { IsProxy = true };
 
     public override string ToString() => OnlyData?.Folder ?? FindSocket() ?? Url.ToString();
 
@@ -113,6 +120,13 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
         if (ConfigCommand.Load(terminal, parsed, needsSecrets: false) is not { Options: var options } configuration)
         {
             return null;
+        }
+
+        if (options.Proxy.IsSet)
+        {
+            return changes
+                ? throw new AdminRequestException("this is the configuration of a proxy: run the command on the machine of an instance.")
+                : new(admin ?? UrlOf(options.Admin)) { IsProxy = true };
         }
 
         var data = SettingOption.Data.IsGiven(parsed) ? EngineChoice.For(options, TimeProvider.System).GetFeature<IDataFolder>() : null;

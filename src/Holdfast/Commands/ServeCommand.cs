@@ -13,9 +13,6 @@ namespace Holdfast.Commands;
 /// <summary><c>holdfast serve</c>: runs the service until the process is stopped.</summary>
 internal static class ServeCommand
 {
-    /// <summary>The unit starts the service again at once, which is right after a crash. A start that keeps failing would flood the log.</summary>
-    private static readonly TimeSpan s_pauseAfterFailedStart = TimeSpan.FromSeconds(1);
-
     public static Command Create(Terminal terminal)
     {
         Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C). With --port 0, it takes any free port.");
@@ -33,9 +30,16 @@ internal static class ServeCommand
         }
 
         var options = configuration.Options;
+        if (options.Proxy.IsSet)
+        {
+            return terminal.Fail(
+                $"{configuration.SourceOf("proxy.to").Place}: proxy.to: this configures a proxy: run 'holdfast proxy', or remove it.",
+                ExitCode.BadConfiguration);
+        }
+
         var clock = TimeProvider.System;
         var engine = EngineChoice.For(options, clock);
-        SocketThreading.Choose(engine);
+        SocketThreading.Choose(engine.NeverBlocks);
 
         // Signals are handled from here on. A SIGTERM while the store is being opened must end the service cleanly.
         using var signals = new ProcessSignals();
@@ -62,14 +66,7 @@ internal static class ServeCommand
                 await server.DisposeAsync();
             }
 
-            var exitCode = terminal.Fail(explanation, ExitCode.Failure);
-            if (StoredSockets.Current is { } sockets)
-            {
-                sockets.CloseAll();
-                await Task.Delay(s_pauseAfterFailedStart, clock, CancellationToken.None);
-            }
-
-            return exitCode;
+            return await StartupErrors.FailAsync(terminal, explanation, clock);
         }
 
         await using var started = server;

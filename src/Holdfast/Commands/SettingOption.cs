@@ -51,22 +51,50 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
             }
         );
 
+    /// <summary><see cref="Redis"/> for a proxy.</summary>
+    public static SettingOption ProxyRedis { get; } =
+        new(
+            "redis.listen_port",
+            new("--redis", "-r")
+            {
+                Description = "Serves Redis clients on this port, or on a Unix socket with this path.",
+                HelpName = "[ADDRESS:]PORT|PATH",
+            }
+        );
+
+    public static SettingOption To { get; } =
+        new(
+            "proxy.to",
+            new("--to")
+            {
+                Description = "The Redis ports of the instances. A name stands for all its addresses.",
+                HelpName = "HOST:PORT,…",
+            }
+        );
+
     /// <summary>The options of <c>serve</c>, <c>config check</c> and <c>config show</c>.</summary>
     public static IReadOnlyList<SettingOption> All { get; } = [Port, Listen, Data, Postgres, Redis, From];
 
     /// <summary>The settings that a command line gives, as the loader of the configuration takes them.</summary>
     public static IReadOnlyList<(string Option, string Path, string Text)> Read(ParseResult parsed) =>
         [
-            .. All.Where(one => one.IsGiven(parsed))
+            .. All.Append(ProxyRedis)
+                .Append(To)
+                .Where(one => one.IsGiven(parsed))
                 .SelectMany(one => SplitAddress((one.Option.Name, one.Path, parsed.GetValue(one.Option)!))),
         ];
 
     public bool IsGiven(ParseResult parsed) => parsed.GetValue(Option) is not null;
 
-    /// <summary><c>--redis ADDRESS:PORT</c> gives two settings.</summary>
+    /// <summary><c>--redis ADDRESS:PORT</c> gives two settings, and <c>--redis PATH</c> another one.</summary>
     internal static (string Option, string Path, string Text)[] SplitAddress((string Option, string Path, string Text) argument)
     {
         var (option, path, text) = argument;
+        if (path == Redis.Path && text.Contains('/') && !text.Contains("://", StringComparison.Ordinal))
+        {
+            return [(option, "redis.socket", text)];
+        }
+
         var colon = text.LastIndexOf(':');
 
         // Without brackets, the end of an IPv6 address could be taken for the port.

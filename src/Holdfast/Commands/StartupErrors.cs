@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Holdfast.Configuration;
+using Holdfast.Hosting;
 using Holdfast.Systems;
 using Microsoft.AspNetCore.Connections;
 
@@ -8,11 +9,28 @@ namespace Holdfast.Commands;
 /// <summary>Explains start failures that an operator can fix.</summary>
 internal static class StartupErrors
 {
+    /// <summary>The unit starts the service again at once, which is right after a crash. A start that keeps failing would flood the log.</summary>
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>Prints why a start has failed, and returns the exit code. Under systemd, it closes the stored ports and pauses.</summary>
+    public static async Task<int> FailAsync(Terminal terminal, string explanation, TimeProvider time)
+    {
+        var exitCode = terminal.Fail(explanation, ExitCode.Failure);
+        if (StoredSockets.Current is { } sockets)
+        {
+            sockets.CloseAll();
+            await Task.Delay(s_pause, time, CancellationToken.None);
+        }
+
+        return exitCode;
+    }
+
     /// <summary>Returns null for all other failures. These are bugs, and their exceptions are shown unchanged.</summary>
     public static string? Explain(Exception failure, HoldfastOptions options)
     {
         var addresses =
-            $"{options.Service.ListenAddress}:{options.Service.ListenPort} or {options.Admin.ListenAddress}:{options.Admin.ListenPort}"
+            (options.Proxy.IsSet ? "" : $"{options.Service.ListenAddress}:{options.Service.ListenPort} or ")
+            + $"{options.Admin.ListenAddress}:{options.Admin.ListenPort}"
             + (options.Redis.ListenPort is { } redis ? $" or {options.Redis.ListenAddress}:{redis}" : "");
         var hints = Platform.Current.Hints;
         return failure switch

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Health;
+using Holdfast.Proxy;
 using Spectre.Console;
 using static System.FormattableString;
 
@@ -19,32 +20,82 @@ internal static class StatusCommand
             "Waits up to this time until the state is healthy and the instance takes requests. The exit code is 75 if it is not."
         );
         Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
+        Option<bool> ofProxy = new("--proxy")
+        {
+            Description = "Asks the proxy on this machine. Without this option, the proxy is asked only if no instance answers.",
+        };
         Command command = new("status", "Shows whether sessions are served, and whether a host of the storage may go down.")
         {
             wait,
             json,
+            ofProxy,
         };
         return AdminListener.Attach(terminal, command, changes: false, async (listener, parsed, cancellation) =>
         {
             var time = parsed.GetValue(wait);
-            var status = await WaitOption.AskAsync(
+            var answer = await WaitOption.AskAsync(
                 time,
-                () => AskAsync(listener, cancellation),
+                () => AskEitherAsync(listener, parsed.GetValue(ofProxy) || listener.IsProxy, cancellation),
                 FindObstacle,
                 terminal.ReportWaiting,
                 cancellation
             );
-            if (parsed.GetValue(json))
+            switch (answer, parsed.GetValue(json))
             {
-                terminal.WriteJson(status, AdminJson.Default.StatusView);
-            }
-            else
-            {
-                Write(terminal.Output, status);
+                case ({ Proxy: { } proxy }, true):
+                    terminal.WriteJson(proxy, ProxyJson.Default.ProxyStatus);
+                    break;
+                case ({ Proxy: { } proxy }, false):
+                    ProxyStatusText.Write(terminal.Output, proxy);
+                    break;
+                case (_, true):
+                    terminal.WriteJson(answer.Instance!, AdminJson.Default.StatusView);
+                    break;
+                default:
+                    Write(terminal.Output, answer.Instance!);
+                    break;
             }
 
-            return time > TimeSpan.Zero && FindObstacle(status) is not null ? ExitCode.NotNow : ExitCode.Success;
+            return time > TimeSpan.Zero && FindObstacle(answer) is not null ? ExitCode.NotNow : ExitCode.Success;
         });
+    }
+
+    /// <summary>A web server has only a proxy. A user who has named an instance is never shown a proxy in its place.</summary>
+    private static async Task<Answer> AskEitherAsync(AdminListener listener, bool onlyProxy, CancellationToken cancellation)
+    {
+        if (onlyProxy)
+        {
+            return await AskProxyAsync();
+        }
+
+        try
+        {
+            return new(await AskAsync(listener, cancellation), null);
+        }
+        catch (AdminRequestException) when (listener is { SessionPort: 0, Data: null })
+        {
+            var asking = AskProxyAsync();
+            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!asking.IsCompletedSuccessfully)
+            {
+                throw;
+            }
+
+            return await asking;
+        }
+
+        async Task<Answer> AskProxyAsync() =>
+            new(
+                null,
+                await AdminClient.AskAsync(
+                    listener.OfProxy(),
+                    HttpMethod.Get,
+                    ProxyStatus.Path,
+                    null,
+                    ProxyJson.Default.ProxyStatus,
+                    cancellation
+                )
+            );
     }
 
     private static async Task<StatusView> AskAsync(AdminListener listener, CancellationToken cancellation)
@@ -68,23 +119,33 @@ internal static class StatusCommand
     }
 
     /// <summary>Why <c>--wait</c> goes on. An instance that was taken out of use is not waited for.</summary>
+    private static string? FindObstacle(Answer answer) =>
+        answer.Proxy is not { } proxy ? FindObstacle(answer.Instance!)
+        : proxy.Health == StatusHealth.Healthy ? null
+        : proxy.Summary;
+
     private static string? FindObstacle(StatusView status) =>
         status.Health != StatusHealth.Healthy ? status.Summary
         : status.Instance.IsInUse || status.Instance.Depooled is not null ? null
         : NotReady;
 
-    internal static void Write(IAnsiConsole console, StatusView status)
+    internal static void WriteHealth(IAnsiConsole console, StatusHealth health, string summary)
     {
         console.Profile.Width = 80;
-        var color = status.Health switch
+        var color = health switch
         {
             StatusHealth.Healthy => Color.Green,
             StatusHealth.Degraded => Color.Yellow,
             _ => Color.Red,
         };
-        console.WriteLine(status.Health.ToString().ToUpperInvariant(), new Style(color, decoration: Decoration.Bold));
-        console.WriteLine(status.Copies is null ? status.Summary : $"{status.Summary}\n{status.Copies}");
+        console.WriteLine(health.ToString().ToUpperInvariant(), new Style(color, decoration: Decoration.Bold));
+        console.WriteLine(summary);
         console.WriteLine();
+    }
+
+    internal static void Write(IAnsiConsole console, StatusView status)
+    {
+        WriteHealth(console, status.Health, status.Copies is null ? status.Summary : $"{status.Summary}\n{status.Copies}");
         var addresses = status.Hosts.Select(host => host.Address.Length + 1).Append(AddressWidth).Max(); // an IPv6 address can be longer
         var times = status.Hosts.Select(host => Time(host.Since).Length + 1).Append(0).Max();
         foreach (var host in status.Hosts)
@@ -137,13 +198,18 @@ internal static class StatusCommand
             console.WriteLine($"move: {move.Summary}");
         }
 
-        foreach (var warning in status.Warnings)
+        WriteFindings(console, status.Warnings, status.Refusals);
+    }
+
+    internal static void WriteFindings(IAnsiConsole console, IEnumerable<string> warnings, IEnumerable<RefusalView> refusals)
+    {
+        foreach (var warning in warnings)
         {
             console.WriteLine();
             console.WriteLine($"warning: {warning}", new Style(Color.Yellow));
         }
 
-        foreach (var refusal in status.Refusals)
+        foreach (var refusal in refusals)
         {
             var count = refusal.Count == 1 ? "1 request" : Invariant($"{refusal.Count} requests");
             console.WriteLine();
@@ -176,6 +242,9 @@ internal static class StatusCommand
     private static string Size(long bytes) =>
         bytes < 10L << 30 ? Invariant($"{bytes >> 20} MiB") : Invariant($"{bytes >> 30} GiB");
 
-    private static string Time(DateTimeOffset? time) =>
+    internal static string Time(DateTimeOffset? time) =>
         time is { } at ? ShortTime.Format(at, TimeProvider.System.GetUtcNow()) : "";
+
+    /// <summary>Exactly one of the two is set.</summary>
+    private sealed record Answer(StatusView? Instance, ProxyStatus? Proxy);
 }

@@ -51,6 +51,7 @@ internal sealed record LoadedConfiguration(
         bool IsInUse(Setting setting) => setting.Sections.FirstOrDefault() switch
         {
             "cassandra" => Options.Cassandra is not null,
+            "proxy" => Options.Proxy.IsSet,
             "postgres" => Sources.Keys.Any(path => path.StartsWith("postgres.", StringComparison.Ordinal)),
             _ => true,
         };

@@ -26,9 +26,21 @@ internal static class ConfigurationRules
             options.Cassandra ??= new CassandraOptions();
         }
 
+        // The clients of a proxy are on its machine, and have one address.
         if (sources.TryAdd("limits.max_connections_per_client", SettingSource.Follows("limits.max_connections")))
         {
-            limits.MaxConnectionsPerClient = Math.Max(1, limits.MaxConnections / 2);
+            limits.MaxConnectionsPerClient = options.Proxy.IsSet ? limits.MaxConnections : Math.Max(1, limits.MaxConnections / 2);
+        }
+
+        if (options.Proxy.IsSet && sources.TryAdd("admin.listen_port", SettingSource.Follows("proxy.to")))
+        {
+            options.Admin.ListenPort = ProxyOptions.DefaultAdminPort;
+        }
+
+        if (sources.Keys.FirstOrDefault(path => path.StartsWith("proxy.tls.", StringComparison.Ordinal)) is { } tls
+            && sources.TryAdd("proxy.tls.enabled", SettingSource.Follows(tls)))
+        {
+            options.Proxy.UsesTls = true;
         }
 
         // Redis clients have defaults of their own, as on Redis. What the operator has set holds for both doors.
@@ -68,10 +80,16 @@ internal static class ConfigurationRules
             ("cassandra.authentication.password", "cassandra.authentication.username"),
             ("cassandra.tls.cert", "cassandra.tls.key"), ("cassandra.tls.key", "cassandra.tls.cert"), ("cassandra.tls.cert", "cassandra.tls.ca"),
             ("move.tls.cert", "move.tls.key"), ("move.tls.key", "move.tls.cert"),
+            ("proxy.tls.cert", "proxy.tls.key"), ("proxy.tls.key", "proxy.tls.cert"), ("redis.socket", "proxy.to"),
         ];
         foreach (var (one, needed) in needs.Where(pair => IsSet(pair.One) && !IsSet(pair.Needed)))
         {
             yield return ([one, needed], $"given without {needed}, which it needs");
+        }
+
+        if (options.Proxy.IsSet && options.Redis is { ListenPort: null, Socket: null })
+        {
+            yield return (["proxy.to"], "the proxy has no address for its clients: give --redis 6379, or set redis.listen_port or redis.socket");
         }
 
         if (FindUrlProblem(options.Storage, IsSet("postgres.url")) is { } problem)
@@ -94,7 +112,7 @@ internal static class ConfigurationRules
 
         (string Path, string Address, int Port)[] listeners =
         [
-            ("listen_port", service.ListenAddress, service.ListenPort), ("admin.listen_port", admin.ListenAddress, admin.ListenPort),
+            ("listen_port", service.ListenAddress, options.Proxy.IsSet ? 0 : service.ListenPort), ("admin.listen_port", admin.ListenAddress, admin.ListenPort),
             ("redis.listen_port", redis.ListenAddress, redis.ListenPort ?? 0),
         ];
         foreach (var (one, other) in new[] { (0, 1), (0, 2), (1, 2) }.Select(pair => (listeners[pair.Item1], listeners[pair.Item2])))

@@ -11,7 +11,51 @@ internal static class ConfigurationWarnings
 
     private static IEnumerable<string> FindUnused(HoldfastOptions options, IReadOnlyList<WrittenSetting> written)
     {
-        List<(string Path, string Reason)> unused = [];
+        foreach (var (path, reason) in options.Proxy.IsSet ? ListUnusedByProxy(options) : ListUnusedByInstance(options, written))
+        {
+            if (written.FirstOrDefault(one => one.IsWithin(path)) is { } first)
+            {
+                yield return $"{first.Source.Place}: {path}: has no effect, because {reason}";
+            }
+        }
+    }
+
+    /// <summary>The built-in configuration has the address and the port for HTTP, so those are no mistake.</summary>
+    private static IEnumerable<(string Path, string Reason)> ListUnusedByProxy(HoldfastOptions options) =>
+        from path in Settings
+            .All.Select(setting => setting.Path.Split('.')[0])
+            .Distinct()
+            .Except([
+                "service_name",
+                "log_level",
+                "listen_address",
+                "listen_port",
+                "tls",
+                "limits",
+                "shutdown",
+                "admin",
+                "redis",
+                "telemetry",
+                "proxy",
+            ])
+            .Concat(["tls.client_ca", "limits.max_key_bytes", "limits.max_ttl", "admin.socket", "redis.default_ttl"])
+            .Concat(options.Proxy.UsesTls ? [] : ["proxy.tls.ca", "proxy.tls.cert", "proxy.tls.server_name"])
+        select (
+            path,
+            path.StartsWith("proxy.", StringComparison.Ordinal)
+                ? "proxy.tls.enabled is false"
+                : "this is a proxy: set it at the instances"
+        );
+
+    private static List<(string Path, string Reason)> ListUnusedByInstance(
+        HoldfastOptions options,
+        IReadOnlyList<WrittenSetting> written
+    )
+    {
+        List<(string Path, string Reason)> unused =
+        [
+            ("proxy", "proxy.to is not set: set it for 'holdfast proxy', or remove the section"),
+        ];
         var engine = options.Storage.Engine;
         var place = engine switch
         {
@@ -60,13 +104,7 @@ internal static class ConfigurationWarnings
             unused.Add(("telemetry", "telemetry.otlp_endpoint is not set: set it to send metrics and traces"));
         }
 
-        foreach (var (path, reason) in unused)
-        {
-            if (written.FirstOrDefault(one => one.IsWithin(path)) is { } first)
-            {
-                yield return $"{first.Source.Place}: {path}: has no effect, because {reason}";
-            }
-        }
+        return unused;
     }
 
     /// <summary>

@@ -29,6 +29,7 @@ internal sealed class HoldfastOptions
     public RedisOptions Redis { get; } = new();
     public FinalLogoutOptions FinalLogout { get; } = new();
     public MoveOptions Move { get; } = new();
+    public ProxyOptions Proxy { get; } = new();
 
     /// <summary>Null to let everybody use the sessions.</summary>
     public string? AccessFile;
@@ -157,6 +158,10 @@ internal sealed class RedisOptions
 
     /// <summary>Null to serve no Redis clients.</summary>
     public int? ListenPort;
+
+    /// <summary>The path of a Unix socket; null for none.</summary>
+    public string? Socket;
+    public UnixFileMode SocketMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
 
     /// <summary>The life of a string that is written without a time. Null to let the store decide.</summary>
     public SessionTtl? DefaultTtl;

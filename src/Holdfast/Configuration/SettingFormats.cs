@@ -95,6 +95,18 @@ internal static class SettingFormat
             || text.ToLowerInvariant() is "false" or "no" or "off" or "0",
         value => value ? "true" : "false");
 
+    /// <summary>Permissions in octal, as <c>chmod</c> takes them.</summary>
+    public static SettingFormat<UnixFileMode> FileMode() => Scalar<UnixFileMode>(
+        "three octal digits, such as 660",
+        (text, out value) =>
+        {
+            var digits = text.StartsWith("0o", StringComparison.Ordinal) ? text[2..] : text;
+            var isValid = digits is [_, _, _] or ['0', _, _, _] && digits.All(digit => digit is >= '0' and <= '7');
+            value = isValid ? (UnixFileMode)Convert.ToInt32(digits, 8) : default;
+            return isValid;
+        },
+        value => $"\"{Convert.ToString((int)value, 8).PadLeft(3, '0')}\"");
+
     /// <summary>One of a few words, in any case. A later word for the same value is an alias, which no message lists.</summary>
     public static SettingFormat<T> OneOf<T>(params (string Word, T Value)[] words)
         where T : struct, Enum => Scalar<T>(

@@ -51,7 +51,7 @@ internal static class Settings
     public static IReadOnlyList<Setting> All { get; } =
     [
         .. KaskKeys().Select(setting => setting with { IsKaskKey = true }), .. Access(), .. Storage(), .. Limits(), .. Running().SelectMany(WithFile),
-        .. Move().SelectMany(WithFile), .. Postgres().SelectMany(WithFile),
+        .. Proxy(), .. Move().SelectMany(WithFile), .. Postgres().SelectMany(WithFile),
         .. KaskCassandraKeys().Select(setting => setting with { IsKaskKey = true }).SelectMany(WithFile), .. Cassandra(),
     ];
 
@@ -165,7 +165,7 @@ internal static class Settings
         Create("admin.listen_address", Text("an IP address or a host name", IsHost), o => ref o.Admin.ListenAddress,
             "The address for health, metrics and status. Requests to it change nothing."),
         Create("admin.listen_port", Integer(0, 65_535), o => ref o.Admin.ListenPort,
-            "The port of `admin.listen_address`; 0 takes any free one. If another program uses 8089, the server logs a warning and starts without this port."),
+            "The port of `admin.listen_address`; 0 takes any free one. If another program uses 8089, the server logs a warning and starts without this port. When it is not set, a proxy takes 8090."),
         Create("admin.socket",
             OptionalText("a path of at most 100 bytes", text => Encoding.UTF8.GetByteCount(text) <= 100).AsPath(),
             o => ref o.Admin.Socket,
@@ -174,6 +174,10 @@ internal static class Settings
             "The port for [Redis clients](redis.md); 0 takes any free one. Without it, Redis clients are not served."),
         Create("redis.listen_address", Text("an IP address or a host name", IsHost), o => ref o.Redis.ListenAddress,
             "The address for Redis clients. Without `access.file`, everybody who can reach it can read and change all sessions."),
+        Create("redis.socket", OptionalText("a path of at most 100 bytes", text => Encoding.UTF8.GetByteCount(text) <= 100).AsPath(), o => ref o.Redis.Socket,
+            "A Unix socket on which the [proxy](proxy.md) serves Redis clients, alone or beside its port."),
+        Create("redis.socket_mode", FileMode(), o => ref o.Redis.SocketMode,
+            "Who may open `redis.socket`, as for `chmod`."),
         Create("redis.default_ttl", OptionalSeconds("never expires"), o => ref o.Redis.DefaultTtl,
             "The life of a string that a Redis client writes without a time. When it is not set: `default_ttl` if that is set, on Cassandra, and on a store that version 0.2 or older has made; otherwise never ([lives](redis.md#lives))."),
         Create("redis.storage_wait", Duration(TimeSpan.Zero, TimeSpan.FromMinutes(3)), o => ref o.Redis.StorageWait,
@@ -196,6 +200,22 @@ internal static class Settings
             "Headers of every request to the collector, such as credentials.") with { IsSecret = true },
         Create("telemetry.trace_sample_ratio", Ratio(), o => ref o.Telemetry.TraceSampleRatio,
             "The share of requests that are traced. If a request has a `traceparent`, its sampled flag decides."),
+    ];
+
+    private static IEnumerable<Setting> Proxy() =>
+    [
+        Create("proxy.to", List("one or more addresses as HOST:PORT", text => ProxyOptions.Parse(text) is not null), o => ref o.Proxy.To,
+            "The Redis ports of the instances behind the [proxy](proxy.md). A name stands for all its addresses. Without a port, it is 6379."),
+        Create("proxy.tls.enabled", Boolean(), o => ref o.Proxy.UsesTls,
+            "Whether the proxy uses TLS towards the instances. When it is not set: true if another setting of `proxy.tls` is."),
+        Create("proxy.tls.ca", NonEmptyText("a PEM file's path").AsPath(), o => ref o.Proxy.TlsCaPath,
+            "The authority that signed the instances' certificates. Without it, those of the system are trusted."),
+        Create("proxy.tls.cert", NonEmptyText("a PEM file's path").AsPath(), o => ref o.Proxy.TlsCertificatePath,
+            "The proxy's certificate, for instances with `tls.client_ca`; together with its key."),
+        Create("proxy.tls.key", NonEmptyText("a PEM file's path").AsPath(), o => ref o.Proxy.TlsKeyPath,
+            "The proxy's private key."),
+        Create("proxy.tls.server_name", OptionalText("a host name", IsHost), o => ref o.Proxy.TlsServerName,
+            "The name in the instances' certificates. When it is not set: the host in `proxy.to`."),
     ];
 
     private static IEnumerable<Setting> Move() =>

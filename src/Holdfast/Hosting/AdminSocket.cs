@@ -76,7 +76,7 @@ internal static class AdminSocket
     public static SocketError Connect(string path) => Platform.Current.ProbeSocket(path);
 
     /// <summary>Removes the socket of a process that has ended. Other files stay: a socket has no bytes.</summary>
-    private static bool TryRemoveStale(string path)
+    public static bool TryRemoveStale(string path)
     {
         if (new FileInfo(path).Length > 0 || Connect(path) != SocketError.ConnectionRefused)
         {

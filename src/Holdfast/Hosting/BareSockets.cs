@@ -43,7 +43,11 @@ internal sealed class BareSockets(IConnectionListenerFactory kestrel, SocketTran
                 try
                 {
                     socket = await listening.AcceptAsync(cancellationToken);
-                    socket.NoDelay = true;
+                    if (socket.AddressFamily != AddressFamily.Unix)
+                    {
+                        socket.NoDelay = true;
+                    }
+
                     return new BareConnection(socket);
                 }
                 catch (Exception unbound)

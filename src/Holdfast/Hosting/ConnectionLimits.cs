@@ -17,13 +17,16 @@ namespace Holdfast.Hosting;
 /// </remarks>
 /// <param name="limits">May be lowered until the listener is bound.</param>
 /// <param name="counted">Where refusals are counted and reported; null for nowhere.</param>
-internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, Func<SessionService?> counted)
+internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, Func<(Limits Limits, Refusals Refusals)?> counted)
 {
     private readonly Dictionary<IPAddress, int> _clients = [];
     private int _open;
 
     /// <summary>True when each answer closes its connection, so that clients leave.</summary>
     public bool IsDraining { get; set; }
+
+    /// <summary>Operators need few connections. With more, a local program could use up the open files that sessions need.</summary>
+    public static ConnectionLimits ForOperators(TimeProvider time) => new(new() { MaxConnections = 100, MaxConnectionsPerClient = 100 }, time, () => null);
 
     /// <summary>The next connection within the limits; null when the listener has stopped.</summary>
     public async ValueTask<ConnectionContext?> AcceptAsync(IConnectionListener listener, CancellationToken cancellationToken)
@@ -107,11 +110,11 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
 
     private void Refuse(IPAddress? client, Func<Limits, Limit> choose)
     {
-        if (counted() is { } sessions)
+        if (counted() is var (all, refusals))
         {
-            var limit = choose(sessions.Limits);
+            var limit = choose(all);
             limit.CountRefusal();
-            sessions.Refusals.Report(limit.Refusal, Refusals.NameOf(client));
+            refusals.Report(limit.Refusal, Refusals.NameOf(client));
         }
     }
 
@@ -164,9 +167,9 @@ internal static class OpenFileLimit
     private static readonly string[] s_handling = ["Holdfast", "Microsoft.AspNetCore.Http", "Microsoft.AspNetCore.Server.Kestrel.Core"];
 
     /// <summary>Lowers <c>limits.max_connections</c> if the limit of open files (<c>ulimit -n</c>) is too low for it, and logs that.</summary>
-    public static void Apply(LimitsOptions limits, ILogger logger)
+    public static void Apply(LimitsOptions limits, ILogger logger, int filesPerConnection = 1)
     {
-        if (Platform.Current.ReadOpenFileLimit() is { } openFiles && Room(openFiles) is var room && room < limits.MaxConnections)
+        if (Platform.Current.ReadOpenFileLimit() is { } openFiles && Math.Max(1, Room(openFiles) / filesPerConnection) is var room && room < limits.MaxConnections)
         {
             logger.ConnectionsLowered(room, limits.MaxConnections, openFiles);
             limits.MaxConnectionsPerClient = Math.Max(1, (int)((long)limits.MaxConnectionsPerClient * room / limits.MaxConnections));

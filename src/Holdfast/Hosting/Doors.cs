@@ -23,6 +23,7 @@ internal sealed class Doors
         IEntryStore store,
         AccessControl? access,
         ServiceHealth health,
+        SelfReport report,
         IMeterFactory meters,
         TimeProvider time,
         ILogger logger
@@ -36,7 +37,7 @@ internal sealed class Doors
         };
         Sessions = service;
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
-        RedisServer redis = new(service, health, new CommandMetrics(meters));
+        RedisServer redis = new(service, health, report, new CommandMetrics(meters));
         CommandRunner commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
         var open = RedisConnections = new OpenConnections(health, time);
         Redis = connection => RedisConnection.ServeAsync(commands, access, open, time, connection);

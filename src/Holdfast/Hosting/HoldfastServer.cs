@@ -10,6 +10,7 @@ using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Peers;
+using Holdfast.Redis;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;
@@ -43,6 +44,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private Mover? _mover;
     private Canary? _canary;
     private PeerWatch? _peers;
+    private SelfReport? _report;
     private Task _background = Task.CompletedTask;
 
     /// <param name="engine">Opens the store, once at start. <see cref="StartAsync"/> does not catch its exceptions. The
@@ -61,8 +63,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _adminEndpoints = adminEndpoints ?? [];
         _events = new RecentEvents(time);
         _logQueue = new ConsoleLogWriter(logOutput, time);
-        _log = new ConsoleLoggerProvider(
-            options.Service.IsLogText ? TextLogFormatter.Format : new JsonLogFormatter(options.Service.ServiceName).Format, _logQueue, time);
+        _log = WebHostSetup.CreateLog(options.Service, _logQueue, time);
         _access = AccessControl.Create(options);
         _kestrel = new KestrelConfiguration(options, engine.NeverBlocks, time);
         _app = WebHostSetup.Build(options, _kestrel, _log, _events, () => _logger!);
@@ -115,7 +116,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _health.ReadMove = () => mover.Health;
         _health.Use(_store);
         _endpoints.Peers = _peers = _engine.IsShared ? WatchPeers(mover.Store, meters) : null;
-        Doors doors = new(_options, mover.Store, _access, _health, meters, _time, _logger);
+        var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
+        Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger);
         var hosts = _engine.GetFeature<IHosts>();
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
         SessionCounter sessions = new(doors.Sessions);
@@ -219,6 +221,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await _app.StopAsync(cut.Token);
         await _stopping.CancelAsync();
         await _background;
+        await (_report?.Reading ?? Task.CompletedTask);
         await (_peers?.SignOffAsync() ?? Task.CompletedTask);
         await OtlpExport.ShutdownAsync(_app.Services); // the last export reads the store's metrics, so the store must still be open
         await (_mover?.DisposeAsync() ?? default);

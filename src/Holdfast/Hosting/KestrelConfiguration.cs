@@ -10,12 +10,11 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Options;
 
 namespace Holdfast.Hosting;
 
 /// <summary>Configures Kestrel's listeners. Every resource that a client can use has a limit.</summary>
-internal sealed class KestrelConfiguration
+internal sealed class KestrelConfiguration : IListeners
 {
     private static readonly TimeSpan s_headersTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_keepAliveTimeout = TimeSpan.FromSeconds(130);
@@ -25,11 +24,6 @@ internal sealed class KestrelConfiguration
     /// an hour. MediaWiki waits three seconds for a request.
     /// </summary>
     private static readonly MinDataRate s_slowest = new(BufferBudget.SlowestBytesPerSecond, BufferBudget.SlowClientGrace);
-
-    private const int SendBufferBytes = 64 * 1024;
-
-    /// <summary>Operators need few connections. With more, a local program could use up the open files that sessions need.</summary>
-    private static readonly LimitsOptions s_adminLimits = new() { MaxConnections = 100, MaxConnectionsPerClient = 100 };
 
     private readonly HoldfastOptions _options;
     private readonly bool _runsInline;
@@ -49,8 +43,8 @@ internal sealed class KestrelConfiguration
         _options = options;
         _runsInline = runsInline;
         _time = time;
-        _adminConnections = new ConnectionLimits(s_adminLimits, time, () => null);
-        _mainConnections = new ConnectionLimits(options.Limits, time, () => Sessions);
+        _adminConnections = ConnectionLimits.ForOperators(time);
+        _mainConnections = new ConnectionLimits(options.Limits, time, () => Sessions is { } sessions ? (sessions.Limits, sessions.Refusals) : null);
 
         // Some proxies do not end a line at a bare line feed. Such a proxy would see other headers than Kestrel.
         AppContext.SetSwitch("Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators", true);
@@ -139,40 +133,14 @@ internal sealed class KestrelConfiguration
         }
     }
 
-    /// <summary>
-    /// Turns off Kestrel's queues between the sockets and the thread pool. They would run the requests of one core one after another:
-    /// docs/internals/decisions/threads.md.
-    /// </summary>
-    public void Configure(SocketTransportOptions sockets)
-    {
-        sockets.IOQueueCount = 0;
-
-        // If thousands of clients connect at once, Linux drops those that exceed this queue. They try again after 1, 3 and 7 seconds.
-        sockets.Backlog = 4096;
-
-        // The bytes that a connection may buffer without using the budget. Larger bodies and answers pass through in parts.
-        sockets.MaxReadBufferSize = BufferBudget.ExemptBytes;
-        sockets.MaxWriteBufferSize = BufferBudget.ExemptBytes;
-
-        // Accepted sockets inherit this size. Without it, Linux keeps up to 4 MiB of an answer for each client that does not read.
-        sockets.CreateBoundListenSocket = endpoint =>
-        {
-            var socket = _bound.TryRemove(endpoint, out var bound) ? bound
-                : InheritedSockets.Find(endpoint) ?? StoredSockets.Current?.Open(endpoint)
-                    ?? SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
-            socket.SendBufferSize = SendBufferBytes;
-            return socket;
-        };
-        sockets.UnsafePreferInlineScheduling = _runsInline;
-    }
+    public void Configure(SocketTransportOptions sockets) =>
+        ListeningSockets.Configure(sockets, _runsInline, endpoint => _bound.TryRemove(endpoint, out var bound) ? bound : null);
 
     /// <summary>The sockets that Kestrel listens on.</summary>
     public IConnectionListenerFactory CreateSockets(IServiceProvider services)
     {
-        var options = services.GetRequiredService<IOptions<SocketTransportOptions>>();
-        SocketTransportFactory withPipes = new(options, services.GetRequiredService<ILoggerFactory>());
         return new LimitedSockets(
-            new LateSockets(new BareSockets(withPipes, options.Value, endpoint => ReferenceEquals(endpoint, _redis?.EndPoint)), _late, _time),
+            new LateSockets(ListeningSockets.CreateFactory(services, isBare: endpoint => ReferenceEquals(endpoint, _redis?.EndPoint)), _late, _time),
             endpoint => endpoint is UnixDomainSocketEndPoint || ReferenceEquals(endpoint, _admin?.EndPoint) ? _adminConnections : _mainConnections);
     }
 
@@ -267,19 +235,13 @@ internal sealed class KestrelConfiguration
     /// <summary>Returns null, or why the address cannot be had.</summary>
     private string? TryBind(IPEndPoint address)
     {
-        Socket? socket = null;
-        try
+        var (socket, problem) = ListeningSockets.TryListen(address);
+        if (socket is not null)
         {
-            socket = SocketTransportOptions.CreateDefaultBoundListenSocket(address);
-            socket.Listen(); // Linux lets two programs bind a port until one of them listens
             _bound[address] = socket;
-            return null;
         }
-        catch (SocketException failure) when (failure.SocketErrorCode == SocketError.AddressAlreadyInUse)
-        {
-            socket?.Dispose();
-            return $"{address}: {failure.Message}";
-        }
+
+        return problem;
     }
 
     private ListenOptions ForRedisClients(ListenOptions listen)

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Holdfast.Engines;
 
 namespace Holdfast.Hosting;
 
@@ -14,9 +13,9 @@ internal static class SocketThreading
     /// Sets options that the runtime reads only once. Call this before the first socket and the first thread of the pool are
     /// created. A later call does not change the threads, and requests are only slower.
     /// </summary>
-    public static void Choose(IEngine engine)
+    public static void Choose(bool neverBlocks)
     {
-        if (!engine.NeverBlocks)
+        if (!neverBlocks)
         {
             return;
         }

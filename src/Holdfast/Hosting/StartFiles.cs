@@ -1,7 +1,6 @@
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;
-using Holdfast.Move.Old;
 
 namespace Holdfast.Hosting;
 
@@ -35,7 +34,19 @@ internal static class StartFiles
                     new("move.tls.cert", move.TlsCertificatePath),
                     new("move.tls.key", move.TlsKeyPath),
                 ],
-                () => _ = new OldTls(move)
+                () => _ = new ClientTls(move)
+            )
+        );
+        var proxy = options.Proxy;
+        errors.AddRange(
+            FileGroup.Check(
+                configuration,
+                [
+                    new("proxy.tls.ca", proxy.TlsCaPath),
+                    new("proxy.tls.cert", proxy.TlsCertificatePath),
+                    new("proxy.tls.key", proxy.TlsKeyPath),
+                ],
+                () => _ = proxy.ReadTls()
             )
         );
         errors.AddRange(engine.GetFeature<IFileCheck>()?.CheckFiles(configuration) ?? []);

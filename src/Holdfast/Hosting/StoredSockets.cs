@@ -42,16 +42,19 @@ internal sealed class StoredSockets
     }
 
     /// <summary>Chooses the addresses to keep open, and closes the sockets of all others. Call this before anything is bound.</summary>
-    public void KeepOnly(IEnumerable<IPEndPoint> addresses)
+    public void KeepOnly(IEnumerable<EndPoint> addresses)
     {
-        _wanted = [.. addresses.Where(address => address.Port != 0)]; // the next process would choose another port
-        foreach (var socket in _sockets.Where(socket => !_wanted.Contains(socket.LocalEndPoint)).ToList())
+        _wanted = [.. addresses.Where(address => address is not IPEndPoint { Port: 0 })]; // the next process would choose another port
+        foreach (var socket in _sockets.Where(socket => !_wanted.Contains(socket.LocalEndPoint) || HasLostFile(socket)).ToList())
         {
             _closed.Add($"{socket.LocalEndPoint}");
             _sockets.Remove(socket);
             Close(socket);
         }
     }
+
+    /// <summary>Whether the previous process has left a socket with this address.</summary>
+    public bool Has(EndPoint address) => _sockets.Exists(socket => address.Equals(socket.LocalEndPoint));
 
     /// <summary>Returns the previous socket of an address that is kept open, or else binds one. Null for all other addresses.</summary>
     public Socket? Open(EndPoint address)
@@ -89,6 +92,10 @@ internal sealed class StoredSockets
 
     /// <summary>Refuses connections from now on, and resets those that wait.</summary>
     public void CloseAll() => KeepOnly([]);
+
+    /// <summary>No client can reach a Unix socket whose file was removed.</summary>
+    private static bool HasLostFile(Socket socket) =>
+        socket.LocalEndPoint is UnixDomainSocketEndPoint path && !File.Exists(path.ToString());
 
     /// <summary>
     /// systemd may not have closed its copy yet. The shutdown ends the listening for all copies at once, so that the port can be bound

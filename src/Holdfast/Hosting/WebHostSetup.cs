@@ -7,12 +7,16 @@ namespace Holdfast.Hosting;
 /// <summary>Builds the host of ASP.NET Core with Kestrel, the log and the export of metrics.</summary>
 internal static class WebHostSetup
 {
+    public static ConsoleLoggerProvider CreateLog(ServiceOptions service, ConsoleLogWriter output, TimeProvider time) =>
+        new(service.IsLogText ? TextLogFormatter.Format : new JsonLogFormatter(service.ServiceName).Format, output, time);
+
+    /// <param name="events">Null for a server without a status page.</param>
     /// <param name="logger">Called before the first log line of the export.</param>
     public static WebApplication Build(
         HoldfastOptions options,
-        KestrelConfiguration kestrel,
+        IListeners kestrel,
         ConsoleLoggerProvider log,
-        RecentEvents events,
+        RecentEvents? events,
         Func<ILogger> logger
     )
     {
@@ -27,11 +31,15 @@ internal static class WebHostSetup
         }
 
         log.AddTo(builder.Logging, options.Service.LogLevel);
-        builder.Logging.AddProvider(events);
-        builder.Logging.AddFilter<RecentEvents>(
-            (category, level) =>
-                level >= LogLevel.Information && category?.StartsWith("Holdfast", StringComparison.Ordinal) is true
-        );
+        if (events is not null)
+        {
+            builder.Logging.AddProvider(events);
+            builder.Logging.AddFilter<RecentEvents>(
+                (category, level) =>
+                    level >= LogLevel.Information && category?.StartsWith("Holdfast", StringComparison.Ordinal) is true
+            );
+        }
+
         builder.Services.AddMetricsExport();
         builder.Services.AddOtlpExport(options, logger);
         builder.Services.AddSingleton<IHostLifetime, OwnLifetime>();
@@ -39,7 +47,7 @@ internal static class WebHostSetup
         return builder.Build();
     }
 
-    /// <summary>The host is started and stopped by <see cref="HoldfastServer"/> alone.</summary>
+    /// <summary>The host is started and stopped by its server alone.</summary>
     private sealed class OwnLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

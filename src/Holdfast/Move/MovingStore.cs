@@ -38,7 +38,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     public Limitation? WhyUnsupported(SessionKey key, Need need)
     {
         var route = _route;
-        if (need == Need.Receipts && route is ForwardingRoute)
+        if (need is Need.Receipts or Need.Fences && route is ForwardingRoute)
         {
             return ForwardingRoute.NoReceipts;
         }

@@ -8,10 +8,12 @@ namespace Holdfast.Operations;
 /// <summary>The limits that hold for the clients of both doors together.</summary>
 internal sealed class Limits
 {
+    private readonly Counter<long> _hits;
+
     /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
     public Limits(LimitsOptions options, RedisOptions commands, IMeterFactory meters)
     {
-        var hits = meters
+        var hits = _hits = meters
             .Create(RequestMetrics.MeterName)
             .CreateCounter<long>(
                 "holdfast_limit_hits_total",
@@ -37,7 +39,7 @@ internal sealed class Limits
     public Limit LifeSeconds { get; }
 
     /// <summary><see cref="ValueBytes"/> for transactions. The two differ while the setting is not set.</summary>
-    public Limit CommandValueBytes { get; }
+    public Limit CommandValueBytes { get; private set; }
 
     /// <summary><see cref="LifeSeconds"/> for transactions. The two differ while the setting is not set.</summary>
     public Limit CommandLifeSeconds { get; }
@@ -52,6 +54,16 @@ internal sealed class Limits
     public BufferBudget Buffers { get; }
 
     public bool AllowsEndlessLife { get; }
+
+    /// <summary>For a proxy, which has the limit of its instances.</summary>
+    /// <param name="reported">Null if they do not tell it.</param>
+    public void AdoptCommandValueBytes(long? reported)
+    {
+        if (reported is { } most && most != CommandValueBytes.Most)
+        {
+            CommandValueBytes = new("max_value_bytes", most, _hits);
+        }
+    }
 
     /// <param name="seconds">0 for a life without an end.</param>
     public bool RefusesLife(long seconds) => LifeSeconds.Refuses(seconds == 0 && !AllowsEndlessLife ? long.MaxValue : seconds);

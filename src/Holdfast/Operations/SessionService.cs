@@ -184,9 +184,14 @@ internal sealed class SessionService(
     /// <param name="marks">What <see cref="FinalLogouts.Plan"/> has made of the changes.</param>
     /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if a condition does not hold.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Outcome> CommitAsync(Change[] changes, List<Mark>? marks = null, StorageWait? wait = null)
+    public async ValueTask<Outcome> CommitAsync(
+        Change[] changes,
+        List<Mark>? marks = null,
+        StorageWait? wait = null,
+        Fence[]? fences = null
+    )
     {
-        StoreCalls calls = new(this, wait);
+        StoreCalls calls = new(this, wait, fences);
         var operation = StoreCalls.OperationOf(changes);
         try
         {

@@ -7,7 +7,8 @@ namespace Holdfast.Operations;
 
 /// <summary>The calls of the store for one request. A commit that is in doubt is resolved here, for as long as the request waits.</summary>
 /// <param name="wait">Null for a request that does not wait, and that cannot be cancelled.</param>
-internal readonly struct StoreCalls(SessionService service, StorageWait? wait)
+/// <param name="fences">What each commit must pass; null for nothing.</param>
+internal readonly struct StoreCalls(SessionService service, StorageWait? wait, Fence[]? fences = null)
 {
     private static readonly WriteResult s_stopped = WriteResult.Unavailable("the command has stopped waiting for the storage");
     private static readonly WriteResult s_leftPool = WriteResult.Permanent("this instance has left the pool");
@@ -15,6 +16,9 @@ internal readonly struct StoreCalls(SessionService service, StorageWait? wait)
     public IEntryStore Store => service.Store;
 
     private CancellationToken Token => wait?.Token ?? CancellationToken.None;
+
+    /// <summary>That is no failure of the storage. The proxy sends the command again.</summary>
+    private bool IsStoppedByFence => (wait?.Client.Fence ?? fences?[0]) is { IsRaised: true } or { Missed: not null };
 
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
@@ -59,7 +63,9 @@ internal readonly struct StoreCalls(SessionService service, StorageWait? wait)
             return new(obstacle);
         }
 
-        return wait is null ? Store.CommitAsync(changes, CancellationToken.None) : CommitAndResolveAsync(changes);
+        return wait is null && fences is null
+            ? Store.CommitAsync(changes, CancellationToken.None)
+            : CommitAndResolveAsync(changes);
     }
 
     /// <summary>Reports a failure and waits. Returns false for any other result, and if the request waits no longer.</summary>
@@ -78,7 +84,7 @@ internal readonly struct StoreCalls(SessionService service, StorageWait? wait)
     public Outcome Judge(StoreOperation operation, in WriteResult result, in SessionKey key)
     {
         var isFailure = result.Status is StoreStatus.Unavailable or StoreStatus.OutOfSpace;
-        return isFailure && wait?.Note(result) is false
+        return isFailure && (wait?.Note(result) is false || IsStoppedByFence)
             ? Outcome.Unavailable
             : service.Failures.Judge(operation, result.Status, result.Reason, key);
     }
@@ -108,10 +114,15 @@ internal readonly struct StoreCalls(SessionService service, StorageWait? wait)
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<WriteResult> CommitAndResolveAsync(Change[] changes)
     {
-        var result = await Store.CommitAsync(changes, Token);
+        var result = await Store.CommitAsync(fences is null ? changes : FencedChanges.Of(Store, changes, fences), Token);
         while (result.Resolve is { } resolve && await TryAgainAsync(OperationOf(changes), result, changes[0].Key))
         {
             result = await resolve(Token);
+        }
+
+        if (result.Status == StoreStatus.Exists && fences is not null)
+        {
+            await FencedChanges.NoteRaisedAsync(Store, fences, Token);
         }
 
         return result;

@@ -30,7 +30,7 @@ internal sealed partial class Transaction
         }
 
         HasSentCommit = true;
-        var outcome = await service.CommitAsync(changes, tombstones, _needsCommit ? wait : null);
+        var outcome = await service.CommitAsync(changes, tombstones, _needsCommit ? wait : null, wait.Client.Fences);
         await YieldIfLongAsync(hasWaited: true);
         if (outcome is Outcome.Missing or Outcome.Exists)
         {

@@ -67,6 +67,9 @@ internal sealed class PeerWatch : IDisposable
     /// <summary>The key whose read shows that the instance can read. It need not exist.</summary>
     public SessionKey Probe { get; init; } = InternalKeys.Probe;
 
+    /// <summary>The id of this process, and those of the others that the storage lists.</summary>
+    public (string Own, string[] Others) ReadIds() => (_own.Id, Array.ConvertAll(_listed.Rows, row => row.Id));
+
     public PeerAnswer Answer() => new(_own.Id, _own.Place, ReadOwnState());
 
     /// <summary>This instance first, then its peers.</summary>

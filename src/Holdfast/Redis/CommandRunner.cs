@@ -71,18 +71,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
     /// <summary>Answers a command that the reader has skipped.</summary>
     public Reply RefuseSkipped(Client client, RespResult reason)
     {
-        var limits = server.Sessions.Limits;
-        Exception error = Errors.NotLoggedIn();
-        if (client.Login.IsComplete && reason == RespResult.Dropped)
-        {
-            error = OperationException.Busy(limits.BufferedBytes);
-        }
-        else if (client.Login.IsComplete)
-        {
-            limits.CommandValueBytes.CountRefusal();
-            error = OperationException.TooLong("value", limits.CommandValueBytes, Outcome.ValueTooLarge);
-        }
-
+        var error = Errors.Skipped(reason, server.Sessions.Limits, client.Login.IsComplete);
         client.Pending.Spoil();
         var (outcome, reply) = Fail(client, error);
         Count(null, Operation.None, outcome, TimeSpan.Zero);
@@ -90,15 +79,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
     }
 
     /// <summary>Answers bytes that are no command.</summary>
-    public Reply RefuseMalformed(Client client, string problem)
-    {
-        Refusal refusal = new(
-            RefusalKind.UnknownCommand,
-            "it is not the Redis protocol",
-            "Check the client's port, and whether it uses TLS."
-        );
-        return Fail(client, new CommandException($"ERR Protocol error: {problem}", refusal: refusal)).Reply;
-    }
+    public Reply RefuseMalformed(Client client, string problem) => Fail(client, Errors.Malformed(problem)).Reply;
 
     /// <summary>Tells a hit from a miss, and a write from one whose condition did not hold.</summary>
     private static Outcome OutcomeOf(PendingCommand command)
@@ -136,15 +117,13 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
             failure = OperationException.StorageFailed(server.Sessions.Failures.Faulted(StoreOperation.Read, failure, null));
         }
 
-        var (outcome, message, refusal) = failure is OperationException whole
-            ? (whole.Outcome, $"{whole.Code} {whole.Message}", whole.Refusal)
-            : (((CommandException)failure).Outcome, failure.Message, ((CommandException)failure).Refusal);
-        if (refusal is not null)
+        var error = failure as CommandException ?? Errors.Of((OperationException)failure);
+        if (error.Refusal is { } refusal)
         {
             server.Sessions.Refusals.Report(refusal, client.Address);
         }
 
-        return (outcome, Reply.Error(message));
+        return (error.Outcome, Reply.Error(error.Message));
     }
 
     /// <param name="hasWaited">Such a command was counted as a request when it began to wait.</param>

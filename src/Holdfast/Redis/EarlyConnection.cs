@@ -39,7 +39,7 @@ internal sealed class EarlyConnection
             EarlyConnection early = new(connection.Features.GetRequiredFeature<Stream>());
             try
             {
-                if (!await early.WaitAsync(opened, limit, time, stopping) || RedisConnection.HasClosed(socket))
+                if (!await early.WaitAsync(opened, limit, time, stopping) || ClientSockets.HasClosed(socket))
                 {
                     await early._stream.WriteAsync(s_loading, stopping);
                     return;

@@ -44,7 +44,7 @@ internal sealed class StorageWait(WaitingClient client, (long Time, long Place) 
     public bool HasBegun { get; private set; }
 
     /// <summary>Whether the command must not reach the storage any more.</summary>
-    public bool IsOver => client.HasTimedOut || Token.IsCancellationRequested;
+    public bool IsOver => client.HasTimedOut || Token.IsCancellationRequested || client.Fence is { IsRaised: true };
 
     /// <summary>Whether the last failure was no outage, so that waiting would not help.</summary>
     public bool HasFailedForGood => _isPermanent;
@@ -116,7 +116,8 @@ internal sealed class StorageWait(WaitingClient client, (long Time, long Place) 
     /// <exception cref="OperationException">The budget has no room for a waiting command.</exception>
     public async ValueTask<bool> TryAgainAsync(Operation operation)
     {
-        if (!MayTryAgain || (!HasBegun && !TryBegin(operation)))
+        // After the window of its fence, only the proxy can try again.
+        if (!MayTryAgain || client.Fence?.Missed is not null || (!HasBegun && !TryBegin(operation)))
         {
             return GiveUp();
         }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Holdfast.Sessions;
 
 namespace Holdfast.Operations.Waiting;
 
@@ -23,6 +24,16 @@ internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestC
     public CancellationToken Stopped => _stopped.Token;
 
     public bool HasClosed => hasClosed();
+
+    /// <summary>Null unless the connection comes from a proxy.</summary>
+    public Fence? Fence { get; set; }
+
+    /// <summary>The fences that each commit must pass: its own, or those of the connections that share the commit. Null for none.</summary>
+    public Fence[]? Fences
+    {
+        get => field ??= Fence is null ? null : [Fence];
+        init;
+    }
 
     /// <summary>Whether a command of the last receive has used up its wait. The commands behind it have waited as long.</summary>
     public bool HasTimedOut

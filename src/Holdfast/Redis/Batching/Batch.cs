@@ -213,6 +213,8 @@ internal sealed class Batch : IKeyWriter, IDisposable
     private void Fail(PendingCommand command, Exception failure)
     {
         command.Fail(failure);
+        command.IsInDoubt = Transaction.HasSentCommit;
+        command.IsHopeless = Wait.HasFailedForGood || failure is not OperationException { Outcome: Outcome.Unavailable };
         (command.Effect, command.HasWaited) = (new(Transaction.Done), Wait.HasBegun);
     }
 }

@@ -35,6 +35,12 @@ internal sealed class PendingCommand(Call call, long started, Activity? span)
     /// <summary>Null unless it has ended with an error.</summary>
     public Exception? Failure { get; set; }
 
+    /// <summary>Whether it may have taken effect, although it has failed.</summary>
+    public bool IsInDoubt { get; set; }
+
+    /// <summary>Whether its failure was no outage, so that waiting would not help.</summary>
+    public bool IsHopeless { get; set; }
+
     public CommandEffect Effect { get; set; }
 
     /// <summary>Whether it has waited for the storage. It has then been counted as a request.</summary>

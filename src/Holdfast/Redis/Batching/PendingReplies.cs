@@ -1,4 +1,5 @@
 using Holdfast.Redis.Clients;
+using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Redis.Batching;
 
@@ -7,8 +8,6 @@ namespace Holdfast.Redis.Batching;
 internal sealed class PendingReplies(Client client, Stream stream)
 {
     private const int TicksPerPush = 10;
-
-    private static readonly byte[] s_push = ">1\r\n$16\r\nholdfast-waiting\r\n"u8.ToArray();
 
     private readonly Lock _lock = new();
     private int? _ticks;
@@ -41,7 +40,7 @@ internal sealed class PendingReplies(Client client, Stream stream)
         {
             if (++_ticks % TicksPerPush == 0 && _pushing.IsCompleted && client.SkipsPushes)
             {
-                _pushing = PushAsync();
+                _pushing = WaitingPush.SendAsync(stream);
             }
 
             if (_ticks > 1 && _running is var (pipeline, batch))
@@ -50,18 +49,6 @@ internal sealed class PendingReplies(Client client, Stream stream)
             }
 
             return _ticks > 1;
-        }
-    }
-
-    private async Task PushAsync()
-    {
-        try
-        {
-            await stream.WriteAsync(s_push);
-        }
-        catch (Exception gone) when (gone is IOException or ObjectDisposedException)
-        {
-            // The connection finds that out when it sends its replies.
         }
     }
 }

@@ -74,6 +74,12 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         // The replies may use the memory of the batch.
         for (; _answered < _count && _commands[_answered].IsFinished; _answered++)
         {
+            if (client.Link is { } link && ProxyLink.IsFailureOfInstance(_commands[_answered].Failure))
+            {
+                HandBack(link);
+                return;
+            }
+
             Reserved += _commands[_answered].Reserved;
             Write(runner.End(_commands[_answered]));
         }
@@ -109,6 +115,23 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     /// <summary>Drops the commands that have no reply, because the connection has ended.</summary>
     public void Abandon()
     {
+        DropUnanswered();
+        ReleaseReplies();
+    }
+
+    /// <summary>Leaves a failed command and all behind it to the proxy, which can keep their order on another instance.</summary>
+    private void HandBack(ProxyLink link)
+    {
+        var unanswered = _commands[_answered.._count];
+        var inDoubt = Array.FindLastIndex(unanswered, command => command.IsInDoubt) + 1;
+        var error = link.IsStoppedByFence ? default : runner.End(unanswered[0]);
+        link.End(inDoubt, error, unanswered[0].IsHopeless);
+        client.HasQuit = true;
+        DropUnanswered();
+    }
+
+    private void DropUnanswered()
+    {
         foreach (var command in _commands.AsSpan(_answered.._count))
         {
             Reserved += command.Reserved;
@@ -116,7 +139,6 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         }
 
         Clear();
-        ReleaseReplies();
     }
 
     private void HoldPlaceOfRest(Batch running)

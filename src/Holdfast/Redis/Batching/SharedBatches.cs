@@ -68,9 +68,13 @@ internal sealed class SharedBatches(SessionService sessions)
 
         // A doubt is resolved for as long as any client wants its reply.
         var leader = group.Leader.Wait;
+        Fence[] fences = [.. members.Select(member => member.Wait.Client.Fence).OfType<Fence>()];
         WaitingClient clients = new(leader.Client.Waits, leader.Client.Limits, leader.Client.Requests, () =>
             members.TrueForAll(member => member.Wait.IsOver || member.Wait.Client.HasClosed)
-        );
+        )
+        {
+            Fences = fences.Length > 0 ? fences : null,
+        };
         PendingCommand[] commands = [.. members.SelectMany(member => member.Commands)];
         using Batch shared = new(commands, clients, members.Min(member => member.Wait.Arrival), isShared: true);
         (shared.Wait.Lock, leader.Lock) = (leader.Lock, null);

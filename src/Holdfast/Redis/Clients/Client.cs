@@ -1,7 +1,7 @@
-using System.Globalization;
 using System.Net;
 using Holdfast.Operations;
 using Holdfast.Operations.Waiting;
+using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Redis.Clients;
 
@@ -28,6 +28,13 @@ internal sealed class Client(ClientCounts counts, IPEndPoint? remote, Login logi
 
     public WaitingClient Waiting => waiting;
 
+    /// <summary>Null unless the connection comes from a proxy.</summary>
+    public ProxyLink? Link
+    {
+        get;
+        set => (field, waiting.Fence) = (value, value?.Fence);
+    }
+
     public int Database { get; set; }
 
     public bool IsResp3 { get; set; }
@@ -42,18 +49,19 @@ internal sealed class Client(ClientCounts counts, IPEndPoint? remote, Login logi
 
     public string? LibraryVersion { get; set; }
 
-    /// <summary>
-    /// Whether it is known to skip an unknown push message. redis-py 8 does, and gives up after 5 seconds without one. go-redis 9.7 would
-    /// take it for the reply, and each later reply for that of another command.
-    /// </summary>
-    public bool SkipsPushes =>
-        HasAskedForResp3
-        && LibraryName?.Split('(')[0] == "redis-py"
-        && int.TryParse(LibraryVersion?.Split('.')[0], CultureInfo.InvariantCulture, out var major)
-        && major >= 8;
+    /// <summary>Whether it gets a <see cref="WaitingPush"/>. A proxy sends its own.</summary>
+    public bool SkipsPushes => Link is null && HasAskedForResp3 && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 
     /// <summary>The connection closes after the reply.</summary>
     public bool HasQuit { get; set; }
+
+    /// <summary>As RESET.</summary>
+    public void Reset()
+    {
+        Pending.Clear();
+        login.LogOut();
+        (Database, IsResp3, HasAskedForResp3, Name) = (0, false, false, null);
+    }
 
     public void Dispose()
     {

@@ -41,6 +41,9 @@ internal sealed record Command(
     /// <summary>For a command whose arguments decide what it reads.</summary>
     public Func<Arguments, Reads>? ReadsOf { get; init; }
 
+    /// <summary>For a command that is <see cref="Traits.Idempotent"/> only with some arguments.</summary>
+    public Func<Arguments, bool>? IsIdempotentWith { get; init; }
+
     /// <summary>The index of the destination key, which the command overwrites without a read.</summary>
     public int? ReplacedKey { get; init; }
 
@@ -70,6 +73,22 @@ internal sealed record Command(
     public Relaxation Relaxation =>
         (Has(Traits.NeedsNoCondition) ? Relaxation.ReadThenWrite : Relaxation.None)
         | (Has(Traits.KeyByKey) ? Relaxation.KeyByKey : Relaxation.None);
+
+    /// <summary>Whether it may be sent again after its reply was lost. For EXEC, the queued commands decide.</summary>
+    public Repeat RepeatOf(Arguments arguments)
+    {
+        if (!Takes(arguments.Count))
+        {
+            return Repeat.Freely;
+        }
+
+        if (((OperationOf?.Invoke(arguments) ?? Operation) & ~(Operation.Read | Operation.List)) == 0 && !Has(Traits.RunsScript))
+        {
+            return Repeat.Freely;
+        }
+
+        return Has(Traits.Idempotent) && IsIdempotentWith?.Invoke(arguments) is not false ? Repeat.BehindFence : Repeat.Never;
+    }
 
     public bool Has(Traits trait) => (Traits & trait) != 0;
 

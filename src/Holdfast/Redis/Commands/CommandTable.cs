@@ -23,6 +23,7 @@ internal static class CommandTable
         ("connection", ConnectionCommands.Rows),
         ("server", ServerCommands.Rows),
         ("moves", ExportCommands.Rows),
+        ("the proxy", ProxyCommands.Rows),
     ];
 
     public static IReadOnlyList<Command> All { get; } =

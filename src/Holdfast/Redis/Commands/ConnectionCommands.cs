@@ -32,6 +32,11 @@ internal static class ConnectionCommands
     private static Reply Hello(Call call)
     {
         var (arguments, client) = (call.Arguments, call.Client);
+        if (arguments.Count == 3 && arguments.Is(1, "PROXY"u8))
+        {
+            return ProxyCommands.OpenLink(call);
+        }
+
         long version = client.IsResp3 ? 3 : 2;
         if (arguments.Count > 1)
         {
@@ -114,10 +119,7 @@ internal static class ConnectionCommands
 
     private static Reply Reset(Call call)
     {
-        var client = call.Client;
-        client.Pending.Clear();
-        client.Login.LogOut();
-        (client.Database, client.IsResp3, client.HasAskedForResp3, client.Name) = (0, false, false, null);
+        call.Client.Reset();
         return Reply.Status("RESET");
     }
 

@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Operations;
+using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Commands;
@@ -10,6 +11,8 @@ internal static class Errors
     public const string NotAnInteger = "ERR value is not an integer or out of range";
 
     public const string NotAnsweredYet = "LOADING the storage has not answered yet";
+
+    public const string SpoiledTransaction = "EXECABORT Transaction discarded because of previous errors.";
 
     public static CommandException Loading() => new(NotAnsweredYet, Outcome.Unavailable);
 
@@ -36,6 +39,38 @@ internal static class Errors
 
     public static CommandException NotLoggedIn() =>
         new("NOAUTH Authentication required", Outcome.NotLoggedIn, Refusal.NotLoggedIn);
+
+    /// <summary>For a command that the reader has skipped. It counts the limit's refusal.</summary>
+    public static CommandException Skipped(RespResult reason, Limits limits, bool isLoggedIn)
+    {
+        if (!isLoggedIn)
+        {
+            return NotLoggedIn();
+        }
+
+        if (reason == RespResult.Dropped)
+        {
+            return Of(OperationException.Busy(limits.BufferedBytes));
+        }
+
+        limits.CommandValueBytes.CountRefusal();
+        return Of(OperationException.TooLong("value", limits.CommandValueBytes, Outcome.ValueTooLarge));
+    }
+
+    /// <summary>For bytes that are no command.</summary>
+    public static CommandException Malformed(string problem) =>
+        new(
+            $"ERR Protocol error: {problem}",
+            refusal: new(
+                RefusalKind.UnknownCommand,
+                "it is not the Redis protocol",
+                "Check the client's port, and whether it uses TLS."
+            )
+        );
+
+    /// <summary>The same failure with the text of its reply.</summary>
+    public static CommandException Of(OperationException failure) =>
+        new($"{failure.Code} {failure.Message}", failure.Outcome, failure.Refusal);
 
     public static CommandException Forbidden(Caller caller, Rights missing) =>
         new(

@@ -26,8 +26,15 @@ internal static class HashCommands
         new("HLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Count)),
         new("HRANDFIELD", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
         new("HSCAN", -3, Keys.First, Operation.Read, ScanAsync, Traits.Slow),
-        new("HSET", -4, Keys.First, Operation.Write, async call => Reply.Integer(await SetAsync(call)), Traits.NeedsNoCondition),
-        new("HMSET", -4, Keys.First, Operation.Write, SetManyAsync, Traits.NeedsNoCondition),
+        new(
+            "HSET",
+            -4,
+            Keys.First,
+            Operation.Write,
+            async call => Reply.Integer(await SetAsync(call)),
+            Traits.NeedsNoCondition | Traits.Idempotent
+        ),
+        new("HMSET", -4, Keys.First, Operation.Write, SetManyAsync, Traits.NeedsNoCondition | Traits.Idempotent),
         new("HSETNX", 4, Keys.First, Operation.Write, async call =>
             Reply.Integer(await FindAsync(call) is null ? await SetAsync(call) : 0)
         ),

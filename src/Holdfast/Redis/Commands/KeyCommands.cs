@@ -42,7 +42,7 @@ internal static class KeyCommands
             Keys.All,
             Operation.Delete,
             call => CountAsync(call, call.Transaction.LogOutAsync),
-            Traits.NeedsNoCondition | Traits.KeyByKey
+            Traits.NeedsNoCondition | Traits.KeyByKey | Traits.Idempotent
         )
         {
             Reads = Reads.Metadata,

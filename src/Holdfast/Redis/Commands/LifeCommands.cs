@@ -22,8 +22,9 @@ internal static class LifeCommands
     ];
 
     private static Command Expire(string name, TimeUnit unit) =>
-        new(name, -3, Keys.First, Operation.Renew, call => ExpireAsync(call, unit), Traits.NeedsNoCondition)
+        new(name, -3, Keys.First, Operation.Renew, call => ExpireAsync(call, unit), Traits.NeedsNoCondition | Traits.Idempotent)
         {
+            IsIdempotentWith = arguments => arguments.Count == 3,
             OperationOf = arguments => Integers.Parse(arguments[2].Span) <= 0 ? Operation.Delete : Operation.Renew,
         };
 

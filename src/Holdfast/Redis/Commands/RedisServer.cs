@@ -6,13 +6,15 @@ using Holdfast.Scripting;
 namespace Holdfast.Redis.Commands;
 
 /// <summary>What all connections share.</summary>
-internal sealed class RedisServer(SessionService sessions, ServiceHealth storage, CommandMetrics metrics)
+internal sealed class RedisServer(SessionService sessions, ServiceHealth storage, SelfReport report, CommandMetrics metrics)
 {
     private readonly long _started = sessions.Time.GetTimestamp();
 
     public SessionService Sessions => sessions;
 
     public ServiceHealth Storage => storage;
+
+    public SelfReport Report => report;
 
     public ScriptCache Scripts { get; } = new();
 

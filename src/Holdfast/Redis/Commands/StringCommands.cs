@@ -8,11 +8,12 @@ namespace Holdfast.Redis.Commands;
 internal static class StringCommands
 {
     private const Operation ReadAndWrite = Operation.Read | Operation.Write;
+    private const Traits Overwrites = Traits.NeedsNoCondition | Traits.Idempotent;
 
     public static readonly Command[] Rows =
     [
         new("GET", 2, Keys.First, Operation.Read, GetAsync),
-        new("GETEX", -2, Keys.First, Operation.Read | Operation.Renew, GetExAsync, Traits.NeedsNoCondition)
+        new("GETEX", -2, Keys.First, Operation.Read | Operation.Renew, GetExAsync, Overwrites)
         {
             OperationOf = arguments => arguments.Count == 2 ? Operation.Read : Operation.Read | Operation.Renew,
         },
@@ -21,22 +22,20 @@ internal static class StringCommands
         new("SUBSTR", 4, Keys.First, Operation.Read, GetRangeAsync),
         new("STRLEN", 2, Keys.First, Operation.Read, StrLenAsync),
         new("MGET", -2, Keys.All, Operation.Read, MGetAsync),
-        new("SET", -3, Keys.First, Operation.Write, SetAsync, Traits.NeedsNoCondition)
+        new("SET", -3, Keys.First, Operation.Write, SetAsync, Overwrites)
         {
             OperationOf = OperationOfSet,
             ReadsOf = ReadsOfSet,
+            IsIdempotentWith = arguments =>
+                !Enumerable
+                    .Range(3, arguments.Count - 3)
+                    .Any(index => arguments.Is(index, "NX"u8) || arguments.Is(index, "GET"u8)),
         },
         new("SETNX", 3, Keys.First, Operation.Write, SetAllIfAbsentAsync, Traits.NeedsNoCondition) { Reads = Reads.Metadata },
-        new("SETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Seconds), Traits.NeedsNoCondition)
-        {
-            Reads = Reads.Nothing,
-        },
-        new("PSETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Millis), Traits.NeedsNoCondition)
-        {
-            Reads = Reads.Nothing,
-        },
+        new("SETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Seconds), Overwrites) { Reads = Reads.Nothing },
+        new("PSETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Millis), Overwrites) { Reads = Reads.Nothing },
         new("GETSET", 3, Keys.First, ReadAndWrite, call => SetAsync(call, new StringOptions { ReturnsOld = true })),
-        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, Intent.None), Traits.NeedsNoCondition | Traits.KeyByKey)
+        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, Intent.None), Overwrites | Traits.KeyByKey)
         {
             Reads = Reads.Nothing,
         },

@@ -37,4 +37,7 @@ internal enum Traits
 
     /// <summary>It runs a script that may write, and names its keys as EVAL does.</summary>
     RunsScript = 2048,
+
+    /// <summary>A second run leaves the keys as the first one has. So a proxy may send it again after a lost reply.</summary>
+    Idempotent = 4096,
 }

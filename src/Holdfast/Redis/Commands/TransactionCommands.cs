@@ -52,7 +52,7 @@ internal static class TransactionCommands
         var queued = pending.Queued ?? throw new CommandException("ERR EXEC without MULTI");
         if (pending.IsSpoiled)
         {
-            throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
+            throw new CommandException(Errors.SpoiledTransaction);
         }
 
         ExpectKeys(call, queued);

@@ -68,10 +68,10 @@ internal static class UnknownCommands
     }
 
     /// <summary>The start of a word of a client, for an error reply.</summary>
-    public static string Printable(ReadOnlySpan<byte> word) =>
+    public static string Printable(ReadOnlySpan<byte> word, int longest = 32) =>
         string.Concat(
             Encoding
-                .Latin1.GetString(word[..Math.Min(word.Length, 32)])
+                .Latin1.GetString(word[..Math.Min(word.Length, longest)])
                 .Select(letter => letter is >= ' ' and <= '~' ? letter : '_')
         );
 }

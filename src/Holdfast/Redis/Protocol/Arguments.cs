@@ -26,6 +26,10 @@ internal readonly struct Arguments(ReadOnlyMemory<byte>[] strings)
 
     public ReadOnlyMemory<byte> this[int index] => strings[index];
 
+    /// <summary>A command of Holdfast's own.</summary>
+    public static Arguments Of(params string[] words) =>
+        new(Array.ConvertAll(words, word => (ReadOnlyMemory<byte>)Encoding.Latin1.GetBytes(word)));
+
     /// <summary>The strings from an index on.</summary>
     public ArraySegment<ReadOnlyMemory<byte>> From(int index) => new(strings, index, strings.Length - index);
 

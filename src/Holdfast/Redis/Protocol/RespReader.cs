@@ -28,6 +28,9 @@ internal sealed class RespReader(long maxArgumentBytes)
     private RespResult? _skipping;
     private long _bytesToSkip;
 
+    /// <summary>A proxy changes it to that of its instances.</summary>
+    public long MaxArgumentBytes { get; set; } = maxArgumentBytes;
+
     /// <summary>Why the input is malformed. It has nothing of the input but a marker.</summary>
     public string Problem { get; private set; } = "";
 
@@ -75,7 +78,7 @@ internal sealed class RespReader(long maxArgumentBytes)
                 return result;
             }
 
-            if (length > maxArgumentBytes)
+            if (length > MaxArgumentBytes)
             {
                 return BeginSkipping(ref input, RespResult.TooLarge);
             }

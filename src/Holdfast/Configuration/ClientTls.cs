@@ -2,25 +2,29 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Configuration;
 using Holdfast.Systems;
 
-namespace Holdfast.Move.Old;
+namespace Holdfast.Configuration;
 
-/// <summary>The settings of <c>move.tls</c>, with its files read.</summary>
-internal sealed class OldTls
+/// <summary>The settings of <c>move.tls</c> or <c>proxy.tls</c>, with their files read.</summary>
+internal sealed class ClientTls
 {
     private readonly X509Certificate2Collection _authorities = [];
     private readonly X509Certificate2? _own;
     private readonly string? _fingerprint;
 
     /// <exception cref="IOException">A file cannot be used.</exception>
-    public OldTls(MoveOptions options)
+    public ClientTls(MoveOptions options)
+        : this("move.tls", options.TlsCaPath, options.TlsCertificatePath, options.TlsKeyPath, options.TlsFingerprint) { }
+
+    /// <param name="section">For the error.</param>
+    /// <exception cref="IOException">A file cannot be used.</exception>
+    public ClientTls(string section, string? caPath, string? certificatePath, string? keyPath, string? fingerprint = null)
     {
-        _fingerprint = options.TlsFingerprint?.Replace(":", "", StringComparison.Ordinal);
+        _fingerprint = fingerprint?.Replace(":", "", StringComparison.Ordinal);
         try
         {
-            if (options.TlsCaPath is { } authorities)
+            if (caPath is { } authorities)
             {
                 _authorities.ImportFromPemFile(authorities);
                 if (_authorities.Count == 0)
@@ -29,15 +33,15 @@ internal sealed class OldTls
                 }
             }
 
-            if (options.TlsCertificatePath is { } certificate)
+            if (certificatePath is { } certificate)
             {
-                _own = Platform.Current.ReadCertificate(certificate, options.TlsKeyPath);
+                _own = Platform.Current.ReadCertificate(certificate, keyPath);
             }
         }
         catch (Exception failure)
             when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            throw new IOException($"a file of move.tls cannot be used: {failure.Message}", failure);
+            throw new IOException($"a file of {section} cannot be used: {failure.Message}", failure);
         }
     }
 

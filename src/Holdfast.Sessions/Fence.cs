@@ -1,0 +1,43 @@
+namespace Holdfast.Sessions;
+
+/// <summary>
+/// Stops the writes of one connection after its proxy has given up on them. docs/internals/decisions/proxy.md has the reasons.
+/// </summary>
+/// <remarks>
+/// A store with conditions commits only while <see cref="Key"/> has no entry. A store that orders writes by timestamps writes only within
+/// the window that the proxy has granted. One command at a time uses a fence.
+/// </remarks>
+internal sealed class Fence(SessionKey key)
+{
+    private long _until = long.MaxValue;
+    private volatile bool _isRaised;
+
+    /// <summary>The result of a write that <see cref="TryStamp"/> has refused. It has changed nothing.</summary>
+    public static WriteResult Late { get; } = WriteResult.Unavailable("the write is later than its proxy allows");
+
+    public SessionKey Key => key;
+
+    /// <summary>Whether a commit has found the entry of <see cref="Key"/>.</summary>
+    public bool IsRaised
+    {
+        get => _isRaised;
+        set => _isRaised = value;
+    }
+
+    /// <summary>Each timestamp is later than this one.</summary>
+    public long After { get; private set; }
+
+    /// <summary>The timestamp that a write has needed beyond the window; null if none has.</summary>
+    public long? Missed { get; private set; }
+
+    /// <summary>Sets the timestamps that the next writes may have, in microseconds.</summary>
+    public void OpenWindow(long after, long until) => (After, _until, Missed) = (Math.Max(After, after), until, null);
+
+    /// <summary>Moves a timestamp into the window. Returns false if it lies beyond the end.</summary>
+    public bool TryStamp(ref long timestamp)
+    {
+        timestamp = timestamp > After ? timestamp : ++After;
+        Missed = timestamp > _until ? timestamp : Missed;
+        return timestamp <= _until;
+    }
+}

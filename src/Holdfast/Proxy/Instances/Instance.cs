@@ -1,0 +1,145 @@
+using Holdfast.Operations;
+using Holdfast.Proxy.Links;
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Proxy.Instances;
+
+/// <summary>One address behind the proxy: its state, and the links that no client uses. Thread-safe.</summary>
+internal sealed class Instance(InstanceAddress address, INetwork network, BufferBudget budget, TimeProvider time)
+{
+    private const int MaxIdleLinks = 256;
+    private static readonly TimeSpan s_idleTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly List<(Link Link, long Since)> _idle = [];
+    private volatile Answer? _answer;
+    private volatile InstanceState _state = InstanceState.Down;
+    private int _clients;
+    private bool _mayMove;
+
+    public InstanceAddress Address => address;
+
+    /// <summary>The lock of the <see cref="InstancePool"/> guards it.</summary>
+    public InstanceHealth Health { get; } = new();
+
+    public InstanceState State => _state;
+
+    /// <summary>The answer that the state follows from; null before the first.</summary>
+    public InstanceReport? Report => _answer?.Report;
+
+    /// <summary>The clients that have a link to it.</summary>
+    public int Clients => Volatile.Read(ref _clients);
+
+    /// <summary>About the timestamp that a write would get there now; null for a storage without timestamps.</summary>
+    public long? Timestamp =>
+        _answer is { Report.Timestamp: { } then } answer ? then + (long)time.GetElapsedTime(answer.At).TotalMicroseconds : null;
+
+    /// <summary>Takes over what the pool has concluded. The state comes first, so that no client takes a new process for admitted.</summary>
+    public void Publish(InstanceState state)
+    {
+        _state = state;
+        if (Health.Report is { } report && !ReferenceEquals(report, Report))
+        {
+            _answer = new(report, time.GetTimestamp());
+        }
+    }
+
+    /// <summary>Whether a link leads to the process that was last probed.</summary>
+    public bool IsCurrent(Link link) => link.Process == Report?.Process;
+
+    /// <summary>Opens a link for a probe.</summary>
+    public Task<Link> ConnectAsync(CancellationToken cancellationToken) =>
+        Link.OpenAsync(network, address, budget, cancellationToken);
+
+    /// <summary>Returns an idle link for a client, or null. Give it back with <see cref="Release"/>.</summary>
+    /// <param name="asksSocket">As for <see cref="Link.IsOpen"/>.</param>
+    public Link? TryTake(bool asksSocket)
+    {
+        while (PopIdle() is { } link)
+        {
+            if (IsCurrent(link) && link.IsOpen(asksSocket))
+            {
+                Interlocked.Increment(ref _clients);
+                return link;
+            }
+
+            link.Dispose();
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns an idle link or a new one, for a client. Give it back with <see cref="Release"/>.</summary>
+    /// <exception cref="IOException">The instance does not answer, or is a process that has not been admitted.</exception>
+    public async Task<Link> TakeAsync(CancellationToken cancellationToken)
+    {
+        if (TryTake(asksSocket: true) is { } idle)
+        {
+            return idle;
+        }
+
+        var link = await ConnectAsync(cancellationToken);
+        if (!IsCurrent(link) || !State.TakesCommands())
+        {
+            link.Dispose();
+            throw new IOException("it has not been probed since its start");
+        }
+
+        Interlocked.Increment(ref _clients);
+        return link;
+    }
+
+    /// <param name="isReusable">Whether no command is under way on it, and no state of its client can reach the next one.</param>
+    public void Release(Link link, bool isReusable)
+    {
+        Interlocked.Decrement(ref _clients);
+        lock (_idle)
+        {
+            if (isReusable && link.IsOpen(asksSocket: false) && State.TakesCommands() && _idle.Count < MaxIdleLinks)
+            {
+                _idle.Add((link, time.GetTimestamp()));
+                return;
+            }
+        }
+
+        link.Dispose();
+    }
+
+    /// <summary>Returns true once in each tick. While the storage is slow for all, few writes are then sent twice.</summary>
+    public bool TryMoveWrite() => Interlocked.Exchange(ref _mayMove, false);
+
+    public void Tick()
+    {
+        Volatile.Write(ref _mayMove, true);
+        CloseIdle(State.TakesCommands() ? s_idleTimeout : TimeSpan.Zero);
+    }
+
+    /// <summary>Closes the links that have been idle for at least this time.</summary>
+    public void CloseIdle(TimeSpan age)
+    {
+        lock (_idle)
+        {
+            while (_idle is [var (link, since), ..] && time.GetElapsedTime(since) >= age)
+            {
+                _idle.RemoveAt(0);
+                link.Dispose();
+            }
+        }
+    }
+
+    /// <summary>The latest first, so that the others can time out.</summary>
+    private Link? PopIdle()
+    {
+        lock (_idle)
+        {
+            if (_idle is not [.., var (link, _)])
+            {
+                return null;
+            }
+
+            _idle.RemoveAt(_idle.Count - 1);
+            return link;
+        }
+    }
+
+    private sealed record Answer(InstanceReport Report, long At);
+}

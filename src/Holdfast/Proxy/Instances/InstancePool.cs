@@ -1,0 +1,184 @@
+using Holdfast.Operations;
+using Holdfast.Proxy.Links;
+
+namespace Holdfast.Proxy.Instances;
+
+/// <summary>The instances behind the proxy. It probes them, gives the results to the rules, and chooses among them. Thread-safe.</summary>
+internal sealed class InstancePool(InstanceNames names, INetwork network, Limits limits, TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan s_lookupInterval = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Instance, InstanceStatus> _views = [];
+    private volatile Instance[] _all = [];
+    private volatile InstanceState _best = InstanceState.Down;
+    private volatile bool _needsLogin;
+    private long _ejections;
+
+    /// <summary>The clock of the rules. It counts ticks, so that a pause of this process does not look like an outage.</summary>
+    private TimeSpan _now;
+
+    /// <summary>The state of the instances that get commands now.</summary>
+    public InstanceState Best => _best;
+
+    /// <summary>Whether a client has no rights before AUTH.</summary>
+    public bool NeedsLogin => _needsLogin;
+
+    public long Ejections => Interlocked.Read(ref _ejections);
+
+    public IEnumerable<string> NameProblems => names.Problems;
+
+    /// <summary>Returns the instance in the best state, and of those the one with the fewest clients; null if none takes commands.</summary>
+    public Instance? Choose(Func<Instance, bool>? isAllowed = null)
+    {
+        Instance? chosen = null;
+        foreach (var one in _all)
+        {
+            var isBetter = chosen is null || (one.State, one.Clients).CompareTo((chosen.State, chosen.Clients)) < 0;
+            chosen = isBetter && one.State.TakesCommands() && isAllowed?.Invoke(one) is not false ? one : chosen;
+        }
+
+        return chosen;
+    }
+
+    /// <summary>Adds evidence about an instance, and judges all of them again.</summary>
+    public void Note(Instance instance, Action<InstanceHealth, TimeSpan> note)
+    {
+        lock (_lock)
+        {
+            note(instance.Health, _now);
+            Judge();
+        }
+    }
+
+    public void Tick(TimeSpan passed)
+    {
+        lock (_lock)
+        {
+            _now += _all.Length > 0 ? passed : TimeSpan.Zero;
+            Judge();
+        }
+
+        Array.ForEach(_all, instance => instance.Tick());
+    }
+
+    public List<InstanceStatus> Describe()
+    {
+        lock (_lock)
+        {
+            return [.. _all.Select(one => _views[one] with { Clients = one.Clients })];
+        }
+    }
+
+    /// <summary>Follows the names, and keeps a probe running for each address, until the proxy stops.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        Dictionary<Instance, (CancellationTokenSource Stop, Task Probing)> probes = [];
+        try
+        {
+            while (true)
+            {
+                var all = Replace(await names.ResolveAsync(stopping));
+                foreach (var added in all.Except(probes.Keys).ToList())
+                {
+                    CancellationTokenSource stop = new();
+                    probes[added] = (stop, ProbeAsync(added, stop.Token));
+                }
+
+                await StopProbesAsync([.. probes.Keys.Where(one => !all.Contains(one) || probes[one].Probing.IsFaulted)]);
+                await Task.Delay(s_lookupInterval, time, stopping);
+            }
+        }
+        finally
+        {
+            await StopProbesAsync([.. probes.Keys]);
+        }
+
+        async Task StopProbesAsync(List<Instance> ended)
+        {
+            foreach (var instance in ended)
+            {
+                probes.Remove(instance, out var probe);
+                using var stop = probe.Stop;
+                await stop.CancelAsync();
+                await probe.Probing;
+                instance.CloseIdle(TimeSpan.Zero);
+            }
+        }
+    }
+
+    private async Task ProbeAsync(Instance instance, CancellationToken stopping)
+    {
+        using Prober prober = new(instance, this, time);
+        await prober.RunAsync(stopping);
+    }
+
+    private Instance[] Replace(List<InstanceAddress> addresses)
+    {
+        lock (_lock)
+        {
+            var before = _all;
+            _all =
+            [
+                .. addresses.Select(address =>
+                    Array.Find(before, one => one.Address == address) ?? new(address, network, limits.Buffers, time)
+                ),
+            ];
+            foreach (var removed in before.Except(_all))
+            {
+                removed.Publish(InstanceState.Stopped);
+                _views.Remove(removed);
+                logger.InstanceRemoved(removed.Address);
+            }
+
+            Judge();
+            return _all;
+        }
+    }
+
+    private void Judge()
+    {
+        var all = _all;
+        StorageChoice.Judge(Array.ConvertAll(all, one => one.Health), _now);
+        foreach (var one in all)
+        {
+            var others = all.Where(other => other != one && other.State == InstanceState.Serving && other.Health.IsWell(_now));
+            var ejections = one.Health.Ejections;
+            one.Publish(one.Health.Judge(_now, others.Max(other => other.Health.ProvenAt)));
+            Interlocked.Add(ref _ejections, one.Health.Ejections - ejections);
+            NoteChange(one);
+        }
+
+        _best = all.Select(one => one.State).Append(InstanceState.Down).Min();
+        var reports = all.Where(one => one.State.TakesCommands()).Select(one => one.Report!).ToList();
+        if (reports.Count > 0)
+        {
+            _needsLogin = reports.TrueForAll(report => report.NeedsLogin);
+            limits.AdoptCommandValueBytes(reports.Max(report => report.MaxValueBytes));
+        }
+    }
+
+    private void NoteChange(Instance instance)
+    {
+        var before = _views.GetValueOrDefault(instance);
+        var view = InstanceStatus.Of(instance, time.GetUtcNow());
+        if (
+            (view.State, view.Reason, view.Warning, view.Version)
+            == (before?.State, before?.Reason, before?.Warning, before?.Version)
+        )
+        {
+            return;
+        }
+
+        _views[instance] = view with { Since = view.State == before?.State ? before.Since : view.Since };
+        if (before is not null)
+        {
+            logger.InstanceChanged(instance.State, view);
+        }
+
+        if (view.Warning is { } warning && warning != before?.Warning)
+        {
+            logger.ProxyWarning(warning);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Proxy.Instances;
+
+/// <summary>An instance in the words of the log and the status.</summary>
+/// <param name="State">An <see cref="InstanceState"/>.</param>
+/// <param name="Reason">Why it has that state, with the remedy; null while it serves.</param>
+/// <param name="Version">Null before its first answer.</param>
+/// <param name="Warning">The promises that the proxy cannot keep with it; null for none.</param>
+internal sealed record InstanceStatus(
+    string Address,
+    string State,
+    DateTimeOffset Since,
+    string? Reason,
+    string? Version,
+    string? Warning
+)
+{
+    private const string Unfenced =
+        "The proxy repeats a write only if the instance has closed its connection, and cannot stop a first attempt that still reaches the storage.";
+
+    public int Clients { get; init; }
+
+    public static InstanceStatus Of(Instance instance, DateTimeOffset now)
+    {
+        var (address, report) = (instance.Address.ToString(), instance.Report);
+        var warning = instance.State.TakesCommands() && FindLimits(report!) is { } limits ? $"{address} {limits}" : null;
+        return new(address, instance.State.ToName(), now, Explain(instance.State, instance.Health), report?.Version, warning);
+    }
+
+    private static string? Explain(InstanceState state, InstanceHealth health) =>
+        state switch
+        {
+            InstanceState.Serving => null,
+            InstanceState.Leaving => "it is about to stop, or was taken out of use",
+            InstanceState.Ejected => "it has failed what another instance could serve. It returns by itself",
+            InstanceState.NoStorage => "it cannot read its storage. Run 'holdfast status' on its machine",
+            InstanceState.Silent => "it does not answer. Check its machine, and the network",
+            InstanceState.Stopped => "it has closed its connections in order",
+            InstanceState.Down when health.Problem is { } problem =>
+                $"{problem.TrimEnd('.')}. Check that it runs, that this is its Redis port, and that both or neither use TLS",
+            InstanceState.Down => "it has not answered yet",
+            InstanceState.Unconfirmed when health.Report?.Storage is null => "it has not read its storage yet",
+            InstanceState.Unconfirmed => "the other instances have not seen it in their storage yet",
+            InstanceState.Refused =>
+                $"it has {(health.Membership.Verdict == Verdict.Copy ? "a copy of the storage, and not that" : "another storage than that")} of the other instances. "
+                    + "Remove it from proxy.to, or give it their storage",
+        };
+
+    private static string? FindLimits(InstanceReport report) =>
+        report switch
+        {
+            { IsOldRelease: true } =>
+                $"is Holdfast {report.Version}. {Unfenced} A stop can leave a counter, a script or EXEC in doubt. The proxy cannot check "
+                    + "which storage the instance has, whether it can read that, and which limits it has. Upgrade the instance.",
+            { HasFences: false } =>
+                $"forwards its writes to the old store of a move. {Unfenced} That ends when the move begins to copy.",
+            { Storage: null } =>
+                "cannot write an id into its storage, so the proxy cannot check which storage it has. Run 'holdfast status' on its machine.",
+            _ => null,
+        };
+}

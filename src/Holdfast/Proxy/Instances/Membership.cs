@@ -1,0 +1,30 @@
+namespace Holdfast.Proxy.Instances;
+
+/// <summary>Whether an instance has the storage of the others.</summary>
+internal enum Verdict
+{
+    Pending,
+    Shares,
+
+    /// <summary>It serves, and cannot tell its storage.</summary>
+    Unchecked,
+    OtherStorage,
+
+    /// <summary>Its storage has the right id, and is not the same: it was restored from a backup, or cloned.</summary>
+    Copy,
+}
+
+/// <summary>What <see cref="StorageChoice"/> remembers of one address.</summary>
+internal sealed class Membership
+{
+    public Verdict Verdict { get; set; }
+
+    /// <summary>The process that the verdict is about.</summary>
+    public string? Process { get; set; }
+
+    /// <summary>When that process first told its storage.</summary>
+    public TimeSpan? Since { get; set; }
+
+    /// <summary>The id that this address last had while it was admitted. It outlasts the process.</summary>
+    public string? AdmittedStorage { get; set; }
+}

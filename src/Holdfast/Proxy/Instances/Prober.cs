@@ -1,0 +1,78 @@
+using System.Text.Json;
+using Holdfast.Proxy.Links;
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Proxy.Instances;
+
+/// <summary>Keeps asking one instance for its report, on a link of its own.</summary>
+internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider time) : IDisposable
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>After this time, a probe tries a new connection. The old one may have been dropped on the way.</summary>
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
+
+    private static readonly Arguments s_probe = Arguments.Of("PROXY", "PROBE");
+
+    /// <summary>0.3.0 answers this without a login, and tells its operator nothing of it.</summary>
+    private static readonly Arguments s_oldProbe = Arguments.Of("RESET");
+
+    private Link? _link;
+
+    /// <summary>Runs until it is stopped.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        while (!stopping.IsCancellationRequested)
+        {
+            if (await ProbeAsync(stopping))
+            {
+                await Task.Delay(s_interval, time, stopping)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _link?.Dispose();
+        _link = null;
+    }
+
+    /// <summary>Returns false if the probe has shown nothing, and must be sent again at once.</summary>
+    private async Task<bool> ProbeAsync(CancellationToken stopping)
+    {
+        using CancellationTokenSource timeout = new(s_timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
+        var isNew = _link is null;
+        pool.Note(instance, static (health, now) => health.NoteAsked(now));
+        try
+        {
+            _link ??= await instance.ConnectAsync(either.Token);
+            var report = await AskAsync(_link, either.Token);
+            pool.Note(instance, (health, now) => health.NoteAnswer(report, now));
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException or JsonException)
+        {
+            var isOrderly = _link?.Goodbye is not null;
+            Dispose();
+
+            // An instance closes a connection that has not logged in for ten seconds. One that hangs stays silent.
+            if (either.IsCancellationRequested || !(isNew || isOrderly))
+            {
+                return false;
+            }
+
+            var problem = failure is IOException ? failure.Message : "its report cannot be read";
+            pool.Note(instance, (health, _) => health.NoteFailure(problem, isOrderly));
+            return true;
+        }
+    }
+
+    private static async Task<InstanceReport> AskAsync(Link link, CancellationToken cancellationToken)
+    {
+        var isOld = link.Process.Length == 0;
+        var reply = await link.AskAsync(isOld ? s_oldProbe : s_probe, cancellationToken);
+        return isOld ? InstanceReport.OfOldRelease : InstanceReport.Parse((Link.StringIn(reply) ?? reply).Span);
+    }
+}

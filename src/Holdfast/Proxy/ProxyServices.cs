@@ -1,0 +1,86 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Holdfast.Configuration;
+using Holdfast.Operations;
+using Holdfast.Operations.Waiting;
+using Holdfast.Proxy.Instances;
+using Holdfast.Proxy.Links;
+using Holdfast.Proxy.Relaying;
+using Holdfast.Redis.Commands;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Proxy;
+
+/// <summary>What all clients of a proxy share. It knows no socket. Thread-safe.</summary>
+internal sealed class ProxyServices
+{
+    private readonly ConcurrentDictionary<Relay, bool> _relays = [];
+    private readonly ILogger _logger;
+    private readonly OnceAMinute _inDoubtLine;
+    private readonly OnceAMinute _unavailableLine;
+    private volatile int _waiting;
+
+    /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
+    public ProxyServices(HoldfastOptions options, INetwork network, IMeterFactory meters, TimeProvider time, ILogger logger)
+    {
+        (Time, StorageWait, _logger) = (time, options.Redis.StorageWait, logger);
+        (_inDoubtLine, _unavailableLine) = (new(time), new(time));
+        Limits = new(options.Limits, options.Redis, meters);
+        Refusals = new(meters, time, logger);
+        Pool = new(new InstanceNames(options.Proxy.Instances, network, time, logger), network, Limits, time, logger);
+        Metrics = new(meters, this);
+    }
+
+    public TimeProvider Time { get; }
+
+    /// <summary><c>redis.storage_wait</c>.</summary>
+    public TimeSpan StorageWait { get; }
+
+    public Limits Limits { get; }
+
+    public Refusals Refusals { get; }
+
+    public InstancePool Pool { get; }
+
+    public ProxyMetrics Metrics { get; }
+
+    public KnownScripts Scripts { get; } = new();
+
+    public WaitingWrites Writes { get; } = new();
+
+    public int Clients => _relays.Count;
+
+    /// <summary>The clients whose commands have waited for more than a quarter of a second.</summary>
+    public int WaitingClients => _waiting;
+
+    public void Add(Relay relay) => _relays[relay] = true;
+
+    public void Remove(Relay relay) => _relays.TryRemove(relay, out _);
+
+    /// <summary>Tells the operator of a command that gets an error from the proxy.</summary>
+    /// <param name="command">Null for one that the table does not have. Its name could be a credential.</param>
+    public void NoteFailedCommand(Command? command, bool isInDoubt)
+    {
+        Metrics.CountFailure(isInDoubt);
+        var name = command?.Name ?? "An unknown command";
+        if (isInDoubt && _inDoubtLine.TryTake())
+        {
+            _logger.CommandInDoubt(name);
+        }
+        else if (!isInDoubt && _unavailableLine.TryTake())
+        {
+            _logger.CommandNotServed(name);
+        }
+    }
+
+    /// <summary>Looks after the instances and the waiting clients, with one timer for all, until the proxy stops.</summary>
+    public async Task WatchAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            await Task.Delay(HangWatch.TickInterval, Time, stopping);
+            Pool.Tick(HangWatch.TickInterval);
+            _waiting = _relays.Count(relay => relay.Key.Tick());
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using Holdfast.Proxy.Instances;
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>Where the commands of one burst have failed, and where they go next. It does no I/O.</summary>
+internal sealed class Attempts(InstancePool pool)
+{
+    private readonly List<Instance> _tried = [];
+
+    /// <summary>Those that have failed since the last pause.</summary>
+    private readonly List<Instance> _failed = [];
+
+    private bool _mayStartOver = true;
+
+    public bool HasFailed => _tried.Count > 0;
+
+    /// <summary>The instance that gets a strike if another one serves the commands without a hang.</summary>
+    public Instance? Suspect { get; set; }
+
+    /// <summary>The error of an instance for the first command, if waiting would not help.</summary>
+    public string? Hopeless { get; private set; }
+
+    /// <summary>Whether the commands that are left get errors.</summary>
+    public bool HasGivenUp { get; set; }
+
+    /// <summary>Returns null if the commands must wait, or fail.</summary>
+    /// <param name="isLate">True once their time to wait is over. They then go only to an instance that can serve.</param>
+    public Instance? ChooseNext(bool isLate)
+    {
+        var next = Choose(isLate);
+
+        // A closed connection says little about its instance, so that gets one more attempt at once.
+        if (next is null && _mayStartOver && _failed.Count > 0)
+        {
+            StartOver();
+            next = Choose(isLate);
+        }
+
+        return next;
+    }
+
+    /// <summary>An instance that can serve, and has not had the commands; null if there is none.</summary>
+    public Instance? FindUntried(Instance current) =>
+        pool.Choose(one => one != current && one.State.CanServe() && !_tried.Contains(one));
+
+    /// <summary>Keeps commands that are slow everywhere from going back and forth.</summary>
+    public void NoteTried(Instance instance)
+    {
+        if (!_tried.Contains(instance))
+        {
+            _tried.Add(instance);
+        }
+    }
+
+    public void NoteFailure(Instance instance, Goodbye? goodbye)
+    {
+        NoteTried(instance);
+        if (goodbye?.Reason != GoodbyeReason.Late)
+        {
+            _failed.Add(instance);
+        }
+
+        if (goodbye?.Reason is GoodbyeReason.Outage or GoodbyeReason.Failure)
+        {
+            (Suspect, _mayStartOver) = (instance, false);
+            Hopeless = goodbye.Reason == GoodbyeReason.Failure ? goodbye.Error : null;
+        }
+    }
+
+    /// <summary>Lets all instances have another attempt.</summary>
+    public void StartOver()
+    {
+        _failed.Clear();
+        _mayStartOver = false;
+    }
+
+    /// <summary>Call this when the first command has its reply. The failures so far say nothing about the next one.</summary>
+    public void Forget()
+    {
+        _failed.Clear();
+        (Hopeless, _mayStartOver) = (null, true);
+    }
+
+    /// <summary>Call this when all commands have their replies.</summary>
+    public void EndBurst()
+    {
+        _tried.Clear();
+        (Suspect, HasGivenUp) = (null, false);
+    }
+
+    private Instance? Choose(bool isLate) =>
+        pool.Choose(one =>
+            !_failed.Contains(one) && (one.State.CanServe() || (one.State == pool.Best && !isLate && Hopeless is null))
+        );
+}

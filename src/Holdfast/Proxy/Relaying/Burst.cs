@@ -1,0 +1,50 @@
+using System.Runtime.InteropServices;
+using Holdfast.Redis.Commands;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>The commands of one client that have arrived together, and have no reply yet.</summary>
+internal sealed class Burst
+{
+    private const int MaxRequests = 256;
+
+    private readonly List<Request> _requests = [];
+    private int _answered;
+
+    public ReadOnlySpan<Request> Pending => CollectionsMarshal.AsSpan(_requests)[_answered..];
+
+    public bool IsEmpty => _answered == _requests.Count;
+
+    public bool IsFull => _requests.Count == MaxRequests;
+
+    public Request First => _requests[_answered];
+
+    /// <summary>The timestamp at which they have arrived. They share their time to wait.</summary>
+    public long ArrivedAt { get; set; }
+
+    /// <summary>The strictest rule of the pending commands, each by itself.</summary>
+    public Repeat Repeat
+    {
+        get
+        {
+            var strictest = Repeat.Freely;
+            foreach (var request in Pending)
+            {
+                strictest = request.Repeat > strictest ? request.Repeat : strictest;
+            }
+
+            return strictest;
+        }
+    }
+
+    public void Add(Request request) => _requests.Add(request);
+
+    /// <summary>Drops the first command, which has got its reply.</summary>
+    public void Advance() => _answered++;
+
+    public void Clear()
+    {
+        _requests.Clear();
+        _answered = 0;
+    }
+}

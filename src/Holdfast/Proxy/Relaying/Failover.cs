@@ -1,0 +1,199 @@
+using Holdfast.Proxy.Instances;
+using Holdfast.Proxy.Links;
+using Holdfast.Redis.Commands;
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>Gives one client a link that is fit for its next commands, and takes the consequences when that link is lost.</summary>
+internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposable
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+    private static readonly Arguments s_reset = Arguments.Of("PROXY", "RESET");
+
+    private readonly ProxyServices _services = context.Services;
+    private Instance? _instance;
+
+    /// <summary>Null between two links.</summary>
+    public Link? Link { get; private set; }
+
+    /// <summary>That of the link.</summary>
+    public Instance Instance => _instance!;
+
+    public Fencing Fencing { get; } = new(context.Services.Time);
+
+    /// <summary>Whether the instance has refused the client's login on a new link.</summary>
+    public bool HasLostLogin { get; private set; }
+
+    /// <summary>Whether the fence of a lost link must be raised before this command is sent, or gets its error.</summary>
+    public bool MustFenceBefore(Request request) => Fencing.IsDue && (request.MayWrite || request.Error is not null);
+
+    /// <summary>Returns true if a link is ready without a wait, as it nearly always is.</summary>
+    public bool TryKeepLink()
+    {
+        // A command that cannot be repeated must not go to a link that has ended while it was idle.
+        var asksSocket = context.Burst.Repeat == Repeat.Never;
+        if (Link is not null && !(Instance.IsCurrent(Link) && Link.IsOpen(asksSocket) && IsStillChosen(Instance.State)))
+        {
+            Release(isReusable: false);
+        }
+
+        if (Link is null && context.State.IsInitial && !context.Attempts.HasFailed && _services.Pool.Choose() is { } chosen)
+        {
+            (_instance, Link) = (chosen, chosen.TryTake(asksSocket));
+        }
+
+        return Link is not null && !MustFenceBefore(context.Burst.First);
+    }
+
+    /// <summary>Waits for an instance, and prepares a link to it. Returns false if the first command gets an error instead.</summary>
+    public async Task<bool> TryPrepareLinkAsync()
+    {
+        var attempts = context.Attempts;
+        while (!attempts.HasGivenUp && !HasLostLogin)
+        {
+            if ((Link is null ? attempts.ChooseNext(context.IsLate) : Instance) is { } instance)
+            {
+                if (await TryPrepareAsync(instance))
+                {
+                    return true;
+                }
+            }
+            else if (attempts.Hopeless is not null)
+            {
+                break;
+            }
+            else if (context.IsLate || context.HasClosed())
+            {
+                attempts.HasGivenUp = true;
+            }
+            else
+            {
+                context.Order.HoldPlace();
+                await watch.PauseAsync(Task.Delay(s_pause, _services.Time));
+                attempts.StartOver();
+
+                // A client that has given up must not write later.
+                attempts.HasGivenUp = context.HasClosed();
+            }
+        }
+
+        Release(isReusable: false);
+        return false;
+    }
+
+    /// <summary>Decides about the commands of a link that has ended.</summary>
+    /// <param name="unanswered">The number of commands that it has got, and not answered.</param>
+    /// <param name="goodbye">Null if the instance has sent none.</param>
+    public void Lose(int unanswered, Goodbye? goodbye)
+    {
+        var (link, instance) = (Link!, Instance);
+        var inDoubt = context.Burst.Pending[..Math.Min(goodbye?.InDoubt ?? unanswered, unanswered)];
+        var repeatsWrites = true;
+        if (RepeatRule.StrictestOf(inDoubt, context.State.Queued) != Repeat.Freely)
+        {
+            repeatsWrites = Fencing.TryNoteLost(link, RelayContext.HasFence(link, instance));
+        }
+
+        foreach (var request in inDoubt)
+        {
+            request.IsInDoubt = true;
+        }
+
+        RepeatRule.Apply(context.Burst.Pending, context.State.Queued, repeatsWrites);
+        if (goodbye?.Reason == GoodbyeReason.Late)
+        {
+            Fencing.NoteLate(goodbye.Timestamp);
+        }
+
+        context.Order.HoldPlace();
+        NoteFailure(instance, goodbye);
+    }
+
+    /// <summary>Goes on with a link that has the client's state already.</summary>
+    public void Adopt(Instance instance, Link link)
+    {
+        Release(isReusable: false);
+        (_instance, Link) = (instance, link);
+    }
+
+    /// <summary>Gives the link back.</summary>
+    /// <param name="isReusable">Whether no command is under way on it.</param>
+    public void Release(bool isReusable)
+    {
+        if (Link is not { } link)
+        {
+            return;
+        }
+
+        // RESET of 0.3.0 keeps the name of the library, so such a link is closed.
+        var hasTraces = context.State.HasLeftTraces;
+        isReusable &= !hasTraces || link.Process.Length > 0;
+        if (isReusable && hasTraces)
+        {
+            link.AddOwn(s_reset);
+        }
+
+        Link = null;
+        context.State.LoseLink();
+        Instance.Release(link, isReusable);
+    }
+
+    public void Dispose() => Release(isReusable: false);
+
+    /// <summary>A transaction stays while its instance can serve, because it would lose its watches.</summary>
+    private bool IsStillChosen(InstanceState state) =>
+        state <= _services.Pool.Best || (state.CanServe() && context.State.IsInTransaction);
+
+    private async Task<bool> TryPrepareAsync(Instance instance)
+    {
+        using CancellationTokenSource abandoned = new();
+        watch.BeginPreparing(instance, abandoned);
+        var mayRepeat = true;
+        try
+        {
+            if (Link is null)
+            {
+                (_instance, Link) = (instance, await instance.TakeAsync(abandoned.Token));
+                var state = context.State;
+                HasLostLogin = !await Link.TryRestoreAsync(state.Handshake, state.Queued, _services.Scripts, abandoned.Token);
+            }
+
+            mayRepeat =
+                HasLostLogin
+                || !MustFenceBefore(context.Burst.First)
+                || await Fencing.TryRaiseAsync(Link, instance, abandoned.Token);
+        }
+        catch (Exception failed) when (failed is IOException or OperationCanceledException)
+        {
+            watch.End();
+            NoteFailure(instance, Link?.Goodbye);
+            return false;
+        }
+
+        var wasAbandoned = watch.End() != Remedy.Wait;
+        if (!mayRepeat)
+        {
+            RepeatRule.Apply(context.Burst.Pending, context.State.Queued, repeatsWrites: false);
+        }
+
+        if (wasAbandoned)
+        {
+            NoteFailure(instance, goodbye: null);
+        }
+
+        return !wasAbandoned && !HasLostLogin;
+    }
+
+    private void NoteFailure(Instance instance, Goodbye? goodbye)
+    {
+        if (goodbye is null or { Reason: GoodbyeReason.Closing })
+        {
+            instance.CloseIdle(TimeSpan.Zero); // they have probably ended too
+        }
+
+        context.Attempts.NoteFailure(instance, goodbye);
+        context.Attempts.HasGivenUp |= goodbye?.Reason == GoodbyeReason.Late && context.IsOverdue;
+        Release(isReusable: false);
+    }
+}

@@ -1,0 +1,84 @@
+using System.Globalization;
+using Holdfast.Proxy.Instances;
+using Holdfast.Proxy.Links;
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>Keeps the writes of a client's lost link from taking effect after its later ones.</summary>
+/// <remarks>
+/// The next link first raises the fence of the lost one. If the storage orders writes by timestamps, each attempt also gets a window for
+/// them, and the window of a repeat begins where that of the lost attempt has ended. So no clock decides which of them wins.
+/// </remarks>
+internal sealed class Fencing(TimeProvider time)
+{
+    private const long FirstWindow = 250 * TimeSpan.MicrosecondsPerMillisecond;
+    private const long LongestWindow = 16 * FirstWindow;
+    private static readonly TimeSpan s_longestWait = TimeSpan.FromMilliseconds(500);
+
+    private LostLink? _lost;
+    private long _window = FirstWindow;
+    private long _needed;
+    private long _after;
+    private long _until;
+
+    /// <summary>Whether <see cref="TryRaiseAsync"/> must come before the next write.</summary>
+    public bool IsDue => _lost is not null;
+
+    /// <summary>Call this before commands that may write are added to a link.</summary>
+    public void AddWindow(Link link, Instance instance, int commands)
+    {
+        if (instance.Timestamp is { } now)
+        {
+            _until = Math.Max(Math.Max(now, _needed), _after) + _window;
+            link.AddOwn(Arguments.Of("PROXY", "WINDOW", Text(_after), Text(_until)));
+            _after += _after > 0 ? commands : 0;
+        }
+
+        static string Text(long timestamp) => timestamp.ToString(CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Notes that a write has missed its window. A slow storage or a jump of the clock must not fail each attempt.</summary>
+    public void NoteLate(long needed) => (_needed, _window) = (needed, Math.Min(2 * _window, LongestWindow));
+
+    /// <summary>Notes a link on which writes may be under way. Returns false if nothing can stop them.</summary>
+    public bool TryNoteLost(Link link, bool hasFence)
+    {
+        _lost = hasFence ? new(link.Name, _until, link.WasClosed) : null;
+        return hasFence || link.WasClosed;
+    }
+
+    /// <summary>Raises the fence of the lost link. Returns false if its writes must not be repeated.</summary>
+    /// <exception cref="IOException">The new link has ended.</exception>
+    public async Task<bool> TryRaiseAsync(Link link, Instance instance, CancellationToken cancellationToken)
+    {
+        var lost = _lost!;
+        if (instance.Report is not { HasFences: true })
+        {
+            _lost = null;
+            return lost.WasClosed;
+        }
+
+        var reply = await link.AskAsync(Arguments.Of("PROXY", "FENCE", lost.Name), cancellationToken);
+        var isRaised = reply.Span[0] == '+';
+
+        // A timestamp in the future would hide the next writes of other instances.
+        if (lost.Until - instance.Timestamp is > 0 and var ahead)
+        {
+            await Task.Delay(
+                TimeSpan.FromMicroseconds(Math.Min(ahead, s_longestWait.TotalMicroseconds)),
+                time,
+                cancellationToken
+            );
+        }
+
+        (_lost, _after) = (null, Math.Max(_after, lost.Until));
+        return isRaised;
+    }
+
+    /// <summary>Call this when all commands have their replies.</summary>
+    public void EndBurst() => (_window, _needed, _after) = (FirstWindow, 0, 0);
+
+    /// <param name="Until">The end of its last window; 0 for none.</param>
+    private sealed record LostLink(string Name, long Until, bool WasClosed);
+}

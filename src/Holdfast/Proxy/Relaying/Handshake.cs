@@ -1,0 +1,96 @@
+using System.Globalization;
+using System.Text;
+using Holdfast.Redis.Protocol;
+using Holdfast.Values;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>What a client has told its connection, and a new link must be told again.</summary>
+/// <remarks>It has the client's token, so it has no text for a log.</remarks>
+internal sealed record Handshake
+{
+    public static Handshake None { get; } = new();
+
+    public byte[]? Token { get; private init; }
+
+    public bool IsResp3 { get; private init; }
+
+    public int Database { get; private init; }
+
+    public bool SkipsPushes => IsResp3 && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
+
+    private string? Name { get; init; }
+
+    private string? LibraryName { get; init; }
+
+    private string? LibraryVersion { get; init; }
+
+    public static bool MayBeChangedBy(Request request) => request.Name is "AUTH" or "HELLO" or "SELECT" or "CLIENT" or "RESET";
+
+    /// <summary>The handshake after a command that has run, with this reply.</summary>
+    public Handshake After(Request request, ReadOnlySpan<byte> reply)
+    {
+        var arguments = request.Arguments;
+        return request.Name switch
+        {
+            "HELLO" => AfterHello(arguments, reply),
+            _ when reply[0] == '-' => this,
+            "AUTH" => this with { Token = arguments[arguments.Count - 1].ToArray() },
+            "SELECT" => this with { Database = (int)(Integers.Parse(arguments[1].Span) ?? 0) },
+            "RESET" => new() { LibraryName = LibraryName, LibraryVersion = LibraryVersion },
+            "CLIENT" when arguments.Is(1, "SETNAME"u8) => this with { Name = TextOf(arguments[2]) },
+            "CLIENT" when arguments.Is(1, "SETINFO"u8) && arguments.Is(2, "LIB-NAME"u8) => this with
+            {
+                LibraryName = TextOf(arguments[3]),
+            },
+            "CLIENT" when arguments.Is(1, "SETINFO"u8) => this with { LibraryVersion = TextOf(arguments[3]) },
+            _ => this,
+        };
+    }
+
+    /// <summary>The commands that tell it to a new link.</summary>
+    public IEnumerable<Arguments> ToCommands()
+    {
+        Arguments?[] commands =
+        [
+            Token is null ? null : new Arguments(["AUTH"u8.ToArray(), Token]),
+            IsResp3 ? Arguments.Of("HELLO", "3") : null,
+            Database == 0 ? null : Arguments.Of("SELECT", Database.ToString(CultureInfo.InvariantCulture)),
+            Name is null ? null : Arguments.Of("CLIENT", "SETNAME", Name),
+            LibraryName is null ? null : Arguments.Of("CLIENT", "SETINFO", "LIB-NAME", LibraryName),
+            LibraryVersion is null ? null : Arguments.Of("CLIENT", "SETINFO", "LIB-VER", LibraryVersion),
+        ];
+        return commands.OfType<Arguments>();
+    }
+
+    public override string ToString() => nameof(Handshake);
+
+    private static string? TextOf(ReadOnlyMemory<byte> name) => name.IsEmpty ? null : Encoding.Latin1.GetString(name.Span);
+
+    /// <summary>An option holds even if a later one is wrong. The error tells which one that was.</summary>
+    private Handshake AfterHello(Arguments arguments, ReadOnlySpan<byte> reply)
+    {
+        var hasBadToken = reply.StartsWith("-WRONGPASS"u8) || reply.StartsWith("-ERR Holdfast has no password"u8);
+        var hasBadName = reply.StartsWith("-ERR Client names"u8) || reply.StartsWith("-ERR the name"u8);
+        var hasReadOptions =
+            reply[0] != '-' || hasBadToken || hasBadName || reply.StartsWith("-ERR Syntax"u8) || reply.StartsWith("-NOAUTH"u8);
+        var next = this;
+        for (var index = 2; index < arguments.Count && hasReadOptions; index++)
+        {
+            if (arguments.Is(index, "AUTH"u8) && index + 2 < arguments.Count && !hasBadToken)
+            {
+                next = next with { Token = arguments[index += 2].ToArray() };
+            }
+            else if (arguments.Is(index, "SETNAME"u8) && index + 1 < arguments.Count && !hasBadName)
+            {
+                next = next with { Name = TextOf(arguments[++index]) };
+            }
+            else
+            {
+                break;
+            }
+        }
+
+        return reply[0] == '-' ? next : next with { IsResp3 = reply[0] == '%' };
+    }
+}

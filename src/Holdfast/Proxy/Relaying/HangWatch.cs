@@ -1,0 +1,224 @@
+using Holdfast.Proxy.Instances;
+using Holdfast.Proxy.Links;
+using Holdfast.Redis.Commands;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>Looks at one client's relay while that waits, and applies the rule of a <see cref="Hang"/>. So a command needs no timer.</summary>
+/// <remarks>The ticks come from another thread. Between a begin and <see cref="End()"/>, the relay leaves its context as it is.</remarks>
+internal sealed class HangWatch(RelayContext context) : IDisposable
+{
+    public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(50);
+
+    private const int TicksPerPush = 20;
+
+    private readonly Lock _lock = new();
+    private bool _isWaiting;
+    private Instance? _instance;
+    private Link? _link;
+    private int _commands;
+    private CancellationTokenSource? _preparing;
+    private Remedy _remedy;
+    private Hedge? _hedge;
+    private Hedge? _winner;
+
+    /// <summary>The ticks of this wait, and those of all waits of the burst.</summary>
+    private (int Wait, int Burst) _ticks;
+
+    /// <summary>Whether the last wait was too short to be a hang.</summary>
+    public bool WasQuick => Waited < Hang.Threshold;
+
+    /// <summary>The first tick can come at once.</summary>
+    private TimeSpan Waited => (_ticks.Wait - 1) * TickInterval;
+
+    /// <summary>Begins the wait for a link. The watch may abort it.</summary>
+    /// <param name="commands">So many of the pending commands are under way.</param>
+    public void Begin(Instance instance, Link link, int commands)
+    {
+        lock (_lock)
+        {
+            (_isWaiting, _instance, _link, _commands, _ticks.Wait) = (true, instance, link, commands, 0);
+        }
+    }
+
+    /// <summary>Begins the wait for a new link, or for a fence. The watch may cancel it.</summary>
+    public void BeginPreparing(Instance? instance, CancellationTokenSource? abandoned)
+    {
+        lock (_lock)
+        {
+            (_isWaiting, _instance, _preparing, _ticks.Wait) = (true, instance, abandoned, 0);
+        }
+    }
+
+    /// <summary>Waits for something that ends by itself, and ignores how it ends.</summary>
+    public async Task PauseAsync(Task pause)
+    {
+        BeginPreparing(instance: null, abandoned: null);
+        await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        End();
+    }
+
+    /// <summary>Ends the wait. Returns <see cref="Remedy.Wait"/> unless the watch has ended it.</summary>
+    public Remedy End() => End(out _);
+
+    /// <inheritdoc cref="End()"/>
+    /// <param name="winner">The hedge that has answered first, with its link; null for none.</param>
+    public Remedy End(out Hedge? winner)
+    {
+        Hedge? loser;
+        Remedy remedy;
+        Instance? instance;
+        lock (_lock)
+        {
+            (remedy, winner, loser, instance) = (
+                _remedy,
+                _winner,
+                _winner is null ? _hedge : null,
+                _link is null ? null : _instance
+            );
+            (_isWaiting, _instance, _link, _preparing, _remedy, _hedge, _winner) = (
+                false,
+                null,
+                null,
+                null,
+                Remedy.Wait,
+                null,
+                null
+            );
+            _ticks.Wait = winner is null ? _ticks.Wait : 0;
+        }
+
+        loser?.Dispose();
+        if (remedy == Remedy.GiveUp)
+        {
+            context.Attempts.HasGivenUp = true;
+        }
+        else if (remedy != Remedy.Wait)
+        {
+            context.Attempts.Suspect = instance ?? context.Attempts.Suspect;
+        }
+
+        return remedy;
+    }
+
+    /// <summary>Call this when all commands have their replies.</summary>
+    public void EndBurst() => _ticks.Burst = 0;
+
+    /// <summary>Ends a wait that an exception has cut short, and its hedge.</summary>
+    public void Dispose() => End();
+
+    /// <summary>Returns whether the client has waited for longer than a command should.</summary>
+    public bool Tick()
+    {
+        if (!Volatile.Read(ref _isWaiting))
+        {
+            return false;
+        }
+
+        Action? remedy = null;
+        bool isHeldUp;
+        lock (_lock)
+        {
+            if (!_isWaiting)
+            {
+                return false;
+            }
+
+            _ticks = (_ticks.Wait + 1, _ticks.Burst + 1);
+            isHeldUp = _ticks.Burst * TickInterval > Hang.Threshold;
+            if (_ticks.Burst % TicksPerPush == 0 && context.State.Handshake.SkipsPushes)
+            {
+                context.Output.Push();
+            }
+
+            if (_instance is not null && _remedy == Remedy.Wait && Waited > TimeSpan.Zero)
+            {
+                context.Order.HoldPlace();
+                remedy = WasQuick ? null : ChooseRemedy(_instance);
+            }
+        }
+
+        remedy?.Invoke(); // outside the lock, because the relay may go on within the call
+        return isHeldUp;
+    }
+
+    private Action? ChooseRemedy(Instance instance)
+    {
+        var untried = context.Attempts.FindUntried(instance);
+        var own = _link is null || instance.IsCurrent(_link) ? instance.State : InstanceState.Down;
+        Hang hang = new(Waited, RepeatOfWait(instance), own, context.Services.Pool.Best)
+        {
+            HasUntried = untried is not null,
+            IsOverdue = context.IsOverdue,
+            HasFailed = context.Attempts.HasFailed,
+            ClientHasClosed = context.HasClosed(),
+        };
+        var remedy = hang.Decide();
+        if (remedy == Remedy.Hedge && context.State.Queued is null)
+        {
+            return _hedge?.Instance.State.CanServe() is true ? null : CreateHedge(untried!);
+        }
+
+        if (remedy == Remedy.Wait || (remedy == Remedy.Move && !instance.TryMoveWrite()))
+        {
+            return null;
+        }
+
+        _remedy = remedy;
+        var preparing = _preparing;
+        return _link is { } link ? link.Abort : () => Cancel(preparing!);
+    }
+
+    /// <summary>The relay may have ended its wait meanwhile.</summary>
+    private static void Cancel(CancellationTokenSource preparing)
+    {
+        try
+        {
+            preparing.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // Nothing waits for it any more.
+        }
+    }
+
+    /// <summary>To prepare a link is as harmless as a write that can be repeated, and may take as long.</summary>
+    private Repeat RepeatOfWait(Instance instance)
+    {
+        var repeat = _link is null
+            ? Repeat.BehindFence
+            : RepeatRule.StrictestOf(context.Burst.Pending[.._commands], context.State.Queued);
+        return repeat == Repeat.BehindFence && _link is not null && !RelayContext.HasFence(_link, instance)
+            ? Repeat.Never
+            : repeat;
+    }
+
+    private Action CreateHedge(Instance other)
+    {
+        var (services, first, earlier) = (context.Services, context.Burst.First, _hedge);
+        var hedge = _hedge = new Hedge(
+            other,
+            context.State.Handshake,
+            (services.Scripts.Expand(first) ?? first.Arguments).Copy()
+        );
+        return () =>
+        {
+            earlier?.Dispose();
+            services.Metrics.CountRepeat(isWrite: false);
+            _ = hedge.RunAsync(services.Scripts, TryWin);
+        };
+    }
+
+    private bool TryWin(Hedge hedge)
+    {
+        Link? slow;
+        lock (_lock)
+        {
+            slow = hedge == _hedge && _remedy == Remedy.Wait ? _link : null;
+            (_winner, _remedy) = slow is null ? (_winner, _remedy) : (hedge, Remedy.Hedge);
+        }
+
+        slow?.Abort();
+        return slow is not null;
+    }
+}

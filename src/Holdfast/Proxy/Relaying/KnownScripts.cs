@@ -1,0 +1,77 @@
+using System.Text;
+using Holdfast.Redis.Protocol;
+using Holdfast.Scripting;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>
+/// The texts of the scripts that clients have loaded. An instance that has restarted, or another one, would answer their EVALSHA with
+/// NOSCRIPT, and within a transaction no client can mend that. Thread-safe.
+/// </summary>
+internal sealed class KnownScripts
+{
+    private const int MaxBytes = 4 * 1024 * 1024;
+    private const int OverheadBytes = 256;
+    private const int DigestLength = 40;
+
+    private readonly OrderedDictionary<string, byte[]> _texts = new(StringComparer.OrdinalIgnoreCase);
+    private long _bytes;
+
+    /// <summary>Learns from a command that an instance has answered.</summary>
+    public void Note(Request request, ReadOnlySpan<byte> reply)
+    {
+        var arguments = request.Arguments;
+        if (request.Name is not ("SCRIPT" or "EVAL" or "EVAL_RO") || reply[0] == '-')
+        {
+            return;
+        }
+
+        if (request.Name == "SCRIPT" && arguments.Is(1, "FLUSH"u8))
+        {
+            lock (_texts)
+            {
+                _texts.Clear();
+                _bytes = 0;
+            }
+        }
+        else if (!reply.StartsWith("+QUEUED"u8) && (request.Name != "SCRIPT" || arguments.Is(1, "LOAD"u8)))
+        {
+            Add(arguments[request.Name == "SCRIPT" ? 2 : 1].Span);
+        }
+    }
+
+    /// <summary>Returns the EVAL for an EVALSHA of a known script; null for every other command.</summary>
+    public Arguments? Expand(Request request)
+    {
+        if (request.Name is not ("EVALSHA" or "EVALSHA_RO") || request.Arguments[1].Length != DigestLength)
+        {
+            return null;
+        }
+
+        lock (_texts)
+        {
+            return _texts.TryGetValue(Encoding.Latin1.GetString(request.Arguments[1].Span), out var text)
+                ? new([(request.Name == "EVALSHA" ? "EVAL"u8 : "EVAL_RO"u8).ToArray(), text, .. request.Arguments.From(2)])
+                : null;
+        }
+    }
+
+    /// <summary>When it is full, the oldest leave. Their clients may then get NOSCRIPT, as from a Redis that has restarted.</summary>
+    private void Add(ReadOnlySpan<byte> text)
+    {
+        var digest = Script.DigestOf(text);
+        lock (_texts)
+        {
+            if (_texts.ContainsKey(digest))
+            {
+                return;
+            }
+
+            _texts.Add(digest, text.ToArray());
+            for (_bytes += text.Length + OverheadBytes; _bytes > MaxBytes; _texts.RemoveAt(0))
+            {
+                _bytes -= _texts.GetAt(0).Value.Length + OverheadBytes;
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+using System.Text;
+using Holdfast.Redis.Commands;
+using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
+using Holdfast.Values;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>The replies that come from the proxy, and not from an instance.</summary>
+/// <param name="client">The client's address, for the operator.</param>
+internal sealed class OwnReplies(RelayContext context, Failover failover, Func<string> client)
+{
+    private static readonly Arguments s_discard = Arguments.Of("DISCARD");
+    private static readonly byte[] s_ok = "+OK\r\n"u8.ToArray();
+
+    private ClientState State => context.State;
+
+    /// <summary>Whether the connection closes after the replies so far.</summary>
+    public bool HasQuit { get; set; }
+
+    /// <summary>Whether no instance may get the command. A client could otherwise change the fence or the window of its link.</summary>
+    public static bool IsForProxy(Request request) =>
+        request.Command?.Name is "QUIT" or "PROXY" || (request.Name == "HELLO" && request.Arguments.Is(1, "PROXY"u8));
+
+    /// <summary>Whether the proxy answers a command, or may do so once those before it have their replies.</summary>
+    public bool MayAnswer(Request request) =>
+        request.Error is not null || (request.Name == "EXEC" && State.IsTransactionLost) || IsForProxy(request);
+
+    /// <summary>Returns false if an instance must answer the command.</summary>
+    public bool TryAnswer(Request request)
+    {
+        if (request.Name == "QUIT")
+        {
+            Write(Reply.Ok);
+            HasQuit = true;
+        }
+        else if (IsForProxy(request))
+        {
+            Fail(request, ProxyErrors.OwnCommand);
+        }
+        else if (request.Error is { } error)
+        {
+            CountAndFail(request, error);
+        }
+        else if (request.Name == "EXEC" && State is { IsTransactionLost: true, Queued: not null })
+        {
+            context.Services.Metrics.CountLostTransaction();
+            Write(State.LostExec);
+            EndTransaction();
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Answers a command that no instance could serve. There is no link.</summary>
+    public void GiveUp(Request request, string error)
+    {
+        // At an instance these never fail in an outage, and a pipeline relies on that.
+        var needsNoInstance = request.Name switch
+        {
+            "MULTI" or "UNWATCH" => State.Queued is null,
+            "DISCARD" => State.Queued is not null,
+            "SELECT" => State.Queued is null && Integers.Parse(request.Arguments[1].Span) is >= 0 and < Databases.Count,
+            _ => false,
+        };
+        if (needsNoInstance && !failover.HasLostLogin)
+        {
+            State.TryNote(request, s_ok);
+            Write(Reply.Ok);
+        }
+        else
+        {
+            CountAndFail(request, request.Error ?? error);
+        }
+    }
+
+    /// <summary>Answers with a refusal, of which the operator learns.</summary>
+    public void Refuse(CommandException error)
+    {
+        if (error.Refusal is { } refusal)
+        {
+            context.Services.Refusals.Report(refusal, client());
+        }
+
+        State.Spoil();
+        Write(Reply.Error(error.Message));
+    }
+
+    private void CountAndFail(Request request, string error)
+    {
+        context.Services.NoteFailedCommand(request.Command, isInDoubt: error == ProxyErrors.InDoubt);
+        Fail(request, error);
+    }
+
+    private void Fail(Request request, string error)
+    {
+        Write(Reply.Error(error));
+        if (request.Name == "EXEC" && State.Queued is { } queued)
+        {
+            // Nobody knows which database or login the connection has now.
+            HasQuit |= error == ProxyErrors.InDoubt && queued.Any(Handshake.MayBeChangedBy);
+            EndTransaction();
+        }
+        else
+        {
+            HasQuit |= State.Queued is null && UnreadErrors.MustClose(request.Arguments, Encoding.Latin1.GetBytes($"-{error}"));
+            State.Spoil();
+        }
+    }
+
+    private void EndTransaction()
+    {
+        failover.Link?.AddOwn(s_discard);
+        State.EndTransaction();
+    }
+
+    private void Write(in Reply reply) => context.Output.Add(reply, State.Handshake.IsResp3);
+}

@@ -1,0 +1,19 @@
+using Holdfast.Operations;
+using Holdfast.Redis.Commands;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>The errors that only a proxy has.</summary>
+internal static class ProxyErrors
+{
+    /// <summary>It has a code of its own: clients repeat a command after LOADING, and phpredis takes ERR for "missing".</summary>
+    public const string InDoubt = "INDOUBT the outcome of this command is unknown: its instance has failed before it answered";
+
+    public const string OwnCommand = "ERR this is the port of 'holdfast proxy', and not that of an instance";
+
+    /// <summary>What an instance answers at the end of its wait.</summary>
+    public static readonly string Unavailable = Errors.Of(OperationException.StorageFailed(Outcome.Unavailable)).Message;
+
+    /// <summary>Whether a reply of 0.3.0 says that its storage has failed.</summary>
+    public static bool IsOldOutage(ReadOnlySpan<byte> reply) => reply.StartsWith("-ERR storage unavailable"u8);
+}

@@ -1,0 +1,51 @@
+using Holdfast.Proxy.Instances;
+using Holdfast.Proxy.Links;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>What the parts of one client's <see cref="Relay"/> share.</summary>
+internal sealed class RelayContext : IDisposable
+{
+    /// <summary>An instance answers within this time after its own wait is over. Its answer leaves less in doubt than the proxy's.</summary>
+    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
+
+    /// <param name="hasClosed">Whether the client has closed its side of the connection.</param>
+    public RelayContext(ProxyServices services, ClientOutput output, Func<bool> hasClosed)
+    {
+        (Services, Output, HasClosed) = (services, output, hasClosed);
+        State = new(services.Limits.Buffers);
+        Attempts = new(services.Pool);
+        Order = new(services.Writes, Burst, State);
+    }
+
+    public ProxyServices Services { get; }
+
+    public ClientOutput Output { get; }
+
+    public Func<bool> HasClosed { get; }
+
+    public Burst Burst { get; } = new();
+
+    public ClientState State { get; }
+
+    public Attempts Attempts { get; }
+
+    public WriteOrder Order { get; }
+
+    /// <summary>What is left of the time that the pending commands may wait.</summary>
+    public TimeSpan TimeLeft => Services.StorageWait - Services.Time.GetElapsedTime(Burst.ArrivedAt);
+
+    public bool IsLate => TimeLeft <= TimeSpan.Zero;
+
+    public bool IsOverdue => TimeLeft <= -s_grace;
+
+    /// <summary>Whether a fence stops the writes of a link. An earlier process has ended, and its writes with it.</summary>
+    public static bool HasFence(Link link, Instance instance) =>
+        link.Process.Length > 0 && (!instance.IsCurrent(link) || instance.Report!.HasFences);
+
+    public void Dispose()
+    {
+        Order.Dispose();
+        State.Dispose();
+    }
+}

@@ -1,0 +1,52 @@
+using Holdfast.Redis.Commands;
+using Holdfast.Redis.Protocol;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>A client's command, until it is answered.</summary>
+internal sealed class Request
+{
+    /// <param name="bytes">The command as it has arrived.</param>
+    public Request(Arguments arguments, ReadOnlyMemory<byte> bytes = default)
+    {
+        (Arguments, Bytes) = (arguments, bytes);
+        Command = CommandTable.Find(arguments[0].Span);
+        Name = Command?.Takes(arguments.Count) is true ? Command.Name : "";
+
+        // A later release of the instance may know the command.
+        Repeat = Name == "EXEC" ? Repeat.Never : Command?.RepeatOf(arguments) ?? Repeat.Never;
+    }
+
+    public Arguments Arguments { get; }
+
+    public ReadOnlyMemory<byte> Bytes { get; }
+
+    /// <summary>Null if the table has no such command.</summary>
+    public Command? Command { get; }
+
+    /// <summary>In capitals. Empty for an unknown command, and for a wrong number of arguments.</summary>
+    public string Name { get; }
+
+    /// <summary>What holds for it outside a transaction. <see cref="RepeatRule"/> also looks at the commands around it.</summary>
+    public Repeat Repeat { get; }
+
+    public bool MayWrite => Repeat != Repeat.Freely;
+
+    public bool WasSent { get; set; }
+
+    /// <summary>Whether an instance may have run it, and its reply is lost.</summary>
+    public bool IsInDoubt { get; set; }
+
+    /// <summary>The error that it gets in place of another attempt; null while it may be sent.</summary>
+    public string? Error { get; set; }
+
+    /// <summary>The keys that it names, without their database. For a script, those that it declares.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> NamedKeys()
+    {
+        var keys =
+            Name.Length == 0 ? Keys.None
+            : Command!.Has(Traits.RunsScript) ? Keys.OfScript
+            : Command.Keys;
+        return Enumerable.Range(0, keys.CountIn(Arguments)).Select(key => Arguments[keys.IndexOf(key)]);
+    }
+}

@@ -1,0 +1,44 @@
+using System.Net.Sockets;
+using Holdfast.Systems;
+
+namespace Holdfast.Redis;
+
+/// <summary>What an instance and a proxy do with the socket of a Redis client.</summary>
+internal static class ClientSockets
+{
+    /// <summary>More receives than a socket's buffer needs. After a stop, they take what has arrived.</summary>
+    public const int RoundsAfterStop = 256;
+
+    /// <summary>Clients keep connections open for days. TCP finds out which clients are gone.</summary>
+    public static void KeepAlive(Socket socket, int idleSeconds = 300)
+    {
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, idleSeconds);
+    }
+
+    /// <summary>Whether the client has closed its side, or the connection has ended.</summary>
+    public static bool HasClosed(Socket socket)
+    {
+        try
+        {
+            return Platform.Current.HasPeerClosed(socket);
+        }
+        catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Receives then return what has arrived, and after that the end. So the client gets the replies to all its commands.</summary>
+    public static void EndInput(Socket socket)
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Receive);
+        }
+        catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
+        {
+            // The connection has ended by itself.
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using System.Text;
+using Holdfast.Health;
+using Holdfast.Operations;
+using Holdfast.Redis.Commands;
+using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
+
+namespace Holdfast.Redis.Clients;
+
+/// <summary>What a connection from a proxy has beside the state of its client: a fence, and a goodbye at its end.</summary>
+/// <param name="name">The proxy has drawn it.</param>
+internal sealed class ProxyLink(string name)
+{
+    /// <summary>A command that was on its way arrives within this time. A proxy looks for a goodbye before it sends a later one.</summary>
+    private static readonly TimeSpan s_crossing = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_closeTimeout = TimeSpan.FromSeconds(2);
+
+    private Goodbye _goodbye = new(GoodbyeReason.Closing);
+
+    public Fence Fence { get; } = new(InternalKeys.Fence(name));
+
+    public bool IsStoppedByFence => Fence is { IsRaised: true } or { Missed: not null };
+
+    /// <summary>Whether another instance might serve a command that has failed in this way.</summary>
+    public static bool IsFailureOfInstance(Exception? failure) =>
+        failure switch
+        {
+            null => false,
+            CommandException error => error.Outcome == Outcome.Unavailable,
+            OperationException error => error.Outcome is Outcome.Unavailable or Outcome.Fault,
+            _ => true,
+        };
+
+    /// <summary>Notes the failure that ends the connection.</summary>
+    /// <param name="inDoubt">As <see cref="Goodbye.InDoubt"/>.</param>
+    /// <param name="isHopeless">Whether waiting would not help.</param>
+    public void End(int inDoubt, in Reply error, bool isHopeless) =>
+        _goodbye = Fence.Missed is { } needed
+            ? new(GoodbyeReason.Late, inDoubt, needed)
+            : new(
+                isHopeless ? GoodbyeReason.Failure : GoodbyeReason.Outage,
+                inDoubt,
+                Error: Encoding.Latin1.GetString(error.Bytes.Span)
+            );
+
+    /// <summary>Sends the goodbye, and drops what still arrives. A close with unread bytes would reset the connection, and could lose it.</summary>
+    /// <exception cref="IOException">The proxy is gone.</exception>
+    public async Task SayGoodbyeAsync(Stream stream, TimeProvider time)
+    {
+        using CancellationTokenSource timeout = new(s_closeTimeout, time);
+        var dropped = new byte[4096];
+        try
+        {
+            await stream.WriteAsync(_goodbye.ToBytes(), timeout.Token);
+            timeout.CancelAfter(s_crossing);
+            if (await stream.ReadAsync(dropped, timeout.Token) > 0)
+            {
+                timeout.CancelAfter(s_closeTimeout);
+                await stream.CopyToAsync(Stream.Null, dropped.Length, timeout.Token);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The connection is idle, or the proxy hangs.
+        }
+    }
+}

@@ -1,0 +1,112 @@
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Health;
+using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
+
+namespace Holdfast.Redis;
+
+/// <summary>Tells proxies whether this instance can read, and which storage it has. Thread-safe.</summary>
+/// <remarks>All proxies share one read at a time. Without a proxy, nothing is read, and the storage gets no id.</remarks>
+/// <param name="store">The engine's own, also during a move.</param>
+/// <param name="readIds">As <see cref="Peers.PeerWatch.ReadIds"/>; null for a storage that only one instance can open.</param>
+/// <param name="stopping">Ends the read that is under way.</param>
+internal sealed class SelfReport(
+    IEntryStore store,
+    ServiceHealth health,
+    Func<(string Own, string[] Others)>? readIds,
+    TimeProvider time,
+    CancellationToken stopping
+)
+{
+    private static readonly TimeSpan s_readInterval = TimeSpan.FromMilliseconds(90);
+    private static readonly TimeSpan s_hang = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_firstWait = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_createInterval = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly IWriteTimestamps? _timestamps = store.GetFeature<IWriteTimestamps>();
+    private long? _began;
+    private long? _failedToCreate;
+    private volatile bool _hasRead;
+    private volatile string? _storage;
+
+    public string Process { get; } = readIds?.Invoke().Own ?? DrawId();
+
+    /// <summary>Ends before the store may close. It never fails.</summary>
+    public Task Reading { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Answers from the last read, so that a proxy can tell a lost storage from a frozen instance.</summary>
+    public async ValueTask<InstanceReport> ReadAsync()
+    {
+        var (reading, began) = KeepReading();
+        if (_storage is null)
+        {
+            await reading.WaitAsync(s_firstWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        var hangs = !reading.IsCompleted && time.GetElapsedTime(began) >= s_hang;
+        return new(Process, BuildInfo.Version.Split('+')[0])
+        {
+            CanRead = _hasRead && !hangs && health.LeftPool is null && health.ReadMove().CanRead,
+            Storage = _storage,
+            Peers = readIds?.Invoke().Others,
+            IsLeaving = health.Phase == ServicePhase.Draining || health.DepoolReason is not null,
+            Timestamp = _timestamps?.NextTimestamp(),
+        };
+    }
+
+    private static string DrawId() => RandomNumberGenerator.GetHexString(16, lowercase: true);
+
+    private (Task Reading, long Began) KeepReading()
+    {
+        lock (_lock)
+        {
+            if (Reading.IsCompleted && (_began is not { } last || time.GetElapsedTime(last) >= s_readInterval))
+            {
+                (_began, Reading) = (time.GetTimestamp(), ReadIdAsync());
+            }
+
+            return (Reading, _began!.Value);
+        }
+    }
+
+    private async Task ReadIdAsync()
+    {
+        await Task.Yield();
+        try
+        {
+            var read = await store.ReadAsync(InternalKeys.StorageId, stopping);
+            if (read.Status == StoreStatus.NotFound && await TryCreateIdAsync())
+            {
+                read = await store.ReadAsync(InternalKeys.StorageId, stopping);
+            }
+
+            using var value = read.Entry?.Value;
+            _storage = value is null ? _storage : Encoding.ASCII.GetString(value.Copy());
+            _hasRead = read.Status is StoreStatus.Ok or StoreStatus.NotFound;
+        }
+        catch (Exception) // the canaries log the faults of a store
+        {
+            _hasRead = false;
+        }
+    }
+
+    /// <summary>A storage that takes no writes is seldom asked, because its reads are then not seen.</summary>
+    private async Task<bool> TryCreateIdAsync()
+    {
+        if (_failedToCreate is { } failed && time.GetElapsedTime(failed) < s_createInterval)
+        {
+            return false;
+        }
+
+        Change create = new(ChangeKind.Put, InternalKeys.StorageId, Condition.Absent)
+        {
+            Value = new(Encoding.ASCII.GetBytes(DrawId())),
+            IsTombstone = true,
+        };
+        var isThere = (await store.CommitOneAsync(create, stopping)).Status is StoreStatus.Ok or StoreStatus.Exists;
+        _failedToCreate = isThere ? null : time.GetTimestamp();
+        return isThere;
+    }
+}
