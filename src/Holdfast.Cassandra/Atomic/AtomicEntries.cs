@@ -79,14 +79,20 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
         );
 
     /// <summary>Lets Kask's table answer for a key, after a write to it. The new version also stops a take-over of the value before.</summary>
-    public ValueTask<bool> GiveWayAsync(SessionKey key, CancellationToken cancellationToken)
+    /// <returns>False if a fence of the change is raised. The row may then have a later write.</returns>
+    public ValueTask<bool> TryGiveWayAsync(Change change, CancellationToken cancellationToken)
     {
-        long began = time.GetTimestamp();
+        (SessionKey key, long began) = (change.Key, time.GetTimestamp());
         return _queues.RunAsync(key, async () =>
         {
             while (true)
             {
                 AtomicRow row = await table.ReadAsync(key, began, cancellationToken);
+                if (await IsFencedAsync(change, cancellationToken))
+                {
+                    return false;
+                }
+
                 if (await TryWriteAsync(key, row, AtomicRow.None with { Receipts = row.Receipts }, began, cancellationToken))
                 {
                     return true;

@@ -142,15 +142,14 @@ internal sealed class TwoTables(ClusterEntries plain, AtomicEntries atomic, Atom
             result.Status == StoreStatus.Ok
                 ? await ApplyPlainAsync(change with { Condition = Condition.Always }, cancellationToken)
                 : result;
-        return await result.ThenAsync(token => GiveWayAsync(change.Key, token), cancellationToken);
+        return await result.ThenAsync(token => GiveWayAsync(change, token), cancellationToken);
     }
 
-    private async ValueTask<WriteResult> GiveWayAsync(SessionKey key, CancellationToken cancellationToken)
+    private async ValueTask<WriteResult> GiveWayAsync(Change change, CancellationToken cancellationToken)
     {
         try
         {
-            await atomic.GiveWayAsync(key, cancellationToken);
-            return WriteResult.Ok;
+            return await atomic.TryGiveWayAsync(change, cancellationToken) ? WriteResult.Ok : WriteResult.Exists;
         }
         catch (ClusterFailedException failure)
         {
