@@ -63,7 +63,9 @@ internal sealed class KeyLocks
             }
         }
 
-        await Task.WhenAll(earlier).ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // a conflict ends on the store's writing thread
+        // A conflict ends on the store's writing thread.
+        await Task.WhenAll(earlier)
+            .ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
         return holder;
     }
 

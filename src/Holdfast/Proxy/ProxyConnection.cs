@@ -43,7 +43,7 @@ internal sealed class ProxyConnection : IDisposable
     )
     {
         using ProxyConnection connection = new(services, client);
-        services.Add(connection._relay);
+        var number = services.Add(connection._relay);
         try
         {
             connection._guard.AwaitLogin(isHeldUp: () => !connection._relay.Burst.IsEmpty);
@@ -55,7 +55,7 @@ internal sealed class ProxyConnection : IDisposable
         }
         finally
         {
-            services.Remove(connection._relay);
+            services.Remove(number);
         }
     }
 

@@ -14,10 +14,11 @@ namespace Holdfast.Proxy;
 /// <summary>What all clients of a proxy share. It knows no socket. Thread-safe.</summary>
 internal sealed class ProxyServices
 {
-    private readonly ConcurrentDictionary<Relay, bool> _relays = [];
+    private readonly ConcurrentDictionary<long, Relay> _relays = [];
     private readonly ILogger _logger;
     private readonly OnceAMinute _inDoubtLine;
     private readonly OnceAMinute _unavailableLine;
+    private long _accepted;
     private volatile int _waiting;
 
     /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
@@ -53,9 +54,15 @@ internal sealed class ProxyServices
     /// <summary>The clients whose commands have waited for more than a quarter of a second.</summary>
     public int WaitingClients => _waiting;
 
-    public void Add(Relay relay) => _relays[relay] = true;
+    /// <summary>Returns the number for <see cref="Remove"/>.</summary>
+    public long Add(Relay relay)
+    {
+        var number = Interlocked.Increment(ref _accepted);
+        _relays[number] = relay;
+        return number;
+    }
 
-    public void Remove(Relay relay) => _relays.TryRemove(relay, out _);
+    public void Remove(long number) => _relays.TryRemove(number, out _);
 
     /// <summary>Tells the operator of a command that gets an error from the proxy.</summary>
     /// <param name="command">Null for one that the table does not have. Its name could be a credential.</param>
@@ -80,7 +87,7 @@ internal sealed class ProxyServices
         {
             await Task.Delay(HangWatch.TickInterval, Time, stopping);
             Pool.Tick(HangWatch.TickInterval);
-            _waiting = _relays.Count(relay => relay.Key.Tick());
+            _waiting = _relays.Count(relay => relay.Value.Tick());
         }
     }
 }

@@ -11,12 +11,12 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(100);
 
-    private readonly ConcurrentDictionary<RedisConnection, bool> _open = [];
+    private readonly ConcurrentDictionary<long, RedisConnection> _open = [];
     private Task _asking = Task.CompletedTask;
 
-    public void Add(RedisConnection connection) => _open[connection] = true;
+    public void Add(RedisConnection connection) => _open[connection.Id] = connection;
 
-    public void Remove(RedisConnection connection) => _open.TryRemove(connection, out _);
+    public void Remove(RedisConnection connection) => _open.TryRemove(connection.Id, out _);
 
     /// <summary>Runs until the service stops.</summary>
     public async Task WatchAsync(CancellationToken stopping)
@@ -31,7 +31,7 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
     private void Tick()
     {
         List<RedisConnection>? closed = null;
-        foreach (var (connection, _) in _open)
+        foreach (var (_, connection) in _open)
         {
             if (health.LeftPool is not null)
             {

@@ -22,7 +22,9 @@ internal sealed class RedisConnection : IDisposable
 {
     private readonly CommandRunner _runner;
     private readonly ConnectionContext _connection;
-    private readonly Socket _socket;
+
+    /// <summary>Null for a connection in memory.</summary>
+    private readonly Socket? _socket;
     private readonly Stream _stream;
     private readonly OutputBuffer _output = new();
     private readonly InputBuffer _received = new();
@@ -38,17 +40,19 @@ internal sealed class RedisConnection : IDisposable
         _runner = runner;
         var limits = runner.Server.Sessions.Limits;
         _connection = connection;
-        _socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
+        _socket = connection.Features.Get<IConnectionSocketFeature>()?.Socket;
         _stream = connection.Features.GetRequiredFeature<Stream>();
         _reader = new RespReader(limits.CommandValueBytes.Most);
         var certificate = AccessList.CredentialOf((_stream as SslStream)?.RemoteCertificate as X509Certificate2);
         var remote = connection.RemoteEndPoint as IPEndPoint;
-        WaitingClient waiting = new(runner.Server.Sessions.Waits, limits, runner.Requests, () => ClientSockets.HasClosed(_socket));
+        WaitingClient waiting = new(runner.Server.Sessions.Waits, limits, runner.Requests, HasClosed);
         _client = new Client(runner.Server.Clients, remote, new Login(access, certificate), runner.Server.Sessions, waiting);
         _pending = new PendingReplies(_client, _stream);
         _pipeline = new Pipeline(runner, _client, _pending, _output);
         _guard = new ConnectionGuard(limits, time, connection.Abort, () => _client.Login.IsComplete);
     }
+
+    public long Id => _client.Id;
 
     public WaitingClient Waiting => _client.Waiting;
 
@@ -60,7 +64,11 @@ internal sealed class RedisConnection : IDisposable
         open.Add(served);
         try
         {
-            ClientSockets.KeepAlive(served._socket);
+            if (served._socket is { } socket)
+            {
+                ClientSockets.KeepAlive(socket);
+            }
+
             var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
             await using var onStop = stopping.UnsafeRegister(static closing => ((CancellationTokenSource)closing!).Cancel(), served._closing);
             var endingInput = Platform.Current.ShutdownEndsReceive ? served._closing.Token : default;
@@ -99,10 +107,13 @@ internal sealed class RedisConnection : IDisposable
         _pipeline.Abandon();
     }
 
+    private bool HasClosed() =>
+        _socket is null ? _connection.ConnectionClosed.IsCancellationRequested : ClientSockets.HasClosed(_socket);
+
     /// <summary>A proxy needs no replies to its last commands. It is told that they have not run.</summary>
     private void EndInput()
     {
-        if (_client.Link is null)
+        if (_client.Link is null && _socket is not null)
         {
             ClientSockets.EndInput(_socket);
         }

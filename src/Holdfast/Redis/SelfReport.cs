@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Health;
+using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 
@@ -42,7 +43,7 @@ internal sealed class SelfReport(
         var (reading, began) = KeepReading();
         if (_storage is null)
         {
-            await reading.WaitAsync(s_firstWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await reading.WaitAsync(s_firstWait, time).ConfigureAwait(Continuations.Quietly);
         }
 
         var hangs = !reading.IsCompleted && time.GetElapsedTime(began) >= s_hang;

@@ -105,10 +105,10 @@ internal sealed class StorageWait(WaitingClient client, (long Time, long Place) 
         // Behind a write that is only slow, the command does not count as waiting for the storage.
         while (!following.IsCompleted && !HasBegun && (Waits.Waiting == 0 || !TryBegin(operation)))
         {
-            await following.WaitAsync(s_pause, Waits.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await following.WaitAsync(s_pause, Waits.Time).ConfigureAwait(Continuations.Quietly);
         }
 
-        await following.WaitAsync(Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await following.WaitAsync(Token).ConfigureAwait(Continuations.Quietly);
     }
 
     /// <summary>Waits after the failure that was last noted. Returns true if the command shall try again now.</summary>

@@ -49,5 +49,5 @@ internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestC
     public (long Time, long Place) NextArrival() => (_arrived, _started++);
 
     /// <summary>Ends all waits of this client, for good.</summary>
-    public void Stop() => _ = _stopped.CancelAsync(); // marks the token now, and runs its callbacks on the thread pool
+    public void Stop() => _stopped.CancelSoon();
 }

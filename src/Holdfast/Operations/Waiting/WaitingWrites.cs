@@ -49,6 +49,7 @@ internal sealed class WaitingWrites
             while (FindEarlier(hash, arrival) is { } earlier)
             {
                 await earlier.Ended.Task.WaitAsync(cancellationToken);
+                await Task.Yield(); // the earlier write has yet to send its reply
             }
         }
     }
@@ -66,7 +67,7 @@ internal sealed class WaitingWrites
     {
         public (long Time, long Place) Arrival => arrival;
 
-        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Ended { get; } = new();
 
         public void Dispose()
         {

@@ -77,15 +77,21 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
             return idle;
         }
 
-        var link = await ConnectAsync(cancellationToken);
-        if (!IsCurrent(link) || !State.TakesCommands())
+        Interlocked.Increment(ref _clients); // already now, or all clients that come together would choose this instance
+        Link? link = null;
+        try
         {
-            link.Dispose();
-            throw new IOException("it has not been probed since its start");
+            link = await ConnectAsync(cancellationToken);
+            return IsCurrent(link) && State.TakesCommands()
+                ? link
+                : throw new IOException("it has not been probed since its start");
         }
-
-        Interlocked.Increment(ref _clients);
-        return link;
+        catch
+        {
+            Interlocked.Decrement(ref _clients);
+            link?.Dispose();
+            throw;
+        }
     }
 
     /// <param name="isReusable">Whether no command is under way on it, and no state of its client can reach the next one.</param>

@@ -100,7 +100,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
             {
                 probes.Remove(instance, out var probe);
                 using var stop = probe.Stop;
-                await stop.CancelAsync();
+                stop.CancelSoon();
                 await probe.Probing;
                 instance.CloseIdle(TimeSpan.Zero);
             }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Operations;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Protocol;
 
@@ -26,8 +27,7 @@ internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider 
         {
             if (await ProbeAsync(stopping))
             {
-                await Task.Delay(s_interval, time, stopping)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                await Task.Delay(s_interval, time, stopping).ConfigureAwait(Continuations.Quietly);
             }
         }
     }

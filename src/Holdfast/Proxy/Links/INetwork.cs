@@ -11,7 +11,8 @@ internal sealed record InstanceAddress(string Host, IPEndPoint EndPoint)
 
 /// <summary>An open connection. To dispose of its stream ends all waits on it.</summary>
 /// <param name="HasInput">Whether a receive would return at once.</param>
-internal sealed record Wire(Stream Stream, Func<bool> HasInput);
+/// <param name="Name">Hexadecimal. No other connection of any proxy has it.</param>
+internal sealed record Wire(Stream Stream, Func<bool> HasInput, string Name);
 
 /// <summary>All that the proxy needs from the network towards its instances. Each failure is an <see cref="IOException"/>.</summary>
 internal interface INetwork

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Operations;
 using Holdfast.Redis.Commands;
@@ -20,7 +19,7 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
     private volatile bool _isAborted;
 
     /// <summary>The name of its fence.</summary>
-    public string Name { get; } = RandomNumberGenerator.GetHexString(ProxyCommands.NameLength, lowercase: true);
+    public string Name => wire.Name;
 
     /// <summary>As <see cref="InstanceReport.Process"/>.</summary>
     public string Process { get; private set; } = "";

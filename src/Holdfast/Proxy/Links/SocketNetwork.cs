@@ -2,8 +2,10 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using Holdfast.Configuration;
 using Holdfast.Redis;
+using Holdfast.Redis.Commands;
 
 namespace Holdfast.Proxy.Links;
 
@@ -49,7 +51,11 @@ internal sealed class SocketNetwork(ProxyOptions options) : INetwork
                 await secure.AuthenticateAsClientAsync(tls.OptionsFor(options.TlsServerName ?? address.Host), cancellationToken);
             }
 
-            return new(stream, () => HasInput(socket));
+            return new(
+                stream,
+                () => HasInput(socket),
+                RandomNumberGenerator.GetHexString(ProxyCommands.NameLength, lowercase: true)
+            );
         }
         catch (Exception failure)
         {

@@ -128,13 +128,14 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
 
         // RESET of 0.3.0 keeps the name of the library, so such a link is closed.
         var hasTraces = context.State.HasLeftTraces;
-        isReusable &= !hasTraces || link.Process.Length > 0;
+        isReusable &= (!hasTraces || link.Process.Length > 0) && !Fencing.HasLeftTraces;
         if (isReusable && hasTraces)
         {
             link.AddOwn(s_reset);
         }
 
         Link = null;
+        Fencing.NoteLeft(Instance);
         context.State.LoseLink();
         Instance.Release(link, isReusable);
     }

@@ -14,6 +14,10 @@ internal sealed class Fencing(TimeProvider time)
 {
     private const long FirstWindow = 250 * TimeSpan.MicrosecondsPerMillisecond;
     private const long LongestWindow = 16 * FirstWindow;
+
+    /// <summary>An instance follows a faster clock only so far.</summary>
+    private const long FurthestAhead = 10 * TimeSpan.MicrosecondsPerSecond;
+
     private static readonly TimeSpan s_longestWait = TimeSpan.FromMilliseconds(500);
 
     private LostLink? _lost;
@@ -22,14 +26,22 @@ internal sealed class Fencing(TimeProvider time)
     private long _after;
     private long _until;
 
+    /// <summary>The client has neither read nor written a later timestamp on its earlier links.</summary>
+    private long _seen;
+
     /// <summary>Whether <see cref="TryRaiseAsync"/> must come before the next write.</summary>
     public bool IsDue => _lost is not null;
+
+    /// <summary>Whether a link has been told to write ahead of its clock. It would do so for its next client too.</summary>
+    public bool HasLeftTraces { get; private set; }
 
     /// <summary>Call this before commands that may write are added to a link.</summary>
     public void AddWindow(Link link, Instance instance, int commands)
     {
         if (instance.Timestamp is { } now)
         {
+            (_after, _seen) = (_seen - now is > 0 and < FurthestAhead ? Math.Max(_after, _seen) : _after, 0);
+            HasLeftTraces |= _after > now;
             _until = Math.Max(Math.Max(now, _needed), _after) + _window;
             link.AddOwn(Arguments.Of("PROXY", "WINDOW", Text(_after), Text(_until)));
             _after += _after > 0 ? commands : 0;
@@ -37,6 +49,9 @@ internal sealed class Fencing(TimeProvider time)
 
         static string Text(long timestamp) => timestamp.ToString(CultureInfo.InvariantCulture);
     }
+
+    /// <summary>Lets the client's next write win over what it has seen, although the clock of its next instance may be slower.</summary>
+    public void NoteLeft(Instance instance) => _seen = Math.Max(_seen, instance.Timestamp ?? 0);
 
     /// <summary>Notes that a write has missed its window. A slow storage or a jump of the clock must not fail each attempt.</summary>
     public void NoteLate(long needed) => (_needed, _window) = (needed, Math.Min(2 * _window, LongestWindow));

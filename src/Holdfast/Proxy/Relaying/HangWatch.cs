@@ -1,3 +1,4 @@
+using Holdfast.Operations;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
@@ -54,7 +55,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     public async Task PauseAsync(Task pause)
     {
         BeginPreparing(instance: null, abandoned: null);
-        await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await pause.ConfigureAwait(Continuations.Quietly);
         End();
     }
 

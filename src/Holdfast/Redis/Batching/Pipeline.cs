@@ -74,7 +74,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         // The replies may use the memory of the batch.
         for (; _answered < _count && _commands[_answered].IsFinished; _answered++)
         {
-            if (client.Link is { } link && ProxyLink.IsFailureOfInstance(_commands[_answered].Failure))
+            if (client.Link is { } link && ProxyCommands.IsFailureOfInstance(_commands[_answered].Failure))
             {
                 HandBack(link);
                 return;

@@ -1,7 +1,5 @@
 using System.Text;
 using Holdfast.Health;
-using Holdfast.Operations;
-using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 
@@ -20,16 +18,6 @@ internal sealed class ProxyLink(string name)
     public Fence Fence { get; } = new(InternalKeys.Fence(name));
 
     public bool IsStoppedByFence => Fence is { IsRaised: true } or { Missed: not null };
-
-    /// <summary>Whether another instance might serve a command that has failed in this way.</summary>
-    public static bool IsFailureOfInstance(Exception? failure) =>
-        failure switch
-        {
-            null => false,
-            CommandException error => error.Outcome == Outcome.Unavailable,
-            OperationException error => error.Outcome is Outcome.Unavailable or Outcome.Fault,
-            _ => true,
-        };
 
     /// <summary>Notes the failure that ends the connection.</summary>
     /// <param name="inDoubt">As <see cref="Goodbye.InDoubt"/>.</param>

@@ -44,6 +44,16 @@ internal static class ProxyCommands
         return Reply.String(call.Server.Report.Process);
     }
 
+    /// <summary>Whether another instance might serve a command that has failed in this way.</summary>
+    public static bool IsFailureOfInstance(Exception? failure) =>
+        failure switch
+        {
+            null => false,
+            CommandException error => error.Outcome == Outcome.Unavailable,
+            OperationException error => error.Outcome is Outcome.Unavailable or Outcome.Fault,
+            _ => true,
+        };
+
     private static async ValueTask<Reply> ProbeAsync(Call call)
     {
         LinkOf(call);
