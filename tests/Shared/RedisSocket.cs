@@ -7,18 +7,28 @@ namespace Holdfast.Testing;
 /// <summary>A connection that sends Redis commands, or any other bytes, and returns replies as they were on the wire. A char is a byte.</summary>
 internal sealed class RedisSocket : IAsyncDisposable
 {
-    private readonly TcpClient _tcp = new() { NoDelay = true };
     private readonly byte[] _received = new byte[64 * 1024];
-    private NetworkStream? _stream;
+    private readonly Stream _stream;
     private int _next;
     private int _end;
 
+    public RedisSocket(Stream stream) => _stream = stream;
+
+    /// <param name="address">With the scheme <c>unix</c>, a path.</param>
     public static async Task<RedisSocket> ConnectAsync(Uri address)
     {
-        RedisSocket socket = new();
-        await socket._tcp.ConnectAsync(address.Host, address.Port);
-        socket._stream = socket._tcp.GetStream(); // now, because it refuses after FinishSending
-        return socket;
+        var isUnix = address.Scheme == "unix";
+        Socket socket = isUnix ? new(AddressFamily.Unix, SocketType.Stream, default) : new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await (isUnix ? socket.ConnectAsync(new UnixDomainSocketEndPoint(address.LocalPath)) : socket.ConnectAsync(address.Host, address.Port));
+            return new(new NetworkStream(socket, ownsSocket: true));
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 
     /// <summary>A command as clients send it.</summary>
@@ -32,7 +42,7 @@ internal sealed class RedisSocket : IAsyncDisposable
         return await ReadReplyAsync();
     }
 
-    public async Task SendAsync(string bytes) => await _stream!.WriteAsync(Encoding.Latin1.GetBytes(bytes));
+    public async Task SendAsync(string bytes) => await _stream.WriteAsync(Encoding.Latin1.GetBytes(bytes));
 
     public async Task<string> ReadReplyAsync()
     {
@@ -57,7 +67,7 @@ internal sealed class RedisSocket : IAsyncDisposable
     {
         try
         {
-            return _next == _end && await _stream!.ReadAsync(_received).AsTask().WithinLimitAsync() == 0;
+            return _next == _end && await _stream.ReadAsync(_received).AsTask().WithinLimitAsync() == 0;
         }
         catch (IOException)
         {
@@ -65,13 +75,9 @@ internal sealed class RedisSocket : IAsyncDisposable
         }
     }
 
-    public void FinishSending() => _tcp.Client.Shutdown(SocketShutdown.Send);
+    public void FinishSending() => ((NetworkStream)_stream).Socket.Shutdown(SocketShutdown.Send);
 
-    public ValueTask DisposeAsync()
-    {
-        _tcp.Dispose();
-        return ValueTask.CompletedTask;
-    }
+    public ValueTask DisposeAsync() => _stream.DisposeAsync();
 
     private async Task<string> ReadAsync(Func<StringBuilder, bool> isComplete)
     {
@@ -80,7 +86,7 @@ internal sealed class RedisSocket : IAsyncDisposable
         {
             if (_next == _end)
             {
-                (_next, _end) = (0, await _stream!.ReadAsync(_received).AsTask().WithinLimitAsync());
+                (_next, _end) = (0, await _stream.ReadAsync(_received).AsTask().WithinLimitAsync());
                 if (_end == 0)
                 {
                     throw new EndOfStreamException($"The server closed the connection after '{text}'.");

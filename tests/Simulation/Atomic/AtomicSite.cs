@@ -46,8 +46,21 @@ internal sealed class AtomicSite : IDisposable
 
     public CassandraSessionStore Start(CassandraStoreOptions store, string dataCenter = "eqiad")
     {
+        var started = Open(store, Lab.Time, (ITransport?)Scripted ?? new LabTransport(Lab.Clients), dataCenter);
+        Await(started.Entries!.ReadAsync(new("first"u8.ToArray()), default).AsTask());
+        return started;
+    }
+
+    /// <summary>Returns at once, while the instance connects.</summary>
+    public CassandraSessionStore Open(
+        CassandraStoreOptions store,
+        TimeProvider time,
+        ITransport transport,
+        string dataCenter = "eqiad"
+    )
+    {
         var (number, name) = (++_instances, $"instance{_instances}");
-        CassandraSessionStore started = new(
+        return new(
             store,
             new CqlClusterOptions
             {
@@ -58,22 +71,11 @@ internal sealed class AtomicSite : IDisposable
                 Instance = name,
                 ProtocolVersionMax = Scripted is null ? 5 : 4,
             },
-            Lab.Time,
+            time,
             _log.Of(name),
             null,
-            (options, statements) =>
-                new CqlCluster(
-                    options,
-                    statements,
-                    Lab.Time,
-                    _log.Of(name),
-                    null,
-                    (ITransport?)Scripted ?? new LabTransport(Lab.Clients),
-                    new Random(number)
-                )
+            (options, statements) => new CqlCluster(options, statements, time, _log.Of(name), null, transport, new Random(number))
         );
-        Await(started.Entries!.ReadAsync(new("first"u8.ToArray()), default).AsTask());
-        return started;
     }
 
     /// <summary>Ends an instance as a kill does.</summary>

@@ -1,0 +1,191 @@
+using Holdfast.Simulation.Tests.Proxying.World;
+using Xunit;
+
+namespace Holdfast.Simulation.Tests.Proxying;
+
+/// <summary>Which instance gets a command.</summary>
+public sealed class ChoiceTests
+{
+    [Theory]
+    [InlineData(Fault.Freeze, "silent")]
+    [InlineData(Fault.LoseNetwork, "silent")]
+    [InlineData(Fault.LoseStorage, "no_storage")]
+    public void A_read_that_hangs_for_a_quarter_of_a_second_goes_to_another_instance(Fault fault, string state) =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            var redis = proxy.Connect();
+            await redis.ExpectAsync("SET a 1 -> +OK");
+            var (suffering, began) = (site.SufferAsync(site.Instances[0], fault, TimeSpan.FromSeconds(10)), site.Now);
+
+            await redis.ExpectAsync("GET a -> $1 1");
+
+            Assert.InRange((site.Now - began).TotalSeconds, 0.25, 0.32);
+            await site.PassAsync(1);
+            Assert.Equal($"{state} serving", proxy.States);
+            began = site.Now;
+            await proxy.Connect().ExpectAsync("GET a -> $1 1", "SET a 2 -> +OK");
+            Assert.InRange((site.Now - began).TotalSeconds, 0, 0.05);
+            await suffering;
+            await site.UntilAllServeAsync(proxy);
+            Assert.Same(site.Instances[0], await site.InstanceOfAsync(proxy.Connect()));
+        });
+
+    [Fact]
+    public void An_instance_that_looks_healthy_and_fails_commands_is_ejected_for_longer_each_time_and_returns() =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            site.Instances[0].Route.FailsClients = true;
+            for (var until = site.Now + TimeSpan.FromSeconds(30); site.Now < until; await site.PassAsync(0.05))
+            {
+                await using var redis = proxy.Connect();
+                await redis.ExpectAsync("GET a -> $-1");
+            }
+
+            Assert.Equal("ejected serving", proxy.States);
+            Assert.Equal(5, proxy.Services.Pool.Ejections); // for 1, 2, 4, 8 and 16 seconds
+            Assert.Equal(15, proxy.Services.Metrics.Repeats);
+            site.Instances[0].Route.FailsClients = false;
+            await site.UntilAllServeAsync(proxy);
+        });
+
+    [Fact]
+    public void An_outage_of_the_storage_ejects_nobody_and_commands_wait_for_its_end() =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            var (reader, writer) = (proxy.Connect(), proxy.Connect());
+            await writer.ExpectAsync("SET a 1 -> +OK");
+            site.Instances.ForEach(instance => instance.Storage.Cut());
+            var waiting = Task.WhenAll(reader.ExpectAsync("GET a -> $1 1"), writer.ExpectAsync("SET b 1 -> +OK"));
+
+            await site.PassAsync(20);
+            Assert.Equal(2, proxy.Services.WaitingClients);
+            site.Instances.ForEach(instance => instance.Storage.Mend());
+
+            await waiting;
+            Assert.Equal(0, proxy.Services.Pool.Ejections);
+        });
+
+    [Theory]
+    [InlineData(Fault.Kill)]
+    [InlineData(Fault.Freeze)]
+    [InlineData(Fault.LoseStorage)]
+    public void If_none_can_serve_a_command_gets_LOADING_after_its_wait_and_the_connection_stays(Fault fault) =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            var redis = proxy.Connect();
+            await redis.ExpectAsync("SET a 1 -> +OK");
+            var suffering = Task.WhenAll(
+                site.Instances.Select(instance => site.SufferAsync(instance, fault, TimeSpan.FromSeconds(40)))
+            );
+            var began = site.Now;
+
+            await redis.ExpectAsync("GET a -> -LOADING ");
+
+            Assert.InRange((site.Now - began).TotalSeconds, 30, 33.5);
+            Assert.Equal(1, proxy.Services.Metrics.Unavailable);
+            Assert.Contains("no instance could serve it", site.Log, StringComparison.Ordinal);
+            await redis.ExpectAsync("GET a -> $1 1");
+            await suffering;
+        });
+
+    [Fact]
+    public void A_pause_of_the_proxy_counts_against_no_instance() =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            var counting = proxy.Connect().ExpectAsync("INCR a -> :1");
+            await site.PassAsync(0.002);
+            proxy.Process.Freeze();
+            await site.PassAsync(20);
+            proxy.Process.Thaw();
+
+            await counting;
+            await site.PassAsync(1);
+            Assert.Equal(("serving serving", 0), (proxy.States, proxy.Services.Pool.Ejections));
+        });
+
+    [Theory]
+    [InlineData(false, "another storage")]
+    [InlineData(true, "a copy of the storage")]
+    public void An_instance_that_does_not_share_the_storage_gets_no_command_even_as_the_last(bool isCopy, string reason) =>
+        Run(async site =>
+        {
+            var (own, other) = (site.AddInstance(), site.AddInstance());
+            own.Start();
+            var proxy = site.StartProxy();
+            var redis = proxy.Connect();
+            await redis.ExpectAsync("SET a 1 -> +OK");
+            (other.Entries, other.Peers) = (isCopy ? site.Entries.Copy() : new(site.Scheduler.Time), []);
+            other.Start();
+
+            await site.UntilAsync(() => proxy.States == "serving refused");
+            own.Kill();
+
+            await redis.ExpectAsync("GET a -> -LOADING ");
+            Assert.Equal(0, other.Reads);
+            Assert.Contains(
+                $"Error The state of the instance 10.0.0.2:6379 is refused: it has {reason}",
+                site.Log,
+                StringComparison.Ordinal
+            );
+        });
+
+    [Fact]
+    public void The_only_instance_may_come_back_with_a_new_storage() =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            var redis = (await site.StartAsync()).Connect();
+            await redis.ExpectAsync("SET a 1 -> +OK");
+            site.Instances[0].Entries = new(site.Scheduler.Time);
+
+            await site.SufferAsync(site.Instances[0], Fault.Stop, TimeSpan.FromSeconds(1));
+
+            await redis.ExpectAsync("GET a -> $-1");
+        });
+
+    [Fact]
+    public void The_proxy_follows_the_addresses_of_a_name_and_keeps_them_while_that_cannot_be_resolved() =>
+        Run(async site =>
+        {
+            var (first, second, third) = (site.AddInstance(), site.AddInstance(), site.AddInstance());
+            site.Instances.ForEach(instance => instance.Start());
+            site.Name = [first, second];
+            var proxy = await site.UntilAllServeAsync(site.StartProxy(options => options.Proxy.To = ["store:6379"]));
+            var redis = proxy.Connect();
+            await redis.ExpectAsync("SET a 1 -> +OK");
+
+            site.Name = null;
+            await site.PassAsync(10);
+            Assert.Equal("serving serving", proxy.States);
+            Assert.Contains("Warning store cannot be resolved", site.Log, StringComparison.Ordinal);
+
+            site.Name = [third];
+            await site.PassAsync(2.1);
+            await redis.ExpectAsync("GET a -> $1 1");
+            Assert.Same(third, await site.InstanceOfAsync(redis));
+            await site.UntilAsync(() => first.Connections + second.Connections == 0);
+        });
+
+    [Fact]
+    public void Clients_are_spread_over_the_instances_and_short_ones_share_their_links() =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            for (var page = 0; page < 50; page++)
+            {
+                await using var redis = proxy.Connect();
+                await redis.ExpectAsync("GET a -> $-1");
+            }
+
+            Assert.InRange(site.Instances.Sum(instance => instance.Connections), 3, 4); // two are the probes
+            await site.PassAsync(0.1);
+            await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => proxy.Connect().ExpectAsync("GET a -> $-1")));
+            Assert.Equal([5, 5], proxy.Services.Pool.Describe().Select(instance => instance.Clients));
+        });
+
+    private static void Run(Func<ProxySite, Task> test) => ProxySite.Run(StorageKind.Shared, TestRun.Seed, test);
+}

@@ -1,0 +1,168 @@
+using Holdfast.Simulation.Tests.Proxying.World;
+using Holdfast.Tests.Access;
+using Xunit;
+
+namespace Holdfast.Simulation.Tests.Proxying;
+
+/// <summary>What a client finds on its connection after the instance behind it has changed.</summary>
+public sealed class RestorationTests : IDisposable
+{
+    private readonly Callers _callers = new(("web", "read,write,delete", ["web:"]), ("shop", "read,write,delete", ["shop:"]));
+
+    public void Dispose() => _callers.Dispose();
+
+    [Theory]
+    [InlineData(Fault.Stop)]
+    [InlineData(Fault.Kill)]
+    public void The_login_the_protocol_the_database_and_the_name_stay(Fault fault) =>
+        Run(
+            async (site, proxy) =>
+            {
+                var redis = proxy.Connect();
+                await redis.ExpectAsync(
+                    "HELLO 3 AUTH web web-token SETNAME first -> %",
+                    "SELECT 5 -> +OK",
+                    "SET web:a 1 -> +OK",
+                    "CLIENT SETNAME second -> +OK"
+                );
+                await redis.ExpectAsync("AUTH wrong-token -> -WRONGPASS", "SELECT 99 -> -ERR");
+
+                await RestartAsync(site, fault);
+
+                await redis.ExpectAsync(
+                    "GET web:a -> $1 1",
+                    "GET web:b -> _",
+                    "GET shop:a -> -NOPERM",
+                    "CLIENT GETNAME -> $6 second"
+                );
+                Assert.DoesNotMatch("-token|web:a", site.Log);
+            }
+        );
+
+    [Fact]
+    public void A_client_gets_nothing_of_the_one_that_had_its_link_before() =>
+        Run(
+            async (site, proxy) =>
+            {
+                await using (var first = proxy.Connect())
+                {
+                    await first.ExpectAsync(
+                        "HELLO 3 AUTH web web-token SETNAME first -> %",
+                        "SELECT 5 -> +OK",
+                        "SET web:a 1 -> +OK",
+                        "MULTI -> +OK"
+                    );
+                }
+
+                await site.PassAsync(0.1);
+                var connections = site.Instances[0].Connections;
+
+                await proxy
+                    .Connect()
+                    .ExpectAsync("GET web:a -> -NOAUTH", "AUTH web-token -> +OK", "GET web:a -> $-1", "CLIENT GETNAME -> $-1");
+                Assert.Equal(connections, site.Instances[0].Connections);
+            }
+        );
+
+    [Fact]
+    public void A_client_cannot_speak_as_the_proxy() =>
+        Run(
+            (_, proxy) =>
+                proxy
+                    .Connect()
+                    .ExpectAsync("PROXY PROBE -> -ERR", "PROXY WINDOW 0 0 -> -ERR", $"HELLO PROXY {new string('0', 32)} -> -ERR")
+        );
+
+    [Fact]
+    public void A_client_whose_token_has_ended_is_disconnected_at_its_next_link() =>
+        Run(
+            async (site, proxy) =>
+            {
+                var redis = proxy.Connect();
+                await redis.ExpectAsync("AUTH web-token -> +OK");
+                _callers.Write(("shop", "read", ["shop:"]));
+
+                await RestartAsync(site, Fault.Stop);
+
+                await redis.ExpectAsync("GET web:a -> -NOAUTH");
+                Assert.True(await redis.IsClosedAsync());
+            }
+        );
+
+    [Fact]
+    public void A_client_without_a_login_is_disconnected_as_at_an_instance() =>
+        Run(
+            async (site, proxy) =>
+            {
+                var (stranger, user, began) = (proxy.Connect(), proxy.Connect(), site.Now);
+                await user.ExpectAsync("AUTH web-token -> +OK");
+
+                Assert.True(await stranger.IsClosedAsync());
+
+                Assert.InRange((site.Now - began).TotalSeconds, 10, 10.1);
+                await site.PassAsync(30);
+                await user.ExpectAsync("INCR web:a -> :1");
+                Assert.DoesNotContain("Warning", site.Log, StringComparison.Ordinal);
+            }
+        );
+
+    [Theory]
+    [InlineData(Fault.Stop)]
+    [InlineData(Fault.Kill)]
+    public void A_transaction_that_was_being_queued_goes_on(Fault fault) =>
+        Run(
+            async (site, proxy) =>
+            {
+                var redis = proxy.Connect();
+                await redis.ExpectAsync("AUTH web-token -> +OK", "MULTI -> +OK", "INCR web:a -> +QUEUED");
+                await RestartAsync(site, fault);
+                await redis.ExpectAsync("INCR web:a -> +QUEUED");
+                await RestartAsync(site, fault);
+
+                await redis.ExpectAsync("EXEC -> *2 :1 :2", "GET web:a -> $1 2");
+            }
+        );
+
+    [Fact]
+    public void After_a_lost_WATCH_the_EXEC_answers_as_after_a_conflict_and_the_next_attempt_works() =>
+        Run(
+            async (site, proxy) =>
+            {
+                var redis = proxy.Connect();
+                await redis.ExpectAsync("AUTH web-token -> +OK", "WATCH web:a -> +OK");
+
+                await RestartAsync(site, Fault.Kill);
+
+                await redis.ExpectAsync("MULTI -> +OK", "INCR web:a -> +QUEUED", "EXEC -> *-1");
+                await redis.ExpectAsync("WATCH web:a -> +OK", "MULTI -> +OK", "INCR web:a -> +QUEUED", "EXEC -> *1 :1");
+            }
+        );
+
+    [Fact]
+    public void A_transaction_with_a_refused_command_stays_spoiled() =>
+        Run(
+            async (site, proxy) =>
+            {
+                var redis = proxy.Connect();
+                await redis.ExpectAsync(
+                    "AUTH web-token -> +OK",
+                    "MULTI -> +OK",
+                    "INCR web:a -> +QUEUED",
+                    "INCR shop:a -> -NOPERM"
+                );
+
+                await RestartAsync(site, Fault.Kill);
+
+                await redis.ExpectAsync("EXEC -> -EXECABORT", "GET web:a -> $-1");
+            }
+        );
+
+    private static async Task RestartAsync(ProxySite site, Fault fault) =>
+        await site.SufferAsync(site.Instances[0], fault, TimeSpan.FromSeconds(1));
+
+    private void Run(Func<ProxySite, SimulatedProxy, Task> test) => ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            _callers.ApplyTo(site.AddInstance().Options);
+            await test(site, await site.StartAsync());
+        });
+}

@@ -1,0 +1,169 @@
+using System.Net;
+using Holdfast.Access;
+using Holdfast.Cassandra;
+using Holdfast.Configuration;
+using Holdfast.Health;
+using Holdfast.Hosting;
+using Holdfast.Redis;
+using Holdfast.Simulation.Tests.Client;
+using Holdfast.Tests.Health;
+using Holdfast.Values;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace Holdfast.Simulation.Tests.Proxying.World;
+
+/// <summary>One machine, on which the program's Redis door starts, stops and fails.</summary>
+internal sealed class SimulatedInstance(ProxySite site, int number)
+{
+    private readonly List<SimulatedStream> _connections = [];
+    private Running? _running;
+    private int _starts;
+
+    public IPAddress Address { get; } = new([10, 0, 0, (byte)number]);
+
+    /// <summary>Towards the proxies.</summary>
+    public Cable Network { get; } = site.CreateCable();
+
+    public Cable Storage { get; } = site.CreateCable();
+
+    /// <summary>The storage of the next start, unless the site has Cassandra.</summary>
+    public MemoryEntries Entries { get; set; } = site.Entries;
+
+    /// <summary>Gives the timestamps of its writes on Cassandra.</summary>
+    public JumpingTime Clock { get; } = new(site.Scheduler.Time);
+
+    /// <summary>Instances with the same list see each other as peers; null for a storage that only one can open.</summary>
+    public List<string>? Peers { get; set; }
+
+    /// <summary>Whether it knows nothing of proxies, as 0.3.0.</summary>
+    public bool IsOldRelease { get; set; }
+
+    public HoldfastOptions Options { get; } = new();
+
+    public SimulatedProcess Process => _running!.Process;
+
+    public StorageRoute Route => _running!.Route;
+
+    public bool IsListening => _running is { Closing.IsCancellationRequested: false, Process.IsDead: false };
+
+    /// <summary>The GET commands that its current process has run.</summary>
+    public int Reads =>
+        (int)
+            _running!
+                .Meters.Read()
+                .Where(series => series.Key.Contains("commands_total{command=get,", StringComparison.OrdinalIgnoreCase))
+                .Sum(series => series.Value);
+
+    public int Connections => _connections.Count(connection => !connection.IsClosed);
+
+    public void Start()
+    {
+        var (process, id, peers) = (site.CreateProcess(), $"instance{number}-{++_starts}", Peers);
+        var (logger, meters) = (site.LoggerOf(id), site.CreateMeters());
+        var route = SimulatedProcess.Outside(() => Open(process));
+        ServiceHealth health = new(requireBackend: false, new Depooling("/nonexistent/depooled"), process.Time, logger);
+        health.Use(route);
+        SelfReport report = new(route, health, peers is null ? null : () => (id, [.. peers.Except([id])]), process.Time, default);
+        Doors doors = new(Options, route, AccessControl.Create(Options), health, report, meters, process.Time, logger);
+        _running = new(process, route, health, doors, meters);
+        site.Scheduler.After(site.Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)), () => peers?.Add(id));
+        process.Start(() => doors.RedisConnections.WatchAsync(default));
+    }
+
+    public void Accept(SimulatedStream stream)
+    {
+        var running = _running!;
+        _connections.RemoveAll(connection => connection.IsClosed);
+        _connections.Add(stream);
+        running.Process.Start(async () =>
+        {
+            await using Connection connection = new(stream, running.Closing.Token);
+            await running.Doors.Redis(connection);
+            await stream.DisposeAsync();
+        });
+    }
+
+    /// <summary>Drains, stops listening, and ends when its connections have.</summary>
+    public async Task StopAsync(TimeSpan drain)
+    {
+        var running = _running!;
+        running.Health.BeginDraining();
+        await site.PassAsync(drain);
+        running.Process.Run(running.Closing.Cancel);
+        await site.UntilAsync(() => Connections == 0);
+        Kill();
+    }
+
+    public void Kill()
+    {
+        Process.Kill();
+        _connections.ForEach(connection => connection.Dispose());
+    }
+
+    /// <summary>What it has already sent to its storage is held up too.</summary>
+    public void Freeze()
+    {
+        Process.Freeze();
+        Storage.Cut();
+    }
+
+    public void Thaw()
+    {
+        Process.Thaw();
+        Storage.Mend();
+    }
+
+    private StorageRoute Open(SimulatedProcess process)
+    {
+        if (site.Cassandra is not { } cassandra)
+        {
+            return new(Entries, Storage, timeout: TimeSpan.FromSeconds(2), process);
+        }
+
+        // The client has deadlines of its own, and a write has its timestamp before it is held up.
+        CassandraStoreOptions options = new() { Keyspace = "sessions", AtomicKeys = new(["atomic*"], Glob.Matches) };
+        var store = cassandra.Open(
+            options,
+            Clock,
+            new CableTransport(new LabTransport(cassandra.Lab.Clients), Storage, site.Scheduler)
+        );
+        process.OnKill = () => _ = SimulatedProcess.Outside(() => store.Cluster.DisposeAsync().AsTask());
+        return new(store.Entries!, site.CreateCable(), Timeout.InfiniteTimeSpan, process);
+    }
+
+    private sealed record Running(
+        SimulatedProcess Process,
+        StorageRoute Route,
+        ServiceHealth Health,
+        Doors Doors,
+        MeasuredMeters Meters
+    )
+    {
+        public CancellationTokenSource Closing { get; } = new();
+    }
+
+    private sealed class Connection : DefaultConnectionContext, IConnectionLifetimeNotificationFeature
+    {
+        private readonly SimulatedStream _stream;
+
+        public Connection(SimulatedStream stream, CancellationToken closing)
+        {
+            (_stream, ConnectionClosedRequested) = (stream, closing);
+            Features.Set<Stream>(stream);
+            Features.Set<IConnectionLifetimeNotificationFeature>(this);
+        }
+
+        public CancellationToken ConnectionClosedRequested { get; set; }
+
+        public override CancellationToken ConnectionClosed
+        {
+            get => new(_stream?.HasPeerClosed ?? false);
+            set { }
+        }
+
+        public void RequestClose() => throw new NotSupportedException();
+
+        public override void Abort(ConnectionAbortedException abortReason) => _stream.Dispose();
+    }
+}

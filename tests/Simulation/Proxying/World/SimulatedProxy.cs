@@ -1,0 +1,80 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+using Holdfast.Configuration;
+using Holdfast.Proxy;
+using Holdfast.Proxy.Links;
+
+namespace Holdfast.Simulation.Tests.Proxying.World;
+
+/// <summary>The program's proxy, with a simulated network and name server.</summary>
+internal sealed class SimulatedProxy : INetwork
+{
+    private readonly ProxySite _site;
+    private readonly Cable _loopback;
+
+    public SimulatedProxy(ProxySite site, HoldfastOptions options)
+    {
+        (_site, _loopback, Process) = (site, site.CreateCable(), site.CreateProcess());
+        Services = new(options, this, site.CreateMeters(), Process.Time, site.LoggerOf("proxy"));
+        Process.Start(() => Services.Pool.RunAsync(default));
+        Process.Start(() => Services.WatchAsync(default));
+    }
+
+    public SimulatedProcess Process { get; }
+
+    public ProxyServices Services { get; }
+
+    /// <summary>Those of the instances, in their order, such as "serving down".</summary>
+    public string States => string.Join(' ', Services.Pool.Describe().Select(instance => instance.State));
+
+    public RedisSocket Connect()
+    {
+        var (client, served) = SimulatedStream.Connect(_loopback);
+        Process.Start(async () =>
+        {
+            await ProxyConnection.ServeAsync(
+                Services,
+                new(served, () => "client", () => served.HasPeerClosed, served.Dispose),
+                default,
+                default
+            );
+            await served.DisposeAsync();
+        });
+        return new(client);
+    }
+
+    public Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken) =>
+        _site.Name is { } instances
+            ? Task.FromResult(instances.Select(instance => instance.Address).ToArray())
+            : Task.FromException<IPAddress[]>(new IOException("Name or service not known"));
+
+    public async Task<Wire> ConnectAsync(InstanceAddress address, CancellationToken cancellationToken)
+    {
+        var instance = _site.Instances.Single(one => one.Address.Equals(address.EndPoint.Address));
+        var (near, far) = SimulatedStream.Connect(instance.Network);
+        near.Rewrite = instance.IsOldRelease ? HideProxy : near.Rewrite;
+        TaskCompletionSource<bool> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        instance.Network.Send(() =>
+        {
+            var isAccepted = instance.IsListening;
+            if (isAccepted)
+            {
+                instance.Accept(far);
+            }
+
+            instance.Network.Send(() => answer.TrySetResult(isAccepted));
+        });
+        await using var cancelling = cancellationToken.Register(() =>
+        {
+            near.Dispose();
+            answer.TrySetCanceled(cancellationToken);
+        });
+        var name = _site.Random.NextUInt64().ToString("x32", CultureInfo.InvariantCulture);
+        return await answer.Task ? new(near, () => near.HasInput, name) : throw new IOException("Connection refused");
+    }
+
+    /// <summary>The instance then refuses the greeting with the words of 0.3.0, and takes the link for a client.</summary>
+    private static byte[] HideProxy(byte[] bytes) =>
+        Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(bytes).Replace("PROXY", "OTHER", StringComparison.Ordinal));
+}

@@ -1,0 +1,91 @@
+using System.Buffers;
+using Holdfast.Health;
+using Holdfast.Sessions;
+
+namespace Holdfast.Simulation.Tests.Proxying.World;
+
+/// <summary>The way from one process to its storage. A call that is cut off fails after the timeout, and still arrives when the cut ends.</summary>
+internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan timeout, SimulatedProcess process) : IEntryStore
+{
+    private static readonly WriteResult s_timedOut = WriteResult.Unavailable("the storage does not answer");
+
+    public long NowMs => store.NowMs;
+
+    public bool KeepsDefaultLife => store.KeepsDefaultLife;
+
+    public bool MayReadUnconfirmed => store.MayReadUnconfirmed;
+
+    public bool MayLag => store.MayLag;
+
+    /// <summary>Whether a call for a client's key fails at once. Probes do not notice that.</summary>
+    public bool FailsClients { get; set; }
+
+    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+        CallAsync(key, () => store.ReadAsync(key, default), EntryResult.Failed(s_timedOut));
+
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
+    {
+        // The caller takes its memory back after the timeout.
+        var copies = Array.ConvertAll(changes.ToArray(), change =>
+            change with
+            {
+                Key = Copy(change.Key),
+                Value = new(change.Value.ToArray()),
+            }
+        );
+        Task<WriteResult>? commit = null;
+        return AskAsync();
+
+        // As by a receipt: the question reaches the storage after the commit.
+        ValueTask<WriteResult> AskAsync() =>
+            CallAsync(
+                copies[0].Key,
+                () => new(commit ??= store.CommitAsync(copies, default).AsTask()),
+                s_timedOut.InDoubt(_ => AskAsync())
+            );
+    }
+
+    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
+        CallAsync(InternalKeys.StorageId, () => store.CheckHealthAsync(default), StoreHealth.Unhealthy(s_timedOut.Reason!));
+
+    public TFeature? GetFeature<TFeature>()
+        where TFeature : class => store.GetFeature<TFeature>();
+
+    ValueTask<Snapshot> IEntryStore.ReadManyAsync(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        CancellationToken cancellationToken
+    )
+    {
+        List<SessionKey> copies = [.. keys.Select(Copy)];
+        return CallAsync(copies[0], () => store.ReadManyAsync(copies, (_, _) => true, default), Snapshot.Failed(s_timedOut));
+    }
+
+    Limitation? IEntryStore.WhyUnsupported(SessionKey key, Need need) => store.WhyUnsupported(key, need);
+
+    private static SessionKey Copy(SessionKey key) => new(key.Utf8.ToArray());
+
+    private async ValueTask<T> CallAsync<T>(SessionKey key, Func<ValueTask<T>> call, T failure)
+    {
+        if (FailsClients && Databases.DatabaseOf(key.Utf8.Span) is not null)
+        {
+            return failure;
+        }
+
+        TaskCompletionSource<T> answer = new();
+        cable.Send(() => _ = SimulatedProcess.Outside(() => AnswerAsync(call, answer)));
+        await using var timer = process.Time.CreateTimer(
+            _ => answer.TrySetResult(failure),
+            null,
+            timeout,
+            Timeout.InfiniteTimeSpan
+        );
+        return await answer.Task;
+    }
+
+    private async Task AnswerAsync<T>(Func<ValueTask<T>> call, TaskCompletionSource<T> answer)
+    {
+        var result = await call();
+        cable.Send(() => process.Run(() => answer.TrySetResult(result)));
+    }
+}
