@@ -5,7 +5,8 @@ using Xunit;
 namespace Holdfast.Acceptance.History;
 
 /// <summary>A client that connects again after a kill, to any of the instances.</summary>
-internal sealed class HistoryClient(Uri[] instances, Random random) : IAsyncDisposable
+/// <param name="hasProxy">Whether the addresses are proxies. Those keep the connection, and say when an outcome is unknown.</param>
+internal sealed class HistoryClient(Uri[] instances, Random random, bool hasProxy) : IAsyncDisposable
 {
     private RedisSocket? _socket;
 
@@ -14,7 +15,7 @@ internal sealed class HistoryClient(Uri[] instances, Random random) : IAsyncDisp
     /// <summary>The number in an integer reply, or in a string.</summary>
     public static long NumberIn(string reply) => long.Parse(reply.Split("\r\n")[^1].TrimStart(':'), CultureInfo.InvariantCulture);
 
-    /// <summary>Returns null if the connection broke. Any first part of the commands may then take effect, now or later.</summary>
+    /// <summary>Returns null if a reply is lost. Any first part of the commands may then take effect, now or later.</summary>
     /// <param name="commands">They are sent together. None of them may get an error.</param>
     public async Task<string[]?> TryAsync(params string[] commands)
     {
@@ -22,10 +23,16 @@ internal sealed class HistoryClient(Uri[] instances, Random random) : IAsyncDisp
         try
         {
             var replies = await _socket!.PipelineAsync(commands);
+            if (hasProxy && Array.Exists(replies, reply => reply.StartsWith("-INDOUBT ", StringComparison.Ordinal)))
+            {
+                Assert.False(commands is [var only] && IsRepeatable(only), $"{commands[0]} is in doubt");
+                return null;
+            }
+
             Assert.DoesNotContain(replies, reply => reply.StartsWith('-'));
             return replies;
         }
-        catch (IOException)
+        catch (IOException) when (!hasProxy)
         {
             await DisposeAsync();
             return null;
@@ -49,6 +56,9 @@ internal sealed class HistoryClient(Uri[] instances, Random random) : IAsyncDisp
         await (_socket?.DisposeAsync() ?? default);
         _socket = null;
     }
+
+    private static bool IsRepeatable(string command) =>
+        command.Split(' ')[0] is "GET" or "MGET" or "GETEX" or "SET" or "DEL" or "EXPIRE";
 
     private async Task<bool> TryConnectAsync()
     {

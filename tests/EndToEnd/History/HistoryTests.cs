@@ -1,5 +1,6 @@
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Programs;
+using Holdfast.Acceptance.Proxying;
 using Xunit;
 
 namespace Holdfast.Acceptance.History;
@@ -12,15 +13,19 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
     private const int Clients = 16;
     private const int Kills = 8;
 
-    [Fact]
-    public async Task The_history_holds_on_the_embedded_store()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_history_holds_on_the_embedded_store(bool hasProxy)
     {
         await using var instance = KillableHoldfast.OnEmbeddedStore();
-        await RaceAsync(instance);
+        await RaceAsync(hasProxy, instance);
     }
 
-    [Fact]
-    public async Task The_history_holds_through_two_instances_on_PostgreSQL()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_history_holds_through_two_instances_on_PostgreSQL(bool hasProxy)
     {
         var (url, _) = await postgres.NewSchemaAsync();
         await using KillableHoldfast one = new(
@@ -29,7 +34,7 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
         await using KillableHoldfast other = new(
             (_, port) => HoldfastProcess.StartOnPostgresAsync(url, port, HoldfastProcess.LongPostgresTimeout)
         );
-        await RaceAsync(one, other);
+        await RaceAsync(hasProxy, one, other);
     }
 
     [Theory]
@@ -41,22 +46,41 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
     public void The_check_of_a_register_finds_impossible_reads(long began, long ended, long value, bool isImpossible) =>
         Assert.Equal(isImpossible, Register.FindViolation([new(0, 1, 1), new(2, 4, 2)], [new(began, ended, value)]) is not null);
 
-    private static async Task RaceAsync(params IKillableStore[] instances)
+    [Theory]
+    [InlineData(8, 0, true)]
+    [InlineData(8, 1, false)]
+    [InlineData(2, 1, true)] // the first attempt shows after the reply to the repeat
+    public void The_check_of_a_register_lets_a_repeated_write_show_twice_only_before_its_reply(
+        long replied,
+        long repeats,
+        bool isImpossible
+    )
+    {
+        Request[] writes = [new(0, replied, 1), new(3, 4, 2)];
+        Request[] reads = [new(1, 2, 1), new(5, 6, 2), new(9, 10, 1)];
+
+        Assert.Equal(isImpossible, Register.FindViolation(writes, reads, repeats) is not null);
+    }
+
+    /// <param name="hasProxy">With a proxy, instances also freeze.</param>
+    private static async Task RaceAsync(bool hasProxy, params KillableHoldfast[] instances)
     {
         TestContext.Current.TestOutputHelper!.WriteLine(TestRun.Replay);
         Random random = new(TestRun.Seed);
         Uri[] addresses = [.. instances.Select(instance => instance.Address)];
+        await Task.WhenAll(instances.Select(instance => instance.StartAsync()));
+        await using var proxy = hasProxy ? await ProxyProcess.StartAsync(addresses, Redis.Waits.Longest) : null;
+        addresses = proxy is null ? addresses : [proxy.Redis];
         IWorkload[] workloads =
         [
-            new Register("first"),
-            new Register("second"),
+            new Register("first", CountRepeatsAsync),
+            new Register("second", CountRepeatsAsync),
             new Counter(),
             new Transfers(),
             new OrderedPipelines(),
             new Renewals(),
         ];
-        await Task.WhenAll(instances.Select(instance => instance.StartAsync()));
-        await using HistoryClient checker = new(addresses, new Random(random.Next()));
+        await using HistoryClient checker = new(addresses, new Random(random.Next()), hasProxy);
         foreach (var workload in workloads)
         {
             await workload.BeginAsync(checker);
@@ -67,18 +91,21 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
         Task[] clients = [.. Enumerable.Range(0, Clients).Select(_ => StepAsync(new Random(random.Next())))];
         for (var round = 0; round <= Kills && !Array.Exists(clients, client => client.IsCompleted); round++)
         {
-            if (round > 0)
+            var victim = instances[random.Next(instances.Length)];
+            if (proxy is not null && instances.Length > 1 && round % 2 == 1)
             {
-                var victim = instances[random.Next(instances.Length)];
+                victim.Freeze();
+                await WaitForStepsAsync();
+                victim.Wake();
+            }
+            else if (round > 0)
+            {
                 await victim.KillAsync();
                 await victim.StartAsync();
             }
 
-            var goal = Volatile.Read(ref steps) + random.Next(500, 2000);
-            await Eventually.TrueAsync(
-                () => Volatile.Read(ref steps) >= goal || Array.Exists(clients, client => client.IsCompleted),
-                "more steps"
-            );
+            await WaitForStepsAsync();
+            await (proxy?.UntilAllServeAsync() ?? Task.CompletedTask);
         }
 
         await done.CancelAsync();
@@ -88,12 +115,23 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
             await workload.CheckAsync(checker);
         }
 
+        Task WaitForStepsAsync()
+        {
+            var goal = Volatile.Read(ref steps) + random.Next(500, 2000);
+            return Eventually.TrueAsync(
+                () => Volatile.Read(ref steps) >= goal || Array.Exists(clients, client => client.IsCompleted),
+                "more steps"
+            );
+        }
+
+        async Task<long> CountRepeatsAsync() => proxy is null ? 0 : (await proxy.ReadStatusAsync()).Counts.Repeated;
+
         async Task StepAsync(Random own)
         {
             while (!done.IsCancellationRequested)
             {
                 // A new connection now and then, or all clients would end up on the instance that was not killed.
-                await using HistoryClient client = new(addresses, own);
+                await using HistoryClient client = new(addresses, own, hasProxy);
                 for (var step = 0; step < 20; step++)
                 {
                     await workloads[own.Next(workloads.Length)].StepAsync(client);

@@ -4,16 +4,17 @@ using Xunit;
 namespace Holdfast.Acceptance.History;
 
 /// <summary>One key that all clients write, each time with a new value. Its history must be linearizable.</summary>
-internal sealed class Register(string key) : IWorkload
+/// <param name="countRepeats">The number of writes that a proxy has repeated. Each may have taken effect twice, before its reply.</param>
+internal sealed class Register(string key, Func<Task<long>> countRepeats) : IWorkload
 {
     private readonly ConcurrentBag<Request> _writes = [];
     private readonly ConcurrentBag<Request> _reads = [];
 
     /// <summary>The test of Gibbons and Korach (1997) for writes with different values. Returns null for a linearizable history.</summary>
-    public static string? FindViolation(IEnumerable<Request> writes, IEnumerable<Request> reads)
+    /// <param name="repeats">For so many writes, the reads that began before their reply need no place in the order.</param>
+    public static string? FindViolation(IEnumerable<Request> writes, IEnumerable<Request> reads, long repeats = 0)
     {
         var written = writes.ToDictionary(write => write.Value);
-        var readsOf = reads.ToLookup(read => read.Value);
         if (
             reads.Where(read => !written.TryGetValue(read.Value, out var write) || read.Ended < write.Began).ToList()
             is [var early, ..]
@@ -22,23 +23,21 @@ internal sealed class Register(string key) : IWorkload
             return $"{early} has a value that was not written yet";
         }
 
-        // A value is current from the first end to the last beginning among its requests, or else at some time between the two.
-        var zones = (
-            from write in written.Values
-            let requests = readsOf[write.Value].Append(write)
-            select (
-                write.Value,
-                FirstEnd: requests.Min(request => request.Ended),
-                LastBeginning: requests.Max(request => request.Began)
+        var placed = reads.ToList();
+        for (; FindOverlap(written.Values, placed) is var (held, other); repeats--)
+        {
+            // One of the two must be a repeated write.
+            if (
+                repeats == 0
+                || placed.RemoveAll(read => (read.Value == held || read.Value == other) && read.Began < written[read.Value].Ended)
+                    == 0
             )
-        ).ToList();
-        return (
-            from held in zones
-            where held.FirstEnd < held.LastBeginning
-            from other in zones
-            where other.Value != held.Value && other.FirstEnd < held.LastBeginning && held.FirstEnd < other.LastBeginning
-            select $"the value {held.Value} was seen before and after {other.Value}"
-        ).FirstOrDefault();
+            {
+                return $"the value {held} was seen before and after {other}";
+            }
+        }
+
+        return null;
     }
 
     public async Task BeginAsync(HistoryClient client)
@@ -67,6 +66,28 @@ internal sealed class Register(string key) : IWorkload
     {
         var began = Request.Now();
         var last = HistoryClient.NumberIn((await client.AskAsync($"GET {key}"))[0]);
-        Assert.Null(FindViolation(_writes, [.. _reads, new(began, Request.Now(), last)]));
+        Assert.Null(FindViolation(_writes, [.. _reads, new(began, Request.Now(), last)], await countRepeats()));
+    }
+
+    /// <summary>A value is current from the first end to the last beginning among its requests, or else at some time between the two.</summary>
+    private static (long Held, long Other)? FindOverlap(IEnumerable<Request> writes, List<Request> reads)
+    {
+        var readsOf = reads.ToLookup(read => read.Value);
+        var zones = (
+            from write in writes
+            let requests = readsOf[write.Value].Append(write)
+            select (
+                write.Value,
+                FirstEnd: requests.Min(request => request.Ended),
+                LastBeginning: requests.Max(request => request.Began)
+            )
+        ).ToList();
+        return (
+            from held in zones
+            where held.FirstEnd < held.LastBeginning
+            from other in zones
+            where other.Value != held.Value && other.FirstEnd < held.LastBeginning && held.FirstEnd < other.LastBeginning
+            select ((long, long)?)(held.Value, other.Value)
+        ).FirstOrDefault();
     }
 }

@@ -35,6 +35,10 @@ internal sealed class KillableHoldfast(Func<string, (string Name, string Value),
         _process = null;
     }
 
+    public void Freeze() => _process!.Signal(HoldfastProcess.SigStop);
+
+    public void Wake() => _process!.Signal(HoldfastProcess.SigCont);
+
     public async Task AssertNothingRefusedAsync()
     {
         await CollectRefusalsAsync();

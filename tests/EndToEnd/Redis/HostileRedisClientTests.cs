@@ -5,25 +5,27 @@ using Xunit;
 namespace Holdfast.Acceptance.Redis;
 
 /// <summary>Clients that send anything but what the protocol allows, or do not read. Nobody else notices them.</summary>
-public sealed class HostileRedisClientTests
+public class HostileRedisClientTests
 {
     private const int Mebibyte = 1024 * 1024;
 
     private static readonly (string, string)[] s_environment =
         [("HOLDFAST__REDIS__LISTEN_PORT", "0"), ("HOLDFAST__LIMITS__MAX_BUFFERED_BYTES", "32MiB")];
 
+    protected virtual bool HasProxy => false;
+
     [Fact]
     public async Task Random_bytes_change_nothing()
     {
         using TemporaryFolder folder = new();
-        await using HoldfastProcess store = await HoldfastProcess.StartAsync(folder.Combine("data"), environment: s_environment);
-        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis!);
+        await using RedisDoor store = await RedisDoor.StartAsync(folder, HasProxy, "100ms", s_environment);
+        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis);
         Assert.Equal("+OK\r\n", await client.AskAsync("SET", "k", "v"));
         Random random = new(TestRun.Seed);
         string[] starts = ["", "*", "*2\r\n$3\r\nGET\r\n", "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$", "*1\r\n$999999999\r\n"];
         for (int round = 0; round < 300; round++)
         {
-            await using RedisSocket hostile = await RedisSocket.ConnectAsync(store.Redis!);
+            await using RedisSocket hostile = await RedisSocket.ConnectAsync(store.Redis);
             byte[] bytes = new byte[random.Next(1, 3000)];
             random.NextBytes(bytes);
             await TrySendAsync(hostile, starts[random.Next(starts.Length)] + Encoding.Latin1.GetString(bytes));
@@ -38,15 +40,15 @@ public sealed class HostileRedisClientTests
     public async Task A_web_page_cannot_send_commands()
     {
         using TemporaryFolder folder = new();
-        await using HoldfastProcess store = await HoldfastProcess.StartAsync(folder.Combine("data"), environment: s_environment);
-        await using RedisSocket page = await RedisSocket.ConnectAsync(store.Redis!);
+        await using RedisDoor store = await RedisDoor.StartAsync(folder, HasProxy, "100ms", s_environment);
+        await using RedisSocket page = await RedisSocket.ConnectAsync(store.Redis);
         string command = RedisSocket.Encode("SET", "k", "v");
 
         await page.SendAsync($"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: {command.Length}\r\n\r\n{command}");
 
         Assert.Equal("-ERR Protocol error: this port is for Redis clients, not for HTTP\r\n", await page.ReadReplyAsync());
         Assert.True(await page.IsClosedAsync());
-        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis!);
+        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis);
         Assert.Equal("$-1\r\n", await client.AskAsync("GET", "k"));
     }
 
@@ -55,8 +57,8 @@ public sealed class HostileRedisClientTests
     {
         const int Rounds = 2_500;
         using TemporaryFolder folder = new();
-        await using HoldfastProcess store = await HoldfastProcess.StartAsync(folder.Combine("data"), environment: s_environment);
-        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis!);
+        await using RedisDoor store = await RedisDoor.StartAsync(folder, HasProxy, "100ms", s_environment);
+        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis);
         Random random = new(TestRun.Seed);
         StringBuilder commands = new();
         List<string> expected = [];
@@ -96,9 +98,9 @@ public sealed class HostileRedisClientTests
     {
         const int Clients = 300;
         using TemporaryFolder folder = new();
-        await using HoldfastProcess store = await HoldfastProcess.StartAsync(folder.Combine("data"), environment: s_environment);
+        await using RedisDoor store = await RedisDoor.StartAsync(folder, HasProxy, "100ms", s_environment);
         RedisSocket[] clients = await ConnectAsync();
-        await using RedisSocket honest = await RedisSocket.ConnectAsync(store.Redis!);
+        await using RedisSocket honest = await RedisSocket.ConnectAsync(store.Redis);
         string half = RedisSocket.Encode("SET", "half", new string('x', Mebibyte))[..^3];
         await Task.WhenAll(clients.Select(client => TrySendAsync(client, half)));
         Assert.Equal("+OK\r\n", await honest.AskAsync("SET", "k", new string('x', 16 * 1024)));
@@ -122,15 +124,15 @@ public sealed class HostileRedisClientTests
 
         await Eventually.TrueAsync(async () => (await honest.AskAsync("GET", "half"))[0] == '$', "room again");
 
-        Task<RedisSocket[]> ConnectAsync() => Task.WhenAll(Enumerable.Range(0, Clients).Select(_ => RedisSocket.ConnectAsync(store.Redis!)));
+        Task<RedisSocket[]> ConnectAsync() => Task.WhenAll(Enumerable.Range(0, Clients).Select(_ => RedisSocket.ConnectAsync(store.Redis)));
     }
 
     [Fact]
     public async Task A_value_over_the_limit_is_refused_and_the_connection_goes_on()
     {
         using TemporaryFolder folder = new();
-        await using HoldfastProcess store = await HoldfastProcess.StartAsync(folder.Combine("data"), environment: s_environment);
-        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis!);
+        await using RedisDoor store = await RedisDoor.StartAsync(folder, HasProxy, "100ms", s_environment);
+        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis);
 
         const int Limit = 8 * Mebibyte;
         Assert.Equal($"-ERR the value is longer than limits.max_value_bytes ({Limit})\r\n", await client.AskAsync("SET", "k", new string('x', Limit + 1), "EX", "5"));
@@ -143,13 +145,13 @@ public sealed class HostileRedisClientTests
     {
         const int Commands = 500;
         using TemporaryFolder folder = new();
-        await using HoldfastProcess store = await HoldfastProcess.StartAsync(folder.Combine("data"), drain: "2s", environment: s_environment);
-        await using RedisSocket idle = await RedisSocket.ConnectAsync(store.Redis!);
-        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis!);
+        await using RedisDoor store = await RedisDoor.StartAsync(folder, HasProxy, "2s", s_environment);
+        await using RedisSocket idle = await RedisSocket.ConnectAsync(store.Redis);
+        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis);
         Assert.Equal("+PONG\r\n", await client.AskAsync("PING"));
         await client.SendAsync(string.Concat(Enumerable.Range(0, Commands).Select(i => RedisSocket.Encode("SET", $"k{i}", "v"))));
 
-        store.Signal(HoldfastProcess.SigTerm);
+        HoldfastProcess.Signal(store.Id, HoldfastProcess.SigTerm);
 
         for (int i = 0; i < Commands; i++)
         {
@@ -158,8 +160,7 @@ public sealed class HostileRedisClientTests
 
         Assert.True(await client.IsClosedAsync());
         Assert.True(await idle.IsClosedAsync());
-        await store.WaitForExitAsync();
-        Assert.Equal(0, store.ExitCode);
+        Assert.Equal(0, await store.ExitAsync());
     }
 
     private static async Task<string?> FinishAsync(RedisSocket client)
@@ -195,4 +196,11 @@ public sealed class HostileRedisClientTests
         string line = File.ReadLines($"/proc/{process}/status").Single(line => line.StartsWith("VmHWM:", StringComparison.Ordinal));
         return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[^2], CultureInfo.InvariantCulture) * 1024;
     }
+}
+
+/// <summary>The proxy gives them the same answers.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
+public sealed class HostileProxyClientTests : HostileRedisClientTests
+{
+    protected override bool HasProxy => true;
 }

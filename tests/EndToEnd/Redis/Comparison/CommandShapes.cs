@@ -15,9 +15,9 @@ internal static class CommandShapes
     /// <summary>Redis goes on counting a key whose end is in the past, until a command asks for it.</summary>
     private const string Sweep = "; EXISTS same";
 
-    /// <summary>All commands but the two for moves, which Redis lacks.</summary>
+    /// <summary>All commands but those for moves and for the proxy, which Redis lacks.</summary>
     public static IReadOnlyList<string> Compared { get; } =
-    [.. CommandTable.All.Select(command => command.Name).Except(["EXPORTKEYS", "EXPORTSEALED"])];
+    [.. CommandTable.All.Select(command => command.Name).Except(["EXPORTKEYS", "EXPORTSEALED", "PROXY"])];
 
     public static IReadOnlyDictionary<string, string> ByName { get; } =
         new (string Names, string Shape)[]

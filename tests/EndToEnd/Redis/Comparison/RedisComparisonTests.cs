@@ -1,5 +1,6 @@
 using Holdfast.Acceptance.Cassandra;
 using Holdfast.Acceptance.Postgres;
+using Holdfast.Acceptance.Proxying;
 using Holdfast.Redis.Commands;
 using Xunit;
 
@@ -12,25 +13,11 @@ public sealed class RedisComparisonTests
     public void Every_command_has_a_shape() => Assert.Equal(CommandShapes.Compared.Order(), CommandShapes.ByName.Keys.Order());
 
     [Fact]
-    public async Task The_embedded_store_answers_random_commands_as_Redis_does()
-    {
-        using var redis = await RealRedis.StartAsync();
-        using TemporaryFolder folder = new();
-        await using var holdfast = await HoldfastProcess.StartAsync(
-            folder.Combine("data"),
-            durability: "relaxed",
-            environment:
-            [
-                ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
-                ("HOLDFAST__LISTING__KEY_FILE", folder.Write("listing.key", new string('k', 32))),
-                HoldfastProcess.LongDeadline,
-            ]
-        );
+    public Task The_embedded_store_answers_random_commands_as_Redis_does() => CompareEmbeddedStoreAsync(hasProxy: false);
 
-        await AssertSameAsync(holdfast.Redis!, redis.Address);
-
-        Assert.DoesNotContain("\"level\":\"ERROR\"", holdfast.Output, StringComparison.Ordinal);
-    }
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public Task The_proxy_answers_random_commands_as_Redis_does() => CompareEmbeddedStoreAsync(hasProxy: true);
 
     [Fact]
     [Trait(TestRun.Trait, TestRun.Long)]
@@ -96,5 +83,27 @@ public sealed class RedisComparisonTests
 
         // A shape that gets nothing but errors would prove little. Neither server has a password or a cluster.
         Assert.Equal(["AUTH", "CLUSTER", "READONLY", "READWRITE"], CommandShapes.ByName.Keys.Except(succeeded).Order());
+    }
+
+    private static async Task CompareEmbeddedStoreAsync(bool hasProxy)
+    {
+        using var redis = await RealRedis.StartAsync();
+        using TemporaryFolder folder = new();
+        await using var holdfast = await HoldfastProcess.StartAsync(
+            folder.Combine("data"),
+            durability: "relaxed",
+            environment:
+            [
+                ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
+                ("HOLDFAST__LISTING__KEY_FILE", folder.Write("listing.key", new string('k', 32))),
+                HoldfastProcess.LongDeadline,
+            ]
+        );
+
+        await using var proxy = hasProxy ? await ProxyProcess.StartAsync([holdfast.Redis!]) : null;
+
+        await AssertSameAsync(proxy?.Redis ?? holdfast.Redis!, redis.Address);
+
+        Assert.DoesNotContain("\"level\":\"ERROR\"", holdfast.Output + proxy?.Output, StringComparison.Ordinal);
     }
 }
