@@ -207,6 +207,7 @@ internal sealed class SocketChannel : IClientChannel, IDisposable
                     return;
                 }
 
+                await options.HoldUp(Remote).WaitAsync(stop.Token).ConfigureAwait(false);
                 var taken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 driver.Post(() => Hand(connection, buffer.AsSpan(0, count), taken));
                 await taken.Task.WaitAsync(stop.Token).ConfigureAwait(false);

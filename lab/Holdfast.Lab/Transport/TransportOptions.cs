@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Holdfast.Lab.Transport;
@@ -21,6 +22,9 @@ internal sealed record TransportOptions
 
     /// <summary>How long a connection that was closed from this side is read on, so that its last answer is not lost.</summary>
     public TimeSpan CloseTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>What a client has sent reaches its node when this task has ended. So a test can cut off one client.</summary>
+    public Func<IPEndPoint, Task> HoldUp { get; init; } = _ => Task.CompletedTask;
 
     public int Backlog { get; init; } = 1024;
 }

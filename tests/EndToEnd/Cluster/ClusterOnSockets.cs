@@ -57,11 +57,14 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
         }
 
         _driver = new RealTimeDriver(scheduler, TimeProvider.System);
-        _transport = new SocketTransport(_cluster, _driver, new TransportOptions(), TimeProvider.System, NullLogger.Instance);
+        _transport = new SocketTransport(_cluster, _driver, new TransportOptions { HoldUp = client => HoldUp(client) }, TimeProvider.System, NullLogger.Instance);
     }
 
     /// <summary>Touched on the lab's own thread alone.</summary>
     public SiteJudge Judge { get; }
+
+    /// <inheritdoc cref="TransportOptions.HoldUp"/>
+    public Func<System.Net.IPEndPoint, Task> HoldUp { get; set; } = _ => Task.CompletedTask;
 
     public int Port => _cluster.Options.Port;
 

@@ -61,7 +61,10 @@ internal sealed class Day(TimeSpan pause) : IDisposable
         await Task.WhenAll(crowds.Values.Select(crowd => crowd.RecoverAsync()));
 
         Outcome[] outcomes = await Task.WhenAll(crowds.Values.Select(crowd => crowd.EndAsync()));
-        return new EventResult(happening, began, crowds.Keys.Zip(outcomes).ToDictionary(), watch.Stall);
+        return new EventResult(happening, began, crowds.Keys.Zip(outcomes).ToDictionary(), watch.Stall)
+        {
+            Proxy = await store.ReadProxyAsync(),
+        };
 
         async Task AdmitLatecomersAsync()
         {

@@ -12,12 +12,12 @@ namespace Holdfast.Acceptance.GameDay;
 internal sealed record Event(string Name, string Title, Func<IStore> CreateStore, Func<IStore, Task> Happen)
 {
     /// <summary>RestartSec in the unit of systemd.</summary>
-    private const int RestartSeconds = 1;
+    public const int RestartSeconds = 1;
 
-    private const int AbsenceSeconds = 5;
+    public const int AbsenceSeconds = 5;
 
     /// <summary>Longer than a user waits for a page.</summary>
-    private const int FreezeSeconds = 35;
+    public const int FreezeSeconds = 35;
 
     public static IReadOnlyList<Event> All { get; } =
     [
@@ -31,6 +31,7 @@ internal sealed record Event(string Name, string Title, Func<IStore> CreateStore
         Of("one-dies", "one of two instances dies", () => new BalancedPair(), pair => AbsentAsync(pair, pair.First.KillAsync)),
         Of("one-freezes", $"one of two instances freezes for {FreezeSeconds} s", () => new BalancedPair(), FreezeAsync),
         LostStorage(seconds: 25),
+        .. ProxyEvents.All,
         Of("redis-restart", "Redis: orderly restart", () => new RedisServer(), RestartAsync),
         Of("redis-crash", "Redis: `kill -9`", () => new RedisServer(), CrashAsync),
     ];
@@ -40,6 +41,9 @@ internal sealed record Event(string Name, string Title, Func<IStore> CreateStore
 
     /// <summary>From this time after its beginning, no request may fail; null for no such promise.</summary>
     public TimeSpan? MustBeOverAfter { get; init; }
+
+    /// <summary>Null without a proxy.</summary>
+    public ProxyPromise? BehindProxy { get; init; }
 
     public static Event Named(string name) => Assert.Single(All, one => one.Name == name);
 
@@ -93,7 +97,7 @@ internal sealed record Event(string Name, string Title, Func<IStore> CreateStore
             MustGoUnnoticed = true,
         };
 
-    private static Event Of<TStore>(string name, string title, Func<TStore> create, Func<TStore, Task> happen)
+    public static Event Of<TStore>(string name, string title, Func<TStore> create, Func<TStore, Task> happen)
         where TStore : IStore => new(name, title, () => create(), store => happen((TStore)store));
 
     private static async Task RestartAsync(SingleInstance store)

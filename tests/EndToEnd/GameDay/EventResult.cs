@@ -1,4 +1,5 @@
 using Holdfast.Acceptance.GameDay.Users;
+using Holdfast.Proxy;
 
 namespace Holdfast.Acceptance.GameDay;
 
@@ -12,6 +13,9 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
     /// <summary>The column of the plain HTTP clients.</summary>
     public const string Http = "HTTP";
 
+    /// <summary>What the proxy has counted; null without one.</summary>
+    public ProxyCounts? Proxy { get; init; }
+
     /// <summary>Broken promises about stored sessions. No stall excuses them.</summary>
     public IEnumerable<string> Losses =>
         from column in Outcomes
@@ -19,7 +23,7 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
         select $"{Event.Name}, {column.Key}: {column.Value.LostSessions} idle sessions lost, {column.Value.UndoneLogouts} logouts undone";
 
     /// <summary>Broken promises about pages. They hold only on a machine that runs.</summary>
-    public IEnumerable<string> Disruptions => Noticed.Concat(LateFailures);
+    public IEnumerable<string> Disruptions => Noticed.Concat(LateFailures).Concat(NoticedBehindProxy);
 
     private IEnumerable<string> Noticed =>
         from column in Outcomes
@@ -35,6 +39,20 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
             .ToList()
         where late.Count > 0
         select $"{Event.Name}, {column.Key}: after {Event.MustBeOverAfter?.TotalSeconds} s, {Describe(late)}";
+
+    /// <summary>A page may fail only for a command that could not be repeated, and an orderly stop leaves none.</summary>
+    private IEnumerable<string> NoticedBehindProxy
+    {
+        get
+        {
+            var promised = Outcomes.Where(column => Event.BehindProxy?.Spares(column.Key) is true).ToList();
+            var excused = Event.BehindProxy is { IsOrderly: false } ? Proxy!.InDoubt : 0;
+            var areTooMany = promised.Sum(column => column.Value.Failed.Count) > excused;
+            return from column in promised
+                where column.Value.LoggedOut > 0 || (areTooMany && column.Value.Failed.Count > 0)
+                select $"{Event.Name}, {column.Key}: {column.Value.LoggedOut} users logged out, and {Describe(column.Value.Failed)}; {Proxy}";
+        }
+    }
 
     /// <summary>Says which pages failed, and when.</summary>
     public string Describe(IReadOnlyList<FailedPage> pages)

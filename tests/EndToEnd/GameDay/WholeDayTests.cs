@@ -47,7 +47,7 @@ public sealed class WholeDayTests
             from column in result.Outcomes
             where column.Value.Failed.Count > 0
             select $"\n  {column.Key}: {column.Value.LoggedOut} logged out; {result.Describe(column.Value.Failed)}";
-        RunClock.Say($"{result.Event.Name}{string.Concat(failures)}");
+        RunClock.Say($"{result.Event.Name} {result.Proxy}{string.Concat(failures)}");
     }
 
     private static string? Option(string name) =>

@@ -1,3 +1,5 @@
+using Holdfast.Proxy;
+
 namespace Holdfast.Acceptance.GameDay.Stores;
 
 /// <summary>The servers behind the applications during one event.</summary>
@@ -5,11 +7,14 @@ internal interface IStore : IAsyncDisposable
 {
     Uri Redis { get; }
 
-    /// <summary>Where HTTP clients find sessions; null for the real Redis.</summary>
+    /// <summary>Where HTTP clients find sessions; null for the real Redis, and behind a proxy.</summary>
     Uri? Sessions { get; }
 
     Task StartAsync();
 
     /// <summary>Runs when the users have logged in, and so the applications have connected.</summary>
     Task AfterLoginsAsync() => Task.CompletedTask;
+
+    /// <summary>Null without a proxy.</summary>
+    Task<ProxyCounts?> ReadProxyAsync() => Task.FromResult<ProxyCounts?>(null);
 }

@@ -22,6 +22,8 @@ internal sealed class Instance : IAsyncDisposable
 
     public int RedisPort { get; }
 
+    public int ProcessId => _process!.Id;
+
     public async Task StartAsync() =>
         _process = await HoldfastProcess.StartAsShippedAsync(
             _storage,

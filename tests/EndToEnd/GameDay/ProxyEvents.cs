@@ -1,0 +1,89 @@
+using Holdfast.Acceptance.GameDay.Stores;
+using static Holdfast.Acceptance.RealNodes.RunClock;
+
+namespace Holdfast.Acceptance.GameDay;
+
+/// <summary>What holds for the users of an event behind the proxy.</summary>
+/// <param name="IsOrderly">Whether no page may fail at all.</param>
+/// <param name="HasSecondInstance">Without one, commands wait for longer than Rails does.</param>
+internal sealed record ProxyPromise(bool IsOrderly, bool HasSecondInstance)
+{
+    public bool Spares(string framework) => HasSecondInstance || framework != Framework.Named("rails").Title;
+}
+
+/// <summary>The events in which the applications use <c>holdfast proxy</c>.</summary>
+internal static class ProxyEvents
+{
+    private const int CutSeconds = 25;
+
+    public static IEnumerable<Event> All =>
+        [
+            OfOne("restart", "orderly restart", isOrderly: true),
+            OfOne("crash", "`kill -9`", isOrderly: false),
+            .. OfTwo("postgres", "PostgreSQL", () => new RoutedPostgres()),
+            .. OfTwo("cassandra", "Cassandra", () => new LabCassandra()),
+        ];
+
+    private static Event OfOne(string name, string title, bool isOrderly) =>
+        Event.Of(
+            $"proxy-{name}",
+            $"proxy, embedded: {title}",
+            () => new ProxiedInstances(new OneDisk()),
+            async store =>
+            {
+                var instance = store.Instances[0];
+                await (isOrderly ? instance.StopAsync() : instance.KillAsync());
+                await WaitAsync(isOrderly ? 0 : Event.RestartSeconds);
+                await instance.StartAsync();
+            }
+        ) with
+        {
+            BehindProxy = new(isOrderly, HasSecondInstance: false),
+        };
+
+    private static IEnumerable<Event> OfTwo(string storageName, string storageTitle, Func<ICuttableStorage> create)
+    {
+        return
+        [
+            InTurn("stops", "stops", (instance, _, _) => AbsentAsync(instance, instance.StopAsync)),
+            InTurn("dies", "dies", (instance, _, _) => AbsentAsync(instance, instance.KillAsync)),
+            InTurn("freezes", $"freezes for {Event.FreezeSeconds} s", async (instance, _, _) =>
+            {
+                instance.Freeze();
+                await WaitAsync(Event.FreezeSeconds);
+                instance.Wake();
+            }),
+            InTurn("lost-storage", $"loses it for {CutSeconds} s", async (instance, storage, number) =>
+            {
+                var heal = storage.Cut(number, instance);
+                await WaitAsync(CutSeconds);
+                heal();
+            }),
+        ];
+
+        Event InTurn(string name, string title, Func<Instance, ICuttableStorage, int, Task> suffer) =>
+            Event.Of(
+                $"proxy-{storageName}-{name}",
+                $"proxy, {storageTitle}: each instance {title}",
+                () => new ProxiedInstances(create()),
+                async store =>
+                {
+                    foreach (var (number, instance) in store.Instances.Index())
+                    {
+                        await suffer(instance, (ICuttableStorage)store.Storage, number);
+                        await store.WaitForReturnAsync();
+                    }
+                }
+            ) with
+            {
+                BehindProxy = new(IsOrderly: name == "stops", HasSecondInstance: true),
+            };
+    }
+
+    private static async Task AbsentAsync(Instance instance, Func<Task> end)
+    {
+        await end();
+        await WaitAsync(Event.AbsenceSeconds);
+        await instance.StartAsync();
+    }
+}
