@@ -10,6 +10,7 @@ var comparisons = new Dictionary<string, Func<ComparisonRun, Task>>
     ["http"] = HttpClients.RunAsync,
     ["millions"] = run => new MillionSessions(run).RunAsync(),
     ["restart"] = run => new RestartWaits(run).RunAsync(),
+    ["proxy"] = ProxyRounds.RunAsync,
     ["postgres"] = PostgresRounds.RunAsync,
     ["cassandra"] = ClusterRounds.RunAsync,
 };

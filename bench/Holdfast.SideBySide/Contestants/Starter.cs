@@ -10,6 +10,7 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
     public const string Bare = "bare Kestrel";
     public const string Webdis = "webdis";
     public const string Redis = "Redis";
+    public const string Haproxy = "haproxy";
 
     private static readonly TimeSpan s_loadPatience = TimeSpan.FromMinutes(10);
 
@@ -52,6 +53,39 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
     {
         var port = ServerProcess.FreePort();
         return AnsweringAsync(name, StartRedis(name, program, port, rewritesLog), port);
+    }
+
+    public async Task<Contestant> ProxyAsync(Build build, Contestant instance)
+    {
+        var port = ServerProcess.FreePort();
+        var configuration = Path.Combine(DataOf(build.Name), "proxy.yaml");
+        await File.WriteAllTextAsync(configuration, "admin.listen_port: 0\n");
+        var options = $"--redis {port} --to 127.0.0.1:{instance.Port}".Split(' ');
+        return await AnsweringAsync(
+            build.Name,
+            Start(build.Name, build.Program, ["proxy", "--config", configuration, .. options]),
+            port
+        );
+    }
+
+    public async Task<Contestant> HaproxyAsync(Contestant instance)
+    {
+        var port = ServerProcess.FreePort();
+        var configuration = Path.Combine(DataOf(Haproxy), "haproxy.cfg");
+        await File.WriteAllTextAsync(
+            configuration,
+            $"""
+            listen redis
+              mode tcp
+              bind 127.0.0.1:{port}
+              timeout connect 5s
+              timeout client 1h
+              timeout server 1h
+              server one 127.0.0.1:{instance.Port}
+
+            """
+        );
+        return await AnsweringAsync(Haproxy, Start(Haproxy, Haproxy, "-db", "-f", configuration), port);
     }
 
     public Task<Contestant> GarnetAsync(string name, string program)

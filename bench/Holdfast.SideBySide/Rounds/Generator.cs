@@ -11,13 +11,20 @@ internal static class Generator
     private static readonly TimeSpan s_fillPatience = TimeSpan.FromMinutes(30);
 
     /// <summary>With a rate of 0, each client asks again as soon as it has its answer.</summary>
-    public static Workload Of(SessionSet sessions, Operation operation, int clients = 32, double rate = 0) =>
+    public static Workload Of(
+        SessionSet sessions,
+        Operation operation,
+        int clients = 32,
+        double rate = 0,
+        int requestsPerConnection = 0
+    ) =>
         (contestant, length, round) =>
         {
             var plan = new LoadPlan(contestant.Port, contestant.Dialect, operation, sessions, length)
             {
                 Connections = clients,
                 Rate = rate,
+                RequestsPerConnection = requestsPerConnection,
                 DrawSeed = SessionSet.Mix((ulong)round),
             };
             var before = contestant.ProcessorTime;
