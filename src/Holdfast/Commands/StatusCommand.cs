@@ -22,7 +22,8 @@ internal static class StatusCommand
         Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
         Option<bool> ofProxy = new("--proxy")
         {
-            Description = "Asks the proxy on this machine. Without this option, the proxy is asked only if no instance answers.",
+            Description =
+                "Asks the proxy on this machine. Without this option, the proxy is asked only if no instance answers, and never with --wait.",
         };
         Command command = new("status", "Shows whether sessions are served, and whether a host of the storage may go down.")
         {
@@ -33,9 +34,13 @@ internal static class StatusCommand
         return AdminListener.Attach(terminal, command, changes: false, async (listener, parsed, cancellation) =>
         {
             var time = parsed.GetValue(wait);
+
+            // A loop that restarts instances waits for this one. A healthy proxy beside it must not end that wait.
+            var mayFallBack =
+                listener is { SessionPort: 0, Data: null } && (time <= TimeSpan.Zero || listener.Sockets.Count == 0);
             var answer = await WaitOption.AskAsync(
                 time,
-                () => AskEitherAsync(listener, parsed.GetValue(ofProxy) || listener.IsProxy, cancellation),
+                () => AskEitherAsync(listener, parsed.GetValue(ofProxy) || listener.IsProxy, mayFallBack, cancellation),
                 FindObstacle,
                 terminal.ReportWaiting,
                 cancellation
@@ -61,7 +66,12 @@ internal static class StatusCommand
     }
 
     /// <summary>A web server has only a proxy. A user who has named an instance is never shown a proxy in its place.</summary>
-    private static async Task<Answer> AskEitherAsync(AdminListener listener, bool onlyProxy, CancellationToken cancellation)
+    private static async Task<Answer> AskEitherAsync(
+        AdminListener listener,
+        bool onlyProxy,
+        bool mayFallBack,
+        CancellationToken cancellation
+    )
     {
         if (onlyProxy)
         {
@@ -72,7 +82,7 @@ internal static class StatusCommand
         {
             return new(await AskAsync(listener, cancellation), null);
         }
-        catch (AdminRequestException) when (listener is { SessionPort: 0, Data: null })
+        catch (AdminRequestException) when (mayFallBack)
         {
             var asking = AskProxyAsync();
             await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
