@@ -24,6 +24,9 @@ internal sealed class ServiceManager(string address)
     /// <summary>Removes all sockets with this name from the store. Returns null, or the reason why that could not be sent.</summary>
     public string? Remove(string name) => Send($"FDSTOREREMOVE=1\nFDNAME={name}", attached: null);
 
+    /// <summary>Ends the start of a unit with <c>Type=notify</c>. Returns null, or the reason why that could not be sent.</summary>
+    public string? NotifyReady() => Send("READY=1", attached: null);
+
     private string? Send(string message, Socket? attached)
     {
         try

@@ -18,14 +18,6 @@ internal static class ServiceMetrics
     )
     {
         var meter = meters.Create(RequestMetrics.MeterName);
-        KeyValuePair<string, object?>[] build =
-        [
-            new("version", BuildInfo.Version),
-            new("build_date", BuildInfo.Date),
-            new("build_host", BuildInfo.Host),
-            new("go_version", BuildInfo.Runtime),
-        ];
-        _ = meter.CreateObservableGauge("kask_build_info", () => new Measurement<int>(1, build), null, "Build information");
         _ = meter.CreateObservableGauge(
             "holdfast_ready",
             () => health.IsInUse ? 1 : 0,
@@ -44,6 +36,28 @@ internal static class ServiceMetrics
             null,
             "1 when the storage answered when last asked."
         );
+
+        // An engine reads its certificates only at the start.
+        var fixedExpiries = ofEngine?.ReadExpiries() ?? [];
+        RegisterProcess(meters, log, () => fixedExpiries.Concat(certificate?.Expiries ?? []));
+    }
+
+    /// <summary>The part that a proxy has too.</summary>
+    public static void RegisterProcess(
+        IMeterFactory meters,
+        ConsoleLoggerProvider log,
+        Func<IEnumerable<(string Setting, DateTime Expiry)>> expiries
+    )
+    {
+        var meter = meters.Create(RequestMetrics.MeterName);
+        KeyValuePair<string, object?>[] build =
+        [
+            new("version", BuildInfo.Version),
+            new("build_date", BuildInfo.Date),
+            new("build_host", BuildInfo.Host),
+            new("go_version", BuildInfo.Runtime),
+        ];
+        _ = meter.CreateObservableGauge("kask_build_info", () => new Measurement<int>(1, build), null, "Build information");
         LogLevel[] levels = [LogLevel.Debug, LogLevel.Information, LogLevel.Warning, LogLevel.Error, LogLevel.Critical];
         _ = meter.CreateObservableCounter(
             "holdfast_log_messages_total",
@@ -51,14 +65,10 @@ internal static class ServiceMetrics
             null,
             "Log messages by level, including those that repetition kept from being written."
         );
-
-        // An engine reads its certificates only at the start.
-        var fixedExpiries = ofEngine?.ReadExpiries() ?? [];
         _ = meter.CreateObservableGauge(
             "holdfast_certificate_expiry_timestamp_seconds",
             () =>
-                fixedExpiries
-                    .Concat(certificate?.Expiries ?? [])
+                expiries()
                     .Select(one => new Measurement<double>(
                         new DateTimeOffset(one.Expiry).ToUnixTimeSeconds(),
                         [new("setting", one.Setting)]

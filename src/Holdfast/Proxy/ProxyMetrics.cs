@@ -17,7 +17,13 @@ internal sealed class ProxyMetrics
             "holdfast_proxy_instances",
             () => CountStates(proxy.Pool),
             null,
-            "The instances behind the proxy, by state."
+            "The instances behind the proxy, by state: serving, leaving, ejected, no_storage, silent, stopped, down, unconfirmed or refused."
+        );
+        _ = meter.CreateObservableGauge(
+            "holdfast_proxy_unresolved_names",
+            () => proxy.Pool.NameProblems.Count(),
+            null,
+            "Names in proxy.to whose last lookup has failed."
         );
         _ = meter.CreateObservableGauge(
             "holdfast_proxy_clients",

@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
 using Holdfast.Proxy.Links;
@@ -21,6 +23,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource<RequestDelegate> _admin = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _background = Task.CompletedTask;
+    private volatile (string Setting, DateTime Expiry)[] _linkExpiries;
     private volatile bool _isDraining;
 
     /// <param name="logOutput">Null for standard output.</param>
@@ -29,6 +32,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     {
         (_options, _time) = (options, time);
         _network = new SocketNetwork(options.Proxy);
+        _linkExpiries = ReadLinkExpiries(options.Proxy);
         _listeners = new ProxyListeners(options, time);
         _logQueue = new ConsoleLogWriter(logOutput, time);
         _log = WebHostSetup.CreateLog(options.Service, _logQueue, time);
@@ -59,6 +63,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         InheritedSockets.FindUnused(_listeners.EndPoints).ToList().ForEach(unused => _logger.UnusedSocket(unused.ToString()!));
         var (meters, started) = (_app.Services.GetRequiredService<IMeterFactory>(), _time.GetUtcNow());
         ProxyServices services = new(_options, _network, meters, _time, _logger);
+        ServiceMetrics.RegisterProcess(meters, _log, () => _linkExpiries.Concat(_listeners.Certificate?.Expiries ?? []));
         List<string> addresses = [.. Addresses.Select(address => address.OriginalString)];
         _listeners.Serve(services);
         ProxyEndpoints endpoints = new(
@@ -69,6 +74,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         );
         _admin.SetResult(endpoints.HandleAsync);
         StoredSockets.Current?.HandOver(_logger);
+        _ = ServiceManager.Find()?.NotifyReady(); // HandOver logs a manager that cannot be reached
         _logger.Proxying(
             string.Join(" and ", addresses),
             string.Join(", ", _options.Proxy.To),
@@ -91,8 +97,9 @@ internal sealed class ProxyServer : IAsyncDisposable
         try
         {
             _network.Reload();
+            _linkExpiries = ReadLinkExpiries(_options.Proxy);
         }
-        catch (IOException failure)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
         {
             _logger.CertificateNotReloaded(failure.Message);
         }
@@ -123,6 +130,25 @@ internal sealed class ProxyServer : IAsyncDisposable
         await _logQueue.DisposeAsync();
         await _app.DisposeAsync();
         _stopping.Dispose();
+    }
+
+    /// <summary>When the certificates of <c>proxy.tls</c> expire, by setting.</summary>
+    private static (string Setting, DateTime Expiry)[] ReadLinkExpiries(ProxyOptions proxy)
+    {
+        return proxy.UsesTls
+            ? [.. Read("proxy.tls.ca", proxy.TlsCaPath), .. Read("proxy.tls.cert", proxy.TlsCertificatePath)]
+            : [];
+
+        static (string, DateTime)[] Read(string setting, string? path)
+        {
+            X509Certificate2Collection certificates = [];
+            if (path is not null)
+            {
+                certificates.ImportFromPemFile(path);
+            }
+
+            return certificates.Count == 0 ? [] : [(setting, certificates.Min(one => one.NotAfter))];
+        }
     }
 
     private async Task StopAsync(CancellationToken forceStop)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
@@ -51,7 +52,38 @@ public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<Run
         Released.ReleasedList.AssertKept("metrics.txt", today);
     }
 
-    private async Task<string[]> ScrapesAsync() => [servers.OnCluster, servers.Embedded, await servers.OnPostgresAsync()];
+    /// <summary>An alert whose metric a proxy lacks is blind for it. One that is meant for instances would be a false alarm.</summary>
+    [Fact]
+    public void A_proxy_has_the_metrics_of_the_alerts_that_concern_it_and_of_no_other()
+    {
+        IReadOnlySet<string> measured = MetricText.Names(servers.Proxy);
+
+        Assert.Equal(
+            [
+                "BackgroundLoopFailing", "CertificateExpires", "LogErrors", "ProxyCommandsFailing", "ProxyHasNoInstance", "ProxyInstanceOut",
+                "ProxyInstanceRefused", "RequestsRefused",
+            ],
+            AlertRules.All.Where(rule => MetricText.NamesIn(rule.Expression).Any(measured.Contains))
+                .Select(rule => rule.Name).Distinct().Order(StringComparer.Ordinal));
+        Assert.All(["tls.cert", "proxy.tls.ca"], setting => Assert.Contains($"{{setting=\"{setting}\"}}", servers.Proxy, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_rules_name_only_states_that_a_proxy_has_and_the_help_names_all()
+    {
+        HashSet<string> states = [.. Regex.Matches(servers.Proxy, @"holdfast_proxy_instances\{state=""(\w+)""").Select(match => match.Groups[1].Value)];
+        HashSet<string> named =
+        [
+            .. AlertRules.All.SelectMany(rule => Regex.Matches(rule.Expression, @"holdfast_proxy_instances\{state[=!~]+""(.+?)"""))
+                .SelectMany(match => match.Groups[1].Value.Split('|')),
+        ];
+
+        Assert.NotEmpty(named);
+        Assert.Subset(states, named);
+        Assert.All(states, state => Assert.Matches($@"# HELP holdfast_proxy_instances .*\b{state}\b", servers.Proxy));
+    }
+
+    private async Task<string[]> ScrapesAsync() => [servers.OnCluster, servers.Embedded, servers.Proxy, await servers.OnPostgresAsync()];
 }
 
 /// <summary>docs/metrics.md, made of what running servers say of their metrics.</summary>
@@ -65,6 +97,9 @@ internal static class MetricsPage
         The admin listener answers `/metrics` in the text format of Prometheus. The main listener does too, unless `admin.only` is set. All
         counters exist from the start, with the value 0. No metric contains a key or a value of a session. The metrics `kestrel_*` and
         `dotnet_*` of .NET are there too.
+
+        A [proxy](proxy.md) has the metrics of [its own table](#the-proxy). It also has those of the build, the log, certificates, limits,
+        refusals and background loops.
 
         """;
 
@@ -80,6 +115,7 @@ internal static class MetricsPage
         ("Session loss", name => name.StartsWith("holdfast_session_", StringComparison.Ordinal)),
         ("Embedded store", name => name.StartsWith("holdfast_embedded_", StringComparison.Ordinal)),
         ("PostgreSQL", name => name.StartsWith("holdfast_postgres_", StringComparison.Ordinal)),
+        ("The proxy", name => name.StartsWith("holdfast_proxy_", StringComparison.Ordinal)),
         ("The service", name => name.StartsWith("holdfast_", StringComparison.Ordinal) || name.StartsWith("kask_", StringComparison.Ordinal)),
     ];
 
