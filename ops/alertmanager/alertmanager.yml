@@ -27,6 +27,10 @@ inhibit_rules:
   - source_matchers: [alertname =~ "ClusterCannotServeQuorum|NoReadyInstance"]
     target_matchers: [alertname =~ "CoordinatorCannotReachQuorum|CoordinatorOutForLong|CanaryFailing"]
     equal: [job]
+  # A proxy without an instance also fails its commands.
+  - source_matchers: [alertname = "ProxyHasNoInstance"]
+    target_matchers: [alertname =~ "ProxyCommandsFailing|ProxyInstanceOut"]
+    equal: [job, instance]
 
 receivers:
   - name: page

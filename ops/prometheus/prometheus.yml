@@ -13,6 +13,10 @@ scrape_configs:
   - job_name: holdfast
     file_sd_configs:
       - files: [targets/holdfast.yml]
+  # A job of their own: the rules take every target of the job above for an instance.
+  - job_name: holdfast-proxy
+    file_sd_configs:
+      - files: [targets/holdfast-proxy.yml]
 
 alerting:
   alertmanagers:

@@ -12,7 +12,7 @@ public sealed class RuleTests
     [
         "BudgetBurnsFast", "BudgetBurns", "BudgetBurnsSlowly", "CoordinatorCannotReachQuorum", "ClusterCannotServeQuorum", "NoReadyInstance",
         "TargetAbsent", "Watchdog", "ClockOffset", "CoordinatorOutForLong", "SessionLoss", "CanaryFailing", "DiskFilling", "LogErrors",
-        "RequestsRefused",
+        "RequestsRefused", "ProxyDown", "ProxyHasNoInstance", "ProxyCommandsFailing", "ProxyInstanceRefused", "ProxyInstanceOut",
     ];
 
     public static TheoryData<string> Names => [.. AlertRules.Alerts.Select(alert => alert.Name).Distinct()];
