@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Commands;
 
-/// <summary>The systemd unit closes the ways to the memory, which contains sessions.</summary>
+/// <summary>The systemd units close the ways to the memory, which contains sessions.</summary>
 public sealed class ServiceUnitTests : IDisposable
 {
     private const string Variable = "Environment=";
@@ -20,6 +20,20 @@ public sealed class ServiceUnitTests : IDisposable
         Assert.NotEmpty(await DiagnosticPortsAsync());
         Assert.Empty(await DiagnosticPortsAsync([.. variables.Select(parts => (parts[0], parts[1]))]));
         Assert.Contains("LimitCORE=0", _unit);
+    }
+
+    /// <summary>The proxy has neither the user, the folders nor the variables of an instance on the same machine.</summary>
+    [Fact]
+    public void The_unit_of_the_proxy_differs_only_in_what_it_must_not_share()
+    {
+        var proxy = File.ReadAllLines(RepositoryRoot.Combine("ops", "systemd", "holdfast-proxy.service"));
+        string[] own = ["Description", "After", "Type", "ExecStart", "User", "EnvironmentFile"];
+        string[] folders = ["WorkingDirectory", "StateDirectory", "StateDirectoryMode", "RuntimeDirectory", "RuntimeDirectoryPreserve", "ConfigurationDirectory"];
+
+        Assert.Equal(own, NamesOf(proxy.Except(_unit)));
+        Assert.Equal(folders, NamesOf(_unit.Except(proxy)).Except(own));
+
+        static IEnumerable<string> NamesOf(IEnumerable<string> lines) => lines.Where(line => !line.StartsWith('#')).Select(line => line.Split('=')[0]);
     }
 
     private async Task<string[]> DiagnosticPortsAsync(params (string, string)[] environment)

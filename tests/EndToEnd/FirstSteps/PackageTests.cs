@@ -12,6 +12,8 @@ public sealed partial class PackageTests : IDisposable
     private const string Installed = "/usr/lib/holdfast/holdfast";
     private const long ProgramBytesMax = 40 * 1024 * 1024;
 
+    private static readonly string[] s_units = ["holdfast.service", "holdfast.socket", "holdfast-proxy.service", "holdfast-proxy.socket"];
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-package-");
 
     public void Dispose() => _folder.Delete(recursive: true);
@@ -25,12 +27,16 @@ public sealed partial class PackageTests : IDisposable
         string built = await RunAsync(RepositoryRoot.Combine("ops", "package"), _folder.FullName);
         Assert.DoesNotMatch(@"warning [A-Z]+\d+", built);
         string package = Assert.Single(_folder.GetFiles("holdfast_*.deb")).FullName;
-        Assert.Single(_folder.GetFiles("holdfast-*-linux-*.tar.gz"));
+        string archive = await RunAsync("tar", "-tzf", Assert.Single(_folder.GetFiles("holdfast-*-linux-*.tar.gz")).FullName);
+        Assert.All([.. s_units, "holdfast.yaml", "proxy.yaml"], file => Assert.Contains($"/{file}\n", archive, StringComparison.Ordinal));
+        Assert.Equal("/etc/holdfast/holdfast.yaml\n/etc/holdfast/proxy.yaml\n", await RunAsync("dpkg-deb", "--info", package, "conffiles"));
 
         try
         {
             await RunAsync("dpkg", "--install", package);
             Assert.Equal("/etc/holdfast/holdfast.yaml: ok\n", await RunAsync("holdfast", "config", "check", "/etc/holdfast/holdfast.yaml"));
+            Assert.Equal("/etc/holdfast/proxy.yaml: ok\n", await RunAsync("holdfast", "config", "check", "/etc/holdfast/proxy.yaml"));
+            Assert.All(s_units, unit => Assert.True(File.Exists($"/lib/systemd/system/{unit}"), unit));
             await ServeSessionAsync();
             Assert.InRange(new FileInfo(Installed).Length, 1, ProgramBytesMax);
         }
@@ -40,11 +46,13 @@ public sealed partial class PackageTests : IDisposable
         }
 
         Assert.False(File.Exists(Installed) || File.Exists("/usr/bin/holdfast") || Directory.Exists("/etc/holdfast"));
+        Assert.Empty(Directory.GetFiles("/lib/systemd/system", "holdfast*"));
     }
 
     private async Task ServeSessionAsync()
     {
-        ProcessStartInfo start = new("holdfast", ["serve", "--port", "0", "--data", Path.Combine(_folder.FullName, "data")])
+        int redis = Ports.Free();
+        ProcessStartInfo start = new("holdfast", ["serve", "--port", "0", "--redis", $"{redis}", "--data", Path.Combine(_folder.FullName, "data")])
         {
             RedirectStandardError = true,
         };
@@ -58,6 +66,14 @@ public sealed partial class PackageTests : IDisposable
             using HttpResponseMessage stored = await http.PostAsync(session, new StringContent("hello"));
             Assert.Equal(HttpStatusCode.Created, stored.StatusCode);
             Assert.Equal("hello", await http.GetStringAsync(session));
+
+            await using Testing.HoldfastProcess proxy = Testing.HoldfastProcess.StartLine(
+                [Installed, "proxy", "--config", "/etc/holdfast/proxy.yaml", "--redis", "0", "--to", $"127.0.0.1:{redis}"], _folder.FullName,
+                ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));
+            (Uri port, Uri admin) = await proxy.ServingAsync();
+            await using RedisSocket client = await RedisSocket.ConnectAsync(port);
+            Assert.Equal("$5\r\nhello\r\n", await client.AskAsync("GET", "greeting"));
+            Assert.Contains("this proxy", await RunAsync("holdfast", "status", "--proxy", "--admin", $"{admin}"), StringComparison.Ordinal);
         }
         finally
         {

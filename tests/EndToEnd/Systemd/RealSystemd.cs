@@ -3,17 +3,19 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Systemd;
 
-/// <summary>A user instance of systemd with the shipped unit. The script <c>start-manager</c> keeps it apart from the machine's own.</summary>
+/// <summary>A user instance of systemd with the shipped units. The script <c>start-manager</c> keeps it apart from the machine's own.</summary>
 internal sealed class RealSystemd : IServiceManager
 {
     private readonly Process _script;
     private readonly string _folder;
+    private readonly string _unit;
 
-    private RealSystemd(Process script, string folder) => (_script, _folder) = (script, folder);
+    private RealSystemd(Process script, string folder, string unit) => (_script, _folder, _unit) = (script, folder, unit);
 
     public string Log => File.Exists(PathOf("holdfast.log")) ? File.ReadAllText(PathOf("holdfast.log")) : "";
 
-    public static async Task<RealSystemd> BootAsync(string folder)
+    /// <param name="unit">The service that the other members start, end and watch.</param>
+    public static async Task<RealSystemd> BootAsync(string folder, string unit = "holdfast")
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for a control group and a mount namespace");
         ForeignProgram.SkipUnlessInstalled("/lib/systemd/systemd");
@@ -26,7 +28,7 @@ internal sealed class RealSystemd : IServiceManager
 
         // While the file 'hold' exists, the service stays between two processes.
         await File.WriteAllTextAsync(
-            Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "units/holdfast.service.d")).FullName, "hold.conf"),
+            Path.Combine(Directory.CreateDirectory(Path.Combine(folder, $"units/{unit}.service.d")).FullName, "hold.conf"),
             $"""
             [Service]
             ExecStartPre=/bin/sh -c 'while [ -e hold ]; do sleep 0.05; done'
@@ -34,7 +36,7 @@ internal sealed class RealSystemd : IServiceManager
             Environment={HoldfastProcess.LongDeadline.Name}={HoldfastProcess.LongDeadline.Value}
             """
         );
-        RealSystemd systemd = new(Process.Start(start)!, folder);
+        RealSystemd systemd = new(Process.Start(start)!, folder, unit);
         await Eventually.TrueAsync(
             () => systemd._script.HasExited || File.Exists(systemd.PathOf("run/systemd/private")),
             "systemd"
@@ -53,20 +55,20 @@ internal sealed class RealSystemd : IServiceManager
     public async Task StartAsync()
     {
         File.Delete(PathOf("hold"));
-        await RunAsync("start", "--no-block", "holdfast");
+        await RunAsync("start", "--no-block", _unit);
     }
 
     public async Task EndProcessAsync(bool isCrash)
     {
         await File.WriteAllTextAsync(PathOf("hold"), "");
-        await (isCrash ? RunAsync("kill", "--signal=KILL", "holdfast") : RunAsync("restart", "--no-block", "holdfast"));
+        await (isCrash ? RunAsync("kill", "--signal=KILL", _unit) : RunAsync("restart", "--no-block", _unit));
         await WaitUntilAsync("SubState", "start-pre");
     }
 
     /// <summary>Waits until a property of the service has a value.</summary>
     public Task WaitUntilAsync(string property, string value) =>
         Eventually.TrueAsync(
-            async () => await RunAsync("show", "--value", $"--property={property}", "holdfast") == value,
+            async () => await RunAsync("show", "--value", $"--property={property}", _unit) == value,
             $"{property}={value}"
         );
 

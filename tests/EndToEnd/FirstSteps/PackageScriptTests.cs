@@ -1,0 +1,48 @@
+using Xunit;
+
+namespace Holdfast.Acceptance.FirstSteps;
+
+/// <summary>What the scripts of the Debian package ask of systemd. A function that prints its arguments stands in for systemctl.</summary>
+public sealed class PackageScriptTests
+{
+    [Theory]
+    [InlineData("postinst configure", "daemon-reload", "enable --now holdfast")]
+    [InlineData("postinst configure 0.3.0", "daemon-reload", "try-restart holdfast-proxy", "try-restart holdfast")]
+    [InlineData("prerm upgrade 0.4.0")]
+    [InlineData("prerm remove", "disable --now holdfast-proxy.socket holdfast-proxy", "disable --now holdfast")]
+    public async Task The_proxy_is_never_enabled_restarts_only_if_it_runs_and_ends_with_the_package(
+        string call,
+        params string[] expected
+    ) => Assert.Equal(expected, await RunAsync(call, "true"));
+
+    [Fact]
+    public async Task A_proxy_that_cannot_start_does_not_keep_the_instance_from_its_upgrade()
+    {
+        string[] printed = await RunAsync("postinst configure 0.3.0", "[ \"$2\" != holdfast-proxy ]");
+
+        Assert.Contains("try-restart holdfast", printed);
+        Assert.Contains(printed, line => line.Contains("the proxy has not started", StringComparison.Ordinal));
+    }
+
+    /// <param name="result">The last command of the stand-in.</param>
+    private static async Task<string[]> RunAsync(string call, string result)
+    {
+        using TemporaryFolder folder = new();
+        string[] words = call.Split(' ');
+        string script = await File.ReadAllTextAsync(RepositoryRoot.Combine("ops", "debian", words[0]));
+        folder.Write(
+            words[0],
+            $"systemctl() {{ echo \"$*\"; {result}; }}\n"
+                + script.Replace("/run/systemd/system", folder.Path, StringComparison.Ordinal)
+        );
+
+        var (succeeded, printed) = await ForeignProgram.RunAsync(
+            folder.Path,
+            "env",
+            [$"PATH={folder.Path}", "/bin/sh", .. words]
+        );
+
+        Assert.True(succeeded, printed);
+        return printed.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    }
+}
