@@ -1,4 +1,4 @@
-# Two instances of Holdfast on one PostgreSQL. See docs/containers.md.
+# Two instances of Holdfast on one PostgreSQL, and a proxy for Redis clients. See docs/containers.md.
 #   (umask 077; echo "POSTGRES_PASSWORD=$(openssl rand -hex 24)" > .env)
 #   docker compose up --build --detach
 # No client needs a token: every program on this machine, and every container on this network, can use all sessions.
@@ -37,6 +37,29 @@ services:
     <<: *holdfast
     hostname: holdfast-2
     ports: ["127.0.0.1:8081:8080", "127.0.0.1:6380:6379", "127.0.0.1:8090:8089"]
+
+  # The sidecar of your application, which connects to proxy:6379. Give the application 'depends_on: {proxy: {condition: service_healthy}}'.
+  proxy:
+    build:
+      context: .
+      dockerfile: ops/Containerfile
+    command: [proxy]
+    # Variables, not options: the image's health check and 'holdfast status' read them too.
+    environment:
+      HOLDFAST__PROXY__TO: holdfast:6379
+      HOLDFAST__REDIS__LISTEN_ADDRESS: 0.0.0.0
+      HOLDFAST__REDIS__LISTEN_PORT: "6379"
+      HOLDFAST__ADMIN__LISTEN_ADDRESS: 0.0.0.0
+      # Compose stops the application first, so nobody is left to drain.
+      HOLDFAST__SHUTDOWN__DRAIN: 0s
+    ports: ["127.0.0.1:6381:6379"]
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    restart: unless-stopped
+    stop_grace_period: 20s
+    # So that it stops before them.
+    depends_on: [holdfast-1, holdfast-2]
 
   postgres:
     image: docker.io/library/postgres:15

@@ -8,6 +8,9 @@ imagePullSecrets: []
 engine: embedded
 # Without a value: 1 on the embedded store, otherwise 2.
 replicas:
+# With postgres or cassandra, an upgrade stops an old pod only when its successor has been ready for this time. Proxies find pods
+# through DNS, so keep it longer than your cluster caches a name. Without proxies, 0 is enough.
+minReadySeconds: 35
 
 # Any setting of docs/configuration.md, nested as in a configuration file. Each becomes an environment variable.
 settings: {}
@@ -40,7 +43,7 @@ monitoring:
   enabled: false
   # The labels by which your Prometheus selects both.
   labels: {}
-  # Alerts add up the instances of one job, so a second release needs another name.
+  # Alerts add up the instances of one job, so a second release needs another name. The job of proxies is this name with '-proxy'.
   job: holdfast
   # Alerts link to these.
   docsUrl: https://holdfast.example/docs

@@ -20,15 +20,18 @@ internal sealed class Chart(List<YamlNode> documents)
             .Items("env")
             .ToDictionary(one => one.Text("name"), one => one.Text("value").Replace("$$", "$", StringComparison.Ordinal));
 
-    public YamlNode this[string kind] => documents.Single(document => document.Text("kind") == kind);
+    /// <summary>The Service for proxies.</summary>
+    public YamlNode Headless => documents.Single(IsHeadless);
+
+    public YamlNode this[string kind] => documents.Single(document => document.Text("kind") == kind && !IsHeadless(document));
 
     /// <summary>Lints and renders the chart with these values and an image.</summary>
-    public static async Task<Chart> RenderAsync(string values)
+    public static async Task<Chart> RenderAsync(string values, string release = "sessions")
     {
         using TemporaryFolder folder = new();
         string[] options = ["--values", folder.Write("values.yaml", values), "--set", "image=holdfast:test"];
         (await HelmAsync(["lint", "--strict", Folder, .. options])).Success();
-        (await HelmAsync(["template", "sessions", Folder, "--output-dir", folder.Combine("out"), .. options])).Success();
+        (await HelmAsync(["template", release, Folder, "--output-dir", folder.Combine("out"), .. options])).Success();
         var files = Directory.GetFiles(folder.Combine("out"), "*.yaml", SearchOption.AllDirectories);
         return new([.. files.SelectMany(file => Nodes.Parse(File.ReadAllText(file)))]);
     }
@@ -86,6 +89,8 @@ internal sealed class Chart(List<YamlNode> documents)
             Mounts = mounts,
         };
     }
+
+    private static bool IsHeadless(YamlNode document) => document.Find("spec.clusterIP") is YamlScalarNode { Value: "None" };
 
     /// <summary>Each file is a link into the folder '..data', which the kubelet replaces when a Secret changes.</summary>
     private static void Project(YamlNode projected, Dictionary<string, string> secrets, string folder)

@@ -81,7 +81,7 @@ public sealed class ChartTests
             """
         );
 
-        Assert.Equal(["Deployment", "PodDisruptionBudget", "PodMonitor", "PrometheusRule", "Service"], chart.Kinds);
+        Assert.Equal(["Deployment", "PodDisruptionBudget", "PodMonitor", "PrometheusRule", "Service", "Service"], chart.Kinds);
         Assert.Equal("2", chart["Deployment"].Text("spec.replicas"));
         Assert.Equal("1", chart["PodDisruptionBudget"].Text("spec.maxUnavailable"));
         Assert.Equal(
@@ -92,9 +92,26 @@ public sealed class ChartTests
 
         var selector = chart["Service"].Map("spec.selector");
         Assert.ProperSubset(chart["Deployment"].Map("spec.template.metadata.labels").ToHashSet(), selector.ToHashSet());
+        Assert.Equal(selector, chart.Headless.Map("spec.selector"));
         Assert.All(["Deployment", "PodDisruptionBudget", "PodMonitor"], kind =>
             Assert.Equal(selector, chart[kind].Map("spec.selector.matchLabels"))
         );
+    }
+
+    [Theory]
+    [InlineData("", "35")]
+    [InlineData("minReadySeconds: 0", "0")]
+    public async Task Proxies_get_all_pods_in_one_name_and_time_to_resolve_it_during_an_upgrade(string value, string seconds)
+    {
+        var chart = await Chart.RenderAsync(
+            "engine: cassandra\nopenToEveryPod: true\nsettings: {cassandra.hosts: [db]}\n" + value,
+            release: new string('a', 53)
+        );
+
+        Assert.Equal($"{new string('a', 53)}-headless", chart.Headless.Text("metadata.name")); // a name has at most 63 characters
+        Assert.Equal(chart["Service"].Map("metadata.labels"), chart.Headless.Map("metadata.labels"));
+        Assert.Equal("true", chart.Headless.Text("spec.publishNotReadyAddresses"));
+        Assert.Equal(seconds, chart["Deployment"].Text("spec.minReadySeconds"));
     }
 
     [Fact]
@@ -144,7 +161,10 @@ public sealed class ChartTests
         var scrape = chart["PodMonitor"].Items("spec.podMetricsEndpoints").Single();
         Assert.Equal(prometheus.Text("global.evaluation_interval"), groups[0].Text("interval"));
         Assert.Equal(prometheus.Text("global.scrape_interval"), scrape.Text("interval"));
-        Assert.Equal(prometheus.Items("scrape_configs").Single().Text("job_name"), JobOf(chart));
+        Assert.Equal(
+            [JobOf(chart), $"{JobOf(chart)}-proxy"],
+            prometheus.Items("scrape_configs").Select(job => job.Text("job_name"))
+        );
         Assert.All(["PodMonitor", "PrometheusRule"], kind => Assert.Equal("ours", chart[kind].Text("metadata.labels.release")));
     }
 
@@ -158,6 +178,7 @@ public sealed class ChartTests
 
         Assert.Equal("shop", JobOf(chart));
         Assert.Contains("""absent(up{job="shop"})""", rules, StringComparison.Ordinal);
+        Assert.Contains("""up{job="shop-proxy"}""", rules, StringComparison.Ordinal);
         Assert.DoesNotMatch("""job=~?["']holdfast|\.example""", rules);
     }
 

@@ -67,7 +67,7 @@ public sealed class ComposeTests
         Assert.StartsWith("200", await second.RequestAsync("http://holdfast-2:8089/readyz"), StringComparison.Ordinal);
     }
 
-    private static async Task<Container> StartAsync(ContainerHost host, YamlNode service, string address)
+    internal static async Task<Container> StartAsync(ContainerHost host, YamlNode service, string address)
     {
         Assert.Equal("true", service.Text("read_only"));
         Assert.Equal("ops/Containerfile", service.Text("build.dockerfile"));
@@ -78,7 +78,7 @@ public sealed class ComposeTests
         return container;
     }
 
-    private static async Task<YamlMappingNode> ServicesAsync() =>
+    internal static async Task<YamlMappingNode> ServicesAsync() =>
         (YamlMappingNode)Nodes.Parse((await ConfigAsync(Password)).Success())[0]["services"];
 
     /// <summary>The variable has priority over a file .env in the working copy.</summary>

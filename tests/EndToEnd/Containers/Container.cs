@@ -13,13 +13,13 @@ internal sealed class Container(ContainerHost host, ContainerSpec spec, string a
 
     public string Log => _program.Printed;
 
-    /// <summary>Waits until the store is open. The storage may still be away.</summary>
+    /// <summary>Waits until the store is open, or the proxy listens. The storage may still be away.</summary>
     public Task ServingAsync() =>
         Eventually.TrueAsync(
             () =>
             {
                 Assert.False(_program.HasExited, Log);
-                return Log.Contains("Ctrl+C stops it.", StringComparison.Ordinal);
+                return Log.Contains("Ctrl+C stops ", StringComparison.Ordinal);
             },
             "the start of the container"
         );

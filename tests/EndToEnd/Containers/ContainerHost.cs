@@ -12,6 +12,9 @@ internal sealed class ContainerHost : IDisposable
     /// <summary>Addresses of containers. They exist only in this network.</summary>
     public static readonly string[] Addresses = ["192.0.2.11", "192.0.2.12"];
 
+    /// <summary>The address of a third container.</summary>
+    public const string ProxyAddress = "192.0.2.13";
+
     private const string SearchPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     private const string Runtime = "/opt/dotnet";
 
@@ -60,6 +63,13 @@ internal sealed class ContainerHost : IDisposable
         }
 
         return new Container(this, spec with { Mounts = mounts }, address);
+    }
+
+    /// <summary>Lets the containers resolve a name to all of <see cref="Addresses"/>.</summary>
+    public async Task AddNameAsync(string name)
+    {
+        await File.WriteAllTextAsync(Path.Combine(Root, "etc", "host.conf"), "multi on\n");
+        await File.AppendAllLinesAsync(Path.Combine(Root, "etc", "hosts"), Addresses.Select(address => $"{address} {name}"));
     }
 
     /// <summary>A new volume has the owner and the mode of its folder in the image.</summary>
@@ -148,7 +158,7 @@ internal sealed class ContainerHost : IDisposable
         _network = ForeignProgram.Start("/", "unshare", ["--net", "sh", "-c", "ip link set lo up && echo up && exec cat"]);
         using CancellationTokenSource patience = Eventually.CancelAtLimit();
         await _network.WaitForAsync("up", patience.Token);
-        foreach (string address in Addresses)
+        foreach (string address in Addresses.Append(ProxyAddress))
         {
             await SucceedAsync("ip", "address", "add", $"{address}/32", "dev", "lo");
         }

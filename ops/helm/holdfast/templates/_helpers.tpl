@@ -5,6 +5,10 @@
 {{- regexMatch "^[a-z]" $name | ternary $name (printf "holdfast-%s" $release) | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
+{{- define "holdfast.headlessName" -}}
+{{ include "holdfast.name" . | trunc 54 | trimSuffix "-" }}-headless
+{{- end -}}
+
 {{/* Labels or annotations as YAML. Kubernetes takes only text, and --set makes true and 5 something else. */}}
 {{- define "holdfast.texts" -}}
 {{- $texts := dict -}}

@@ -7,6 +7,9 @@ metadata:
   {{- include "holdfast.metadata" . | nindent 2 }}
 spec:
   replicas: {{ include "holdfast.replicas" . }}
+  {{- if not $isEmbedded }}
+  minReadySeconds: {{ kindIs "invalid" .Values.minReadySeconds | ternary 35 (int .Values.minReadySeconds) }}
+  {{- end }}
   strategy:
     {{- if $isEmbedded }}
     # One process at a time can open the store.

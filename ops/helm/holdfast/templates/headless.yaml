@@ -1,0 +1,15 @@
+{{- /* For proxies. The one pod of the embedded store is better reached through the other Service, whose address never changes. */ -}}
+{{- if ne .Values.engine "embedded" -}}
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "holdfast.metadata" . | fromYaml | merge (dict "name" (include "holdfast.headlessName" .)) | toYaml | nindent 2 }}
+spec:
+  clusterIP: None
+  # A proxy probes the pods itself. It should know a new one early, and keep a stopping one until it has stopped.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "holdfast.selector" . | nindent 4 }}
+  ports:
+    - { name: redis, port: 6379, targetPort: redis }
+{{- end }}

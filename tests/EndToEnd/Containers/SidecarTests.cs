@@ -1,0 +1,174 @@
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Holdfast.Acceptance.Operations;
+using Xunit;
+using YamlDotNet.RepresentationModel;
+
+namespace Holdfast.Acceptance.Containers;
+
+/// <summary>The proxy of compose.yaml, and the sidecar of docs/containers.md in front of the chart's pods.</summary>
+[Trait(TestRun.Trait, TestRun.Long)]
+public sealed class SidecarTests
+{
+    private const string Password = "a password";
+
+    private static readonly string s_manual = File.ReadAllText(RepositoryRoot.Combine("docs", "containers.md"));
+
+    private static YamlNode Sidecar => Example("initContainers").Items("initContainers").Single();
+
+    [Fact]
+    public async Task The_proxy_of_Compose_outlives_an_instance_and_stays_healthy_without_any()
+    {
+        var services = await ComposeTests.ServicesAsync();
+        var service = services["proxy"];
+        Assert.Equal(("true", "ops/Containerfile"), (service.Text("read_only"), service.Text("build.dockerfile")));
+        Assert.All(["entrypoint", "user", "volumes", "healthcheck", "networks.default.aliases"], key =>
+            Assert.Null(service.Find(key))
+        );
+        using var host = await ContainerHost.StartAsync();
+        await host.AddNameAsync($"{services.Items("holdfast-1.networks.default.aliases").Single()}");
+        var database = services.Map("postgres.environment");
+        await using var postgres = await HostedPostgres.StartAsync(
+            host,
+            database["POSTGRES_USER"],
+            database["POSTGRES_PASSWORD"],
+            database["POSTGRES_DB"]
+        );
+        Container[] instances =
+        [
+            await ComposeTests.StartAsync(host, services["holdfast-1"], ContainerHost.Addresses[0]),
+            await ComposeTests.StartAsync(host, services["holdfast-2"], ContainerHost.Addresses[1]),
+        ];
+
+        // The instances have the same port in the one network of this test.
+        var variables = service.Map("environment");
+        Assert.Equal("0.0.0.0", variables["HOLDFAST__REDIS__LISTEN_ADDRESS"]);
+        variables["HOLDFAST__REDIS__LISTEN_ADDRESS"] = ContainerHost.ProxyAddress;
+        ContainerSpec spec = new()
+        {
+            Arguments = [.. service.Items("command").Select(word => $"{word}")],
+            Environment = variables,
+        };
+        var proxy = await host.RunAsync(spec, ContainerHost.ProxyAddress);
+        await AssertOutlivesAnInstanceAsync(proxy, instances[0]);
+
+        // Without the variables, this is a machine with a proxy, and an instance that has not come back.
+        string[] status = ["env", "-u", "HOLDFAST__PROXY__TO", "-u", "HOLDFAST__ADMIN__LISTEN_ADDRESS", "holdfast", "status"];
+        Assert.Contains("this proxy", (await proxy.ExecAsync(status)).Success(), StringComparison.Ordinal);
+        Assert.Contains(
+            "no Holdfast answers",
+            (await proxy.ExecAsync([.. status, "--wait", "1s"])).Printed,
+            StringComparison.Ordinal
+        );
+
+        await instances[1].StopAsync();
+        await WaitForAsync(proxy, "UNAVAILABLE");
+        (await proxy.ExecAsync(ContainerImage.HealthCheck)).Success();
+        await proxy.StopAsync();
+        Assert.NotEqual(0, (await proxy.ExecAsync(ContainerImage.HealthCheck)).ExitCode);
+    }
+
+    [Fact]
+    public async Task The_sidecar_finds_the_pods_of_the_chart_passes_tokens_on_and_passes_its_probes_without_any_pod()
+    {
+        var chart = await Chart.RenderAsync(
+            """
+            engine: postgres
+            settings:
+              postgres: {url: "postgres://holdfast@postgres:5432/sessions"}
+            secrets:
+              access: {file: holdfast/access}
+              postgres: {password_file: database/password}
+            """,
+            release: "holdfast"
+        );
+        Dictionary<string, string> secrets = new()
+        {
+            ["holdfast/access"] = $"shop sha256:{Convert.ToHexStringLower(SHA256.HashData("a-token"u8))} read,write,delete *\n",
+            ["database/password"] = Password,
+        };
+        using var host = await ContainerHost.StartAsync();
+        await host.AddNameAsync(chart.Headless.Text("metadata.name"));
+        await using var postgres = await HostedPostgres.StartAsync(host, "holdfast", Password, "sessions");
+        List<Container> pods = [];
+        foreach (string address in ContainerHost.Addresses)
+        {
+            pods.Add(await host.RunAsync((await chart.PrepareAsync(host, secrets)).Beside(address), address));
+        }
+
+        ContainerSpec spec = new()
+        {
+            Arguments = [.. Sidecar.Items("args").Select(word => $"{word}")],
+            Environment = Sidecar.Items("env").ToDictionary(one => one.Text("name"), one => one.Text("value")),
+        };
+        var sidecar = await host.RunAsync(spec, "127.0.0.1");
+        await Task.WhenAll(pods.Select(pod => pod.ServingAsync()));
+        await AssertOutlivesAnInstanceAsync(sidecar, pods[0], "-a", "a-token");
+        Assert.StartsWith("NOAUTH", await sidecar.RedisAsync("GET", "session"), StringComparison.Ordinal);
+        var fromOtherPod = await Ended.OfAsync(host.Start("redis-cli", "-h", ContainerHost.ProxyAddress, "PING"));
+        Assert.Contains("Connection refused", fromOtherPod.Printed, StringComparison.Ordinal);
+
+        await pods[1].StopAsync();
+        await WaitForAsync(sidecar, "UNAVAILABLE");
+        await AskAsync(Sidecar.Find("startupProbe.httpGet")!);
+        await AskAsync(Sidecar.Find("livenessProbe.httpGet")!);
+        string metrics = await AskAsync(Example("spec").Items("spec.podMetricsEndpoints").Single());
+        Assert.Contains("holdfast_proxy_instances{state=\"serving\"} 0", metrics, StringComparison.Ordinal);
+        await sidecar.StopAsync();
+
+        // The kubelet and Prometheus come to the address of the pod.
+        Task<string> AskAsync(YamlNode request)
+        {
+            string port = Sidecar.Items("ports").Single(one => one.Text("name") == request.Text("port")).Text("containerPort");
+            return host.SucceedAsync(
+                "curl",
+                "-q",
+                "--silent",
+                "--fail",
+                "--noproxy",
+                "*",
+                $"http://{ContainerHost.ProxyAddress}:{port}{request.Text("path")}"
+            );
+        }
+    }
+
+    [Fact]
+    public void The_sidecar_starts_before_the_application_stops_after_it_and_has_the_job_of_the_rules()
+    {
+        Assert.Equal("Always", Sidecar.Text("restartPolicy"));
+        Assert.Null(Sidecar.Find("readinessProbe"));
+        Assert.Equal("true", Sidecar.Text("securityContext.readOnlyRootFilesystem"));
+        string job = Example("spec")
+            .Items("spec.podMetricsEndpoints")
+            .SelectMany(scrape => scrape.Items("relabelings"))
+            .Single(rule => rule.Find("targetLabel") is YamlScalarNode { Value: "job" })
+            .Text("replacement");
+        Assert.Contains(AlertRules.Alerts, alert =>
+            alert.Name == "ProxyDown" && alert.Expression.Contains($"job=\"{job}\"", StringComparison.Ordinal)
+        );
+    }
+
+    /// <summary>The block of YAML in the manual that has this key.</summary>
+    private static YamlNode Example(string key) =>
+        Regex
+            .Matches(s_manual, "```yaml\n(.*?)```", RegexOptions.Singleline)
+            .SelectMany(block => Nodes.Parse(block.Groups[1].Value))
+            .Single(document => document.Find(key) is not null);
+
+    /// <param name="login">Options of redis-cli.</param>
+    private static async Task AssertOutlivesAnInstanceAsync(Container proxy, Container instance, params string[] login)
+    {
+        await proxy.ServingAsync();
+        Assert.DoesNotContain("warning: ", proxy.Log, StringComparison.Ordinal);
+        await WaitForAsync(proxy, "One of them may stop");
+        Assert.Equal("OK", await proxy.RedisAsync([.. login, "SET", "session", "alice"]));
+        await instance.StopAsync();
+        Assert.Equal("alice", await proxy.RedisAsync([.. login, "GET", "session"]));
+    }
+
+    private static Task WaitForAsync(Container proxy, string status) =>
+        Eventually.TrueAsync(
+            async () => (await proxy.ExecAsync("holdfast", "status")).Success().Contains(status, StringComparison.Ordinal),
+            $"the status '{status}'"
+        );
+}
