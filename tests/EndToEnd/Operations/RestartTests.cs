@@ -162,12 +162,13 @@ public sealed partial class RestartTests
         string example = await File.ReadAllTextAsync(RepositoryRoot.Combine("ops/haproxy/haproxy.cfg"));
         if (remote is { } other)
         {
-            example = example.Replace("#server c 10.1.0.1:8080", $"server c 127.0.0.1:{other}", StringComparison.Ordinal);
+            example = example.Replace("#server ", "server ", StringComparison.Ordinal).Replace("10.1.0.1:8080", $"127.0.0.1:{other}", StringComparison.Ordinal);
         }
 
         string configuration = folder.Write("haproxy.cfg", example
             .Replace("timeout connect 1s", "timeout connect 10m", StringComparison.Ordinal) // this machine may pause
             .Replace("timeout server 10s", "timeout server 10m", StringComparison.Ordinal)
+            .Replace("timeout server 3s", "timeout server 10m", StringComparison.Ordinal)
             .Replace("10.0.0.1:8080", $"127.0.0.1:{a}", StringComparison.Ordinal)
             .Replace("10.0.0.2:8080", $"127.0.0.1:{b}", StringComparison.Ordinal)
             .Replace("127.0.0.1:8080", $"127.0.0.1:{port}", StringComparison.Ordinal));
