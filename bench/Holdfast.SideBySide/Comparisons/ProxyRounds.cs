@@ -11,6 +11,7 @@ internal static class ProxyRounds
 {
     private const int IdleClients = 1000;
     private const double Mebibyte = 1024 * 1024;
+    private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan s_idleTime = TimeSpan.FromMinutes(2);
 
     public static async Task RunAsync(ComparisonRun run)
@@ -66,6 +67,7 @@ internal static class ProxyRounds
                 }
             }
 
+            await Task.Delay(s_settling, TimeProvider.System);
             List<double> samples = [];
             while (samples.Count < s_idleTime.TotalSeconds)
             {
@@ -88,6 +90,6 @@ internal static class ProxyRounds
             Holdfast.Load, which checks every reply. A page is two commands.
 
             The memory is `VmRSS`, once a second for {s_idleTime.TotalSeconds:F0} s, in the processes that have served all these loads.
-            Each idle client has sent one `GET`.
+            Each idle client has sent one `GET`, at least {s_settling.TotalSeconds:F0} s before.
             """;
 }

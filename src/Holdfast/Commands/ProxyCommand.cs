@@ -36,7 +36,7 @@ internal static class ProxyCommand
             );
         }
 
-        SocketThreading.Choose(neverBlocks: true);
+        SocketThreading.ChooseForProxy();
         options.Service.IsLogText = ConfigCommand.FileOf(parsed) is null && terminal.IsOutputWatched;
         using ProcessSignals signals = new();
         ProxyServer? server = null;

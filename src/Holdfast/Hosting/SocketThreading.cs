@@ -15,14 +15,20 @@ internal static class SocketThreading
     /// </summary>
     public static void Choose(bool neverBlocks)
     {
-        if (!neverBlocks)
+        if (neverBlocks)
         {
-            return;
+            // Half of the processors read the sockets and handle the requests. The other half is for the garbage collector and the thread pool.
+            RunInline(threads: (Environment.ProcessorCount + 1) / 2);
         }
+    }
 
-        // Half of the processors read the sockets and handle the requests. The other half is for the garbage collector and the thread pool.
+    /// <summary>As <see cref="Choose"/>. All work of a proxy is on its sockets, and one thread would limit it.</summary>
+    public static void ChooseForProxy() => RunInline(threads: Math.Min(Environment.ProcessorCount, 8));
+
+    private static void RunInline(int threads)
+    {
         Prefer("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", 1);
-        Prefer("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", (Environment.ProcessorCount + 1) / 2);
+        Prefer("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", threads);
 
         // The thread pool gets little work, so its threads must not spin while they wait.
         AppContext.SetData("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit", 0);

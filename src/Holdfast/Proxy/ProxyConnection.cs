@@ -78,6 +78,14 @@ internal sealed class ProxyConnection : IDisposable
             roundsLeft -= stopping.IsCancellationRequested ? 1 : 0
         )
         {
+            if (_received.Bytes.IsEmpty)
+            {
+                // An idle client has no buffer. A read of no bytes ends when some have arrived.
+                _received.Dispose();
+                _ = await _stream.ReadAsync(Memory<byte>.Empty, endingReceive);
+                _received.Keep(0);
+            }
+
             var count = await _stream.ReadAsync(_received.Room, endingReceive);
             if (count == 0)
             {

@@ -135,6 +135,21 @@ public sealed class ChoiceTests
         });
 
     [Fact]
+    public void The_first_address_sets_the_storage_although_it_reads_that_later() =>
+        Run(async site =>
+        {
+            var (first, second) = (site.AddInstance(), site.AddInstance());
+            (second.Entries, second.Peers) = (new(site.Scheduler.Time), []);
+            site.Instances.ForEach(instance => instance.Start());
+            var proxy = site.StartProxy();
+
+            await site.SufferAsync(first, Fault.LoseStorage, TimeSpan.FromSeconds(1));
+
+            await site.PassAsync(1);
+            Assert.Equal("serving refused", proxy.States);
+        });
+
+    [Fact]
     public void The_only_instance_may_come_back_with_a_new_storage() =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
         {

@@ -9,8 +9,8 @@ namespace Holdfast.Proxy.Instances;
 /// </remarks>
 internal static class StorageChoice
 {
-    /// <summary>At the start, the proxy waits so long for an earlier address. All proxies with the same list then choose alike.</summary>
-    private static readonly TimeSpan s_firstAnswers = TimeSpan.FromSeconds(1);
+    /// <summary>At the start, the proxy waits so long for the storage of an earlier address. All proxies with the same list then choose alike.</summary>
+    private static readonly TimeSpan s_firstAnswers = TimeSpan.FromSeconds(2);
 
     /// <summary>Instances read their list every two seconds.</summary>
     private static readonly TimeSpan s_listing = TimeSpan.FromSeconds(10);
@@ -27,7 +27,7 @@ internal static class StorageChoice
         foreach (var one in all)
         {
             if (
-                one is { Report: null, Problem: null }
+                one is { Problem: null, Report: null or { Storage: null, CanRead: false } }
                 && now < s_firstAnswers
                 && all.All(other => other.Membership.AdmittedStorage is null)
             )

@@ -122,7 +122,7 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
         }
     }
 
-    /// <summary>Returns the next reply that has arrived. It is valid until the next exchange or <see cref="Compact"/>.</summary>
+    /// <summary>Returns the next reply that has arrived. It is valid until the next exchange or <see cref="Rest"/>.</summary>
     public bool TryRead(out ReadOnlyMemory<byte> reply)
     {
         while (Problem is null && ScanNext() is > 0 and var length)
@@ -177,14 +177,13 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
         return ReadAsync(cancellationToken);
     }
 
-    /// <summary>Gives back the memory of the replies that were read, and counts the rest in the budget.</summary>
-    public void Compact()
+    /// <summary>Gives back the memory of the replies. An idle link has none.</summary>
+    public void Rest()
     {
-        _received.Keep(_received.Bytes.Length - _consumed);
-        _consumed = 0;
-        if (!budget.TryCover(ref _reserved, _received.Bytes.Length))
+        Compact();
+        if (_received.Bytes.IsEmpty)
         {
-            (HadNoRoom, Problem) = (true, "the proxy has no room for its reply");
+            _received.Dispose();
         }
     }
 
@@ -201,6 +200,17 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
         _received.Dispose();
         _unsent.Dispose();
         budget.Release(_reserved);
+    }
+
+    /// <summary>Drops the replies that were read, and counts the rest in the budget.</summary>
+    private void Compact()
+    {
+        _received.Keep(_received.Bytes.Length - _consumed);
+        _consumed = 0;
+        if (!budget.TryCover(ref _reserved, _received.Bytes.Length))
+        {
+            (HadNoRoom, Problem) = (true, "the proxy has no room for its reply");
+        }
     }
 
     private int ScanNext()

@@ -2,10 +2,8 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using Holdfast.Configuration;
 using Holdfast.Redis;
-using Holdfast.Redis.Commands;
 
 namespace Holdfast.Proxy.Links;
 
@@ -51,11 +49,7 @@ internal sealed class SocketNetwork(ProxyOptions options) : INetwork
                 await secure.AuthenticateAsClientAsync(tls.OptionsFor(options.TlsServerName ?? address.Host), cancellationToken);
             }
 
-            return new(
-                stream,
-                () => HasInput(socket),
-                RandomNumberGenerator.GetHexString(ProxyCommands.NameLength, lowercase: true)
-            );
+            return new(stream, () => HasInput(socket), DrawName());
         }
         catch (Exception failure)
         {
@@ -69,6 +63,10 @@ internal sealed class SocketNetwork(ProxyOptions options) : INetwork
             throw;
         }
     }
+
+#pragma warning disable RS0030 // This is the injected source. RandomNumberGenerator would load OpenSSL, which takes 4 MiB.
+    private static string DrawName() => Guid.NewGuid().ToString("N");
+#pragma warning restore RS0030
 
     private static bool HasInput(Socket socket)
     {

@@ -257,7 +257,7 @@ internal sealed class Relay : IDisposable
             _context.Services.Pool.Note(suspect, static (health, now) => health.NoteStrike(now));
         }
 
-        _failover.Link?.Compact();
+        _failover.Link?.Rest();
         _failover.Fencing.EndBurst();
         _watch.EndBurst();
         _context.Order.Dispose();

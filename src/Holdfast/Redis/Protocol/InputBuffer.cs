@@ -49,5 +49,10 @@ internal sealed class InputBuffer : IDisposable
         (_bytes, _length) = (next, count);
     }
 
-    public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
+    /// <summary>Gives all memory back. After <see cref="Keep"/>, it can be used again.</summary>
+    public void Dispose()
+    {
+        ArrayPool<byte>.Shared.Return(_bytes);
+        (_bytes, _length) = ([], 0);
+    }
 }
