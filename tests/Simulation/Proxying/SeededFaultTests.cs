@@ -39,7 +39,7 @@ public sealed class SeededFaultTests
             });
 
             Assert.Empty(visitors.SelectMany(visitor => visitor.Failures));
-            Assert.Empty(visitors.SelectMany(visitor => visitor.Doubts).Where(_ => fault == Fault.Stop));
+            Assert.Empty(fault == Fault.Stop ? visitors.SelectMany(visitor => visitor.Doubts) : []);
             Assert.InRange(visitors.Max(visitor => visitor.LongestWait).TotalSeconds, 0, kind == StorageKind.Alone ? 9 : 1.5);
         });
 
