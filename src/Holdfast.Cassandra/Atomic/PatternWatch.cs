@@ -165,7 +165,8 @@ internal sealed class PatternWatch : IAsyncDisposable
 
             Interlocked.Exchange(ref _nextLook, new TaskCompletionSource()).SetResult();
             LogNewWarnings();
-            await Task.Delay(_problem is null || _sight is not null ? s_interval : s_retryInterval, _time, _closing.Token)
+            bool isAwaited = _problem is not null && (_sight is null || !_cluster.CanServe);
+            await Task.Delay(isAwaited ? s_retryInterval : s_interval, _time, _closing.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -222,11 +223,14 @@ internal sealed class PatternWatch : IAsyncDisposable
         }
     }
 
-    /// <summary>A statement before the first connection would be reported as an outage.</summary>
+    /// <summary>
+    /// A statement before the first connection would be reported as an outage. Later looks must not wait: after an outage, nodes serve for
+    /// ten seconds before they are in service.
+    /// </summary>
     private async Task WaitForClusterAsync(CancellationToken cancellationToken)
     {
         long began = _time.GetTimestamp();
-        while (!_cluster.CanServe)
+        while (_sight is null && !_cluster.CanServe)
         {
             if (_time.GetElapsedTime(began) > _deadline)
             {
