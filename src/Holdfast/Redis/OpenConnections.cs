@@ -4,8 +4,8 @@ using Holdfast.Health;
 namespace Holdfast.Redis;
 
 /// <summary>
-/// Looks after the connections whose commands take long, with one timer for all. It closes every connection while the instance is out
-/// of the pool.
+/// Looks after the connections whose commands take long, with one timer for all. It closes the connections of all clients while the
+/// instance is out of the pool.
 /// </summary>
 internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
 {
@@ -33,7 +33,7 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
         List<RedisConnection>? closed = null;
         foreach (var (_, connection) in _open)
         {
-            if (health.LeftPool is not null)
+            if (health.LeftPool is not null && !connection.IsProbeOfProxy)
             {
                 connection.Close();
             }

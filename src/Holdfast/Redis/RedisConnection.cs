@@ -56,6 +56,8 @@ internal sealed class RedisConnection : IDisposable
 
     public WaitingClient Waiting => _client.Waiting;
 
+    public bool IsProbeOfProxy => _client.Link is { IsProbe: true };
+
     /// <param name="access">Null to let everybody do everything.</param>
     public static async Task ServeAsync(
         CommandRunner runner, AccessControl? access, OpenConnections open, TimeProvider time, ConnectionContext connection)

@@ -51,6 +51,41 @@ public sealed class ChoiceTests
         });
 
     [Fact]
+    public void An_instance_that_has_left_the_pool_keeps_one_state_and_fails_no_command_while_the_other_pauses() =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            site.Instances[0].Health.LeftPool = "another instance can read";
+            await site.PassAsync(2);
+            var pausing = site.SufferAsync(site.Instances[1], Fault.LoseStorage, TimeSpan.FromSeconds(1.5));
+            await site.PassAsync(0.6);
+
+            await proxy.Connect().ExpectAsync("GET a -> $-1");
+
+            await pausing;
+            Assert.DoesNotContain("is stopped", site.Log, StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public void An_instance_serves_as_soon_as_it_reaches_Cassandra_again() =>
+        ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site =>
+        {
+            var proxy = await site.StartAsync();
+            await site.SufferAsync(site.Instances[0], Fault.LoseStorage, TimeSpan.FromSeconds(25));
+            await site.UntilAllServeAsync(proxy);
+            site.Instances[1].Kill();
+
+            // Its nodes are on probation for ten seconds.
+            for (var (redis, until) = (proxy.Connect(), site.Now + TimeSpan.FromSeconds(12)); site.Now < until; )
+            {
+                await site.PassAsync(0.1);
+                var began = site.Now;
+                await redis.ExpectAsync("SET a 1 -> +OK", "GET atomic -> $-1");
+                Assert.InRange((site.Now - began).TotalSeconds, 0, 0.25);
+            }
+        });
+
+    [Fact]
     public void An_outage_of_the_storage_ejects_nobody_and_commands_wait_for_its_end() =>
         Run(async site =>
         {

@@ -125,7 +125,9 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         var unanswered = _commands[_answered.._count];
         var inDoubt = Array.FindLastIndex(unanswered, command => command.IsInDoubt) + 1;
         var error = link.IsStoppedByFence ? default : runner.End(unanswered[0]);
-        link.End(inDoubt, error, unanswered[0].IsHopeless);
+
+        // An instance leaves the pool because another one serves, so the proxy should wait for that one.
+        link.End(inDoubt, error, unanswered[0].IsHopeless && !runner.Server.Sessions.HasLeftPool());
         client.HasQuit = true;
         DropUnanswered();
     }

@@ -17,6 +17,9 @@ internal sealed class ProxyLink(string name)
 
     public Fence Fence { get; } = new(InternalKeys.Fence(name));
 
+    /// <summary>Whether the proxy watches the instance through it. It then serves no client.</summary>
+    public bool IsProbe { get; set; }
+
     public bool IsStoppedByFence => Fence is { IsRaised: true } or { Missed: not null };
 
     /// <summary>Notes the failure that ends the connection.</summary>

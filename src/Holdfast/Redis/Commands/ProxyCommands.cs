@@ -56,7 +56,7 @@ internal static class ProxyCommands
 
     private static async ValueTask<Reply> ProbeAsync(Call call)
     {
-        LinkOf(call);
+        LinkOf(call).IsProbe = true;
         var sessions = call.Server.Sessions;
         var report = await call.Server.Report.ReadAsync() with
         {

@@ -45,6 +45,8 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
 
     public StorageRoute Route => _running!.Route;
 
+    public ServiceHealth Health => _running!.Health;
+
     public bool IsListening => _running is { Closing.IsCancellationRequested: false, Process.IsDead: false };
 
     /// <summary>The GET commands that its current process has run.</summary>
