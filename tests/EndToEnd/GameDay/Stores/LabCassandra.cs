@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
 using Holdfast.Acceptance.Cluster;
 
 namespace Holdfast.Acceptance.GameDay.Stores;
@@ -7,6 +6,8 @@ namespace Holdfast.Acceptance.GameDay.Stores;
 /// <summary>The lab's cluster. Database 0 lies in Kask's table, except for the hashes of ASP.NET Core. Django's database 1 is atomic.</summary>
 internal sealed class LabCassandra : ICuttableStorage
 {
+    private static readonly string[] s_tables = ["/proc/net/tcp", "/proc/net/tcp6"];
+
     private ClusterOnSockets? _cluster;
 
     public async Task<string[]> StartAsync()
@@ -21,9 +22,9 @@ internal sealed class LabCassandra : ICuttableStorage
     public Action Cut(int number, Instance instance)
     {
         TaskCompletionSource healed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        ConcurrentDictionary<IPEndPoint, bool> isCut = [];
+        ConcurrentDictionary<int, bool> isCut = new(FindOwners(instance));
         _cluster!.HoldUp = client =>
-            isCut.GetOrAdd(client, _ => HasSocket(instance.ProcessId, client.Port)) ? healed.Task : Task.CompletedTask;
+            isCut.GetOrAdd(client.Port, port => FindOwners(instance).GetValueOrDefault(port)) ? healed.Task : Task.CompletedTask;
         return () =>
         {
             _cluster.HoldUp = _ => Task.CompletedTask;
@@ -33,18 +34,19 @@ internal sealed class LabCassandra : ICuttableStorage
 
     public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? default;
 
-    private static bool HasSocket(int process, int localPort)
+    /// <summary>For the port of each client of the cluster, whether it is this instance's. The search is slow enough to stall the lab.</summary>
+    private Dictionary<int, bool> FindOwners(Instance instance)
     {
+        var cluster = $":{_cluster!.Port:X4} ";
+        var files = Directory.GetFileSystemEntries($"/proc/{instance.ProcessId}/fd");
+        HashSet<string?> own = [.. files.Select(file => new FileInfo(file).LinkTarget)];
         var sockets =
-            from table in new[] { "/proc/net/tcp", "/proc/net/tcp6" }.Where(File.Exists)
+            from table in s_tables.Where(File.Exists)
             from line in File.ReadLines(table)
+            where line.Contains(cluster, StringComparison.Ordinal)
             let columns = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            where columns[1].EndsWith($":{localPort:X4}", StringComparison.Ordinal)
-            select $"socket:[{columns[9]}]";
-        return Directory
-            .GetFileSystemEntries($"/proc/{process}/fd")
-            .Select(file => new FileInfo(file).LinkTarget)
-            .Intersect(sockets)
-            .Any();
+            where columns[9] != "0"
+            group own.Contains($"socket:[{columns[9]}]") by Convert.ToInt32(columns[1][^4..], 16);
+        return sockets.ToDictionary(port => port.Key, port => port.Contains(true));
     }
 }
