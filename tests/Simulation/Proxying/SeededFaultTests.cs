@@ -12,6 +12,7 @@ public sealed class SeededFaultTests
         new(
             from kind in Enum.GetValues<StorageKind>()
             from fault in Enum.GetValues<Fault>()
+            where TestRun.IsLong || kind == StorageKind.Shared || fault is Fault.Kill or Fault.Freeze
             from seed in Seeds
             select (kind, fault, seed)
         );
