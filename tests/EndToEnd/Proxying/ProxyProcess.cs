@@ -76,8 +76,8 @@ internal sealed class ProxyProcess : IAsyncDisposable
         );
 
     /// <summary>Runs <c>holdfast status --proxy</c>.</summary>
-    public Task<(int ExitCode, string Output, string Error)> RunStatusAsync() =>
-        Testing.HoldfastProcess.RunAsync(_folder.Path, ["status", "--proxy", "--admin", Admin.ToString()]);
+    public Task<(int ExitCode, string Output, string Error)> RunStatusAsync(params string[] options) =>
+        Testing.HoldfastProcess.RunAsync(_folder.Path, ["status", "--proxy", "--admin", Admin.ToString(), .. options]);
 
     public Task<int> TerminateAsync() => _process.TerminateAsync();
 

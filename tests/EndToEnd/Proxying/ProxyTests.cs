@@ -23,7 +23,7 @@ public sealed class ProxyTests
         await instance.KillAsync();
         await client.SendAsync(RedisSocket.Encode("EXEC"));
         await Eventually.TrueAsync(async () => (await proxy.ReadStatusAsync()).Counts.WaitingClients == 1, "a waiting client");
-        var status = await proxy.RunStatusAsync();
+        var status = await proxy.RunStatusAsync("--wait", "1s");
         await instance.StartAsync();
 
         Assert.Equal("*1\r\n$12\r\nsecret-value\r\n", await client.ReadReplyAsync());
