@@ -56,7 +56,7 @@ internal sealed class Limits
     public bool AllowsEndlessLife { get; }
 
     /// <summary>For a proxy, which has the limit of its instances.</summary>
-    /// <param name="reported">Null if they do not tell it.</param>
+    /// <param name="reported">Null for instances of 0.3.0, which report no limit.</param>
     public void AdoptCommandValueBytes(long? reported)
     {
         if (reported is { } most && most != CommandValueBytes.Most)

@@ -42,6 +42,20 @@ internal static partial class ProxyLog
     )]
     public static partial void CommandNotServed(this ILogger logger, string command);
 
+    [LoggerMessage(
+        1206,
+        LogLevel.Warning,
+        "{Command} has got LOADING: its instance has failed before it answered, and a repeat could show a later write of its pipeline. Find out why the instance has failed"
+    )]
+    public static partial void ReadOvertaken(this ILogger logger, string command);
+
+    [LoggerMessage(
+        1207,
+        LogLevel.Error,
+        "More than {Count} failed writes wait to be stopped. The others can still take effect if their instance goes on. Restart an instance that hangs"
+    )]
+    public static partial void TooManyAbandonedWrites(this ILogger logger, int count);
+
     [LoggerMessage(EventId = 1201, Message = "The state of the instance {Address} is {State}: {Reason}")]
     private static partial void InstanceChanged(this ILogger logger, LogLevel level, string address, string state, string reason);
 }

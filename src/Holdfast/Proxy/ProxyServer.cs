@@ -85,6 +85,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         _background = Task.WhenAll(
             loops.RunAsync("instances", services.Pool.RunAsync, _stopping.Token),
             loops.RunAsync("connections", services.WatchAsync, _stopping.Token),
+            loops.RunAsync("fences", services.Abandoned.RunAsync, _stopping.Token),
             loops.RunAsync("memory", stopping => MemoryReturn.RunAsync(_time, stopping), _stopping.Token),
             loops.RunAsync("log", SumUpAsync, _stopping.Token)
         );

@@ -17,6 +17,7 @@ internal sealed class ProxyServices
     private readonly ConcurrentDictionary<long, Relay> _relays = [];
     private readonly ILogger _logger;
     private readonly OnceAMinute _inDoubtLine;
+    private readonly OnceAMinute _overtakenLine;
     private readonly OnceAMinute _unavailableLine;
     private long _accepted;
     private volatile int _waiting;
@@ -25,10 +26,11 @@ internal sealed class ProxyServices
     public ProxyServices(HoldfastOptions options, INetwork network, IMeterFactory meters, TimeProvider time, ILogger logger)
     {
         (Time, StorageWait, _logger) = (time, options.Redis.StorageWait, logger);
-        (_inDoubtLine, _unavailableLine) = (new(time), new(time));
+        (_inDoubtLine, _overtakenLine, _unavailableLine) = (new(time), new(time), new(time));
         Limits = new(options.Limits, options.Redis, meters);
         Refusals = new(meters, time, logger);
         Pool = new(new InstanceNames(options.Proxy.Instances, network, time, logger), network, Limits, time, logger);
+        Abandoned = new(Pool, Scripts, time, logger);
         Metrics = new(meters, this);
     }
 
@@ -49,6 +51,8 @@ internal sealed class ProxyServices
 
     public WaitingWrites Writes { get; } = new();
 
+    public AbandonedLinks Abandoned { get; }
+
     public int Clients => _relays.Count;
 
     /// <summary>The clients whose commands have waited for more than a quarter of a second.</summary>
@@ -66,17 +70,18 @@ internal sealed class ProxyServices
 
     /// <summary>Tells the operator of a command that gets an error from the proxy.</summary>
     /// <param name="command">Null for one that the table does not have. Its name could be a credential.</param>
-    public void NoteFailedCommand(Command? command, bool isInDoubt)
+    public void NoteFailedCommand(Command? command, string error)
     {
-        Metrics.CountFailure(isInDoubt);
-        var name = command?.Name ?? "An unknown command";
-        if (isInDoubt && _inDoubtLine.TryTake())
+        Metrics.CountFailure(isInDoubt: error == ProxyErrors.InDoubt);
+        (OnceAMinute Line, Action<ILogger, string> Write) log = error switch
         {
-            _logger.CommandInDoubt(name);
-        }
-        else if (!isInDoubt && _unavailableLine.TryTake())
+            ProxyErrors.InDoubt => (_inDoubtLine, ProxyLog.CommandInDoubt),
+            ProxyErrors.Overtaken => (_overtakenLine, ProxyLog.ReadOvertaken),
+            _ => (_unavailableLine, ProxyLog.CommandNotServed),
+        };
+        if (log.Line.TryTake())
         {
-            _logger.CommandNotServed(name);
+            log.Write(_logger, command?.Name ?? "An unknown command");
         }
     }
 

@@ -169,6 +169,46 @@ public sealed class ChoiceTests
             );
         });
 
+    [Theory]
+    [InlineData(true, "serving refused")]
+    [InlineData(false, "serving serving")]
+    public void An_instance_that_starts_while_the_other_hangs_is_checked_afterwards(bool isCopy, string states) =>
+        Run(async site =>
+        {
+            var (own, other) = (site.AddInstance(), site.AddInstance());
+            own.Start();
+            var proxy = site.StartProxy();
+            await proxy.Connect().ExpectAsync("SET a 1 -> +OK");
+            var suffering = site.SufferAsync(own, Fault.Freeze, TimeSpan.FromSeconds(20));
+            (other.Entries, other.Peers) = isCopy ? (site.Entries.Copy(), []) : (other.Entries, other.Peers);
+            other.Start();
+            await site.UntilAsync(() => proxy.States == "silent serving");
+
+            await suffering;
+
+            await site.PassAsync(3);
+            Assert.Equal(isCopy, !proxy.States.EndsWith("serving", StringComparison.Ordinal));
+            await site.PassAsync(60);
+            Assert.Equal(states, proxy.States);
+        });
+
+    [Theory]
+    [InlineData("GET a -> $1 1", 2.1)]
+    [InlineData("DEL a -> :1", 2.2)]
+    [InlineData("INCR a -> -INDOUBT ", 33.2)]
+    public void A_link_that_a_firewall_has_forgotten_is_replaced(string step, double seconds) =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            var proxy = await site.StartAsync();
+            var redis = proxy.Connect();
+            await redis.ExpectAsync("SET a 1 -> +OK");
+            (proxy.LastLink!.IsForgotten, var began) = (true, site.Now);
+
+            await redis.ExpectAsync(step, "PING -> +PONG");
+
+            Assert.InRange((site.Now - began).TotalSeconds, seconds - 0.3, seconds);
+        });
+
     [Fact]
     public void The_first_address_sets_the_storage_although_it_reads_that_later() =>
         Run(async site =>

@@ -179,6 +179,57 @@ public sealed class RepeatTests
             await proxy.Connect().ExpectAsync("GET a -> $-1");
         });
 
+    [Theory]
+    [InlineData(StorageKind.Shared, false)]
+    [InlineData(StorageKind.Shared, true)]
+    [InlineData(StorageKind.Cassandra, false)]
+    public void A_write_that_nobody_could_repeat_does_not_undo_the_logout(StorageKind kind, bool clientLeaves) =>
+        ProxySite.Run(kind, TestRun.Seed, async site =>
+        {
+            var (proxy, other) = (await site.StartAsync(), await site.UntilAllServeAsync(site.StartProxy()));
+            var page = proxy.Connect();
+            var frozen = await site.InstanceOfAsync(page);
+            var dead = site.Instances.Single(instance => instance != frozen);
+            dead.Kill();
+            frozen.Freeze();
+            await page.SendAsync(RedisSocket.Encode("SET", "atomic", "user"));
+            await site.PassAsync(clientLeaves ? 2 : 35);
+            await (clientLeaves ? page.DisposeAsync() : default);
+            await site.PassAsync(1);
+            dead.Start();
+            await other.Connect().ExpectAsync("SET atomic user -> +OK", "DEL atomic -> :1");
+            await site.PassAsync(1);
+
+            frozen.Thaw();
+
+            await site.PassAsync(5);
+            await other.Connect().ExpectAsync("GET atomic -> $-1");
+        });
+
+    [Theory]
+    [InlineData(6.0)]
+    [InlineData(8.0)]
+    [InlineData(9.5)]
+    public void A_repeat_after_an_outage_of_Cassandra_has_no_timestamp_in_the_future(double seconds) =>
+        ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site =>
+        {
+            var proxy = await site.StartAsync();
+            var redis = proxy.Connect();
+            site.Instances.ForEach(instance => instance.Storage.Cut());
+            var writing = redis.ExpectAsync("SET a 1 -> +OK");
+            await site.PassAsync(seconds);
+            var idle = proxy.Services.Pool.Describe().FindIndex(instance => instance.Clients == 0);
+
+            site.Instances[idle].Storage.Mend();
+
+            await writing;
+            await site.PassAsync(0.15);
+            var ahead =
+                proxy.Services.Pool.Choose()!.Timestamp
+                - (site.Scheduler.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds;
+            Assert.InRange(ahead!.Value, -10_000, 10_000);
+        });
+
     /// <summary>The only instance commits the write, and dies before its reply leaves.</summary>
     private static async Task<string> CrashBeforeReplyAsync(ProxySite site, RedisSocket redis, string write)
     {

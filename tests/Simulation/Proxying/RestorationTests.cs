@@ -139,6 +139,44 @@ public sealed class RestorationTests : IDisposable
         );
 
     [Fact]
+    public void After_a_WATCH_that_has_got_an_error_the_EXEC_answers_as_after_a_conflict() =>
+        Run(
+            async (site, proxy) =>
+            {
+                var redis = proxy.Connect();
+                await redis.ExpectAsync("AUTH web-token -> +OK");
+                var suffering = site.SufferAsync(site.Instances[0], Fault.Kill, TimeSpan.FromSeconds(35));
+                await redis.ExpectAsync("WATCH web:a -> -LOADING ");
+                await suffering;
+
+                await redis.ExpectAsync("MULTI -> +OK", "INCR web:a -> +QUEUED", "EXEC -> *-1", "GET web:a -> $-1");
+            }
+        );
+
+    [Fact]
+    public void A_transaction_for_which_the_proxy_has_no_room_does_not_run() =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            var proxy = await site.StartAsync();
+            var (redis, taken) = (proxy.Connect(), 0L);
+            Assert.True(proxy.Services.Limits.Buffers.TryCover(ref taken, proxy.Services.Limits.BufferedBytes.Most));
+            var count = RedisSocket.Encode("INCR", "a");
+
+            await redis.SendAsync(
+                RedisSocket.Encode("MULTI") + string.Concat(Enumerable.Repeat(count, 150)) + RedisSocket.Encode("EXEC")
+            );
+
+            List<string> replies = [];
+            while (replies.Count < 152)
+            {
+                replies.Add(await redis.ReadReplyAsync());
+            }
+
+            Assert.StartsWith("-EXECABORT", replies[^1], StringComparison.Ordinal);
+            await redis.ExpectAsync("GET a -> $-1");
+        });
+
+    [Fact]
     public void A_transaction_with_a_refused_command_stays_spoiled() =>
         Run(
             async (site, proxy) =>

@@ -3,7 +3,7 @@ using Holdfast.Proxy.Links;
 
 namespace Holdfast.Proxy.Instances;
 
-/// <summary>The instances behind the proxy. It probes them, gives the results to the rules, and chooses among them. Thread-safe.</summary>
+/// <summary>The instances behind the proxy. It probes each one, keeps its state, and chooses one for a client. Thread-safe.</summary>
 internal sealed class InstancePool(InstanceNames names, INetwork network, Limits limits, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan s_lookupInterval = TimeSpan.FromSeconds(2);
@@ -28,7 +28,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
 
     public IEnumerable<string> NameProblems => names.Problems;
 
-    /// <summary>Returns the instance in the best state, and of those the one with the fewest clients; null if none takes commands.</summary>
+    /// <summary>Returns the instance in the best state. The one with fewer clients wins a tie. Null if no instance takes commands.</summary>
     public Instance? Choose(Func<Instance, bool>? isAllowed = null)
     {
         Instance? chosen = null;

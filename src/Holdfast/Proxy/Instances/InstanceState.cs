@@ -23,7 +23,7 @@ internal enum InstanceState
     Stopped,
     Down,
 
-    /// <summary>It is not known yet whether it shares the storage of the others.</summary>
+    /// <summary>The proxy has not checked its storage yet.</summary>
     Unconfirmed,
 
     /// <summary>It has another storage.</summary>

@@ -22,7 +22,10 @@ internal sealed class Membership
     /// <summary>The process that the verdict is about.</summary>
     public string? Process { get; set; }
 
-    /// <summary>When that process first told its storage.</summary>
+    /// <summary>Admitted instances that have found each other have the same group. An older group has a lower number.</summary>
+    public int Group { get; set; }
+
+    /// <summary>When the check of that process's storage began.</summary>
     public TimeSpan? Since { get; set; }
 
     /// <summary>The id that this address last had while it was admitted. It outlasts the process.</summary>

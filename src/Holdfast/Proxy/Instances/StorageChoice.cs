@@ -5,7 +5,7 @@ namespace Holdfast.Proxy.Instances;
 /// <summary>Decides which instances share the proxy's storage. A user whose pages went to two storages would be logged out. It does no I/O.</summary>
 /// <remarks>
 /// The first instance of <c>proxy.to</c> that answers sets the storage. Another one needs the same id. A copy has that too, so the two must
-/// also find each other in their lists of peers. Only while no admitted instance can read is the id enough.
+/// also find each other in their lists of peers. While no admitted instance can read, the id is enough, and the check follows later.
 /// </remarks>
 internal static class StorageChoice
 {
@@ -35,13 +35,30 @@ internal static class StorageChoice
                 return;
             }
 
-            if (one.Report is { } report && one.Membership.Verdict != Verdict.Shares)
+            var (membership, witnesses) = (one.Membership, FindWitnesses(all, now));
+            if (membership.Verdict == Verdict.Shares && one.IsWell(now) && !witnesses.Contains(one))
             {
-                one.Membership.Verdict = Decide(one, report, all, now);
-                Follow(one.Membership, report, now);
+                (membership.Verdict, membership.Since) = (Verdict.Pending, now);
+            }
+
+            if (one.Report is { } report && membership.Verdict != Verdict.Shares)
+            {
+                membership.Group = witnesses is [var witness, ..] ? witness.Membership.Group : NextGroup(all);
+                membership.Verdict = Decide(one, report, all, witnesses, now);
+                Follow(membership, report, now);
             }
         }
     }
+
+    /// <summary>The admitted instances that can read. If some were admitted while the others could not, only the oldest group counts.</summary>
+    private static List<InstanceHealth> FindWitnesses(IReadOnlyList<InstanceHealth> all, TimeSpan now)
+    {
+        var well = all.Where(one => one.Membership.Verdict == Verdict.Shares && one.IsWell(now)).ToList();
+        return well.FindAll(one => well.TrueForAll(other => one.Membership.Group <= other.Membership.Group));
+    }
+
+    private static int NextGroup(IReadOnlyList<InstanceHealth> all) =>
+        1 + all.Max(one => one.Membership.Verdict == Verdict.Shares ? one.Membership.Group : 0);
 
     /// <summary>An admitted process stays so if its id changes, as it does when an operator ends all sessions on some storages.</summary>
     private static void Follow(Membership membership, InstanceReport? report, TimeSpan now)
@@ -63,6 +80,7 @@ internal static class StorageChoice
         InstanceHealth candidate,
         InstanceReport report,
         IReadOnlyList<InstanceHealth> all,
+        List<InstanceHealth> witnesses,
         TimeSpan now
     )
     {
@@ -78,7 +96,6 @@ internal static class StorageChoice
             return Verdict.OtherStorage;
         }
 
-        var witnesses = all.Where(one => one.Membership.Verdict == Verdict.Shares && one.IsWell(now)).ToList();
         if (witnesses.Exists(witness => KnowEachOther(witness.Report!, report)))
         {
             return Verdict.Shares;

@@ -56,6 +56,21 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
         return true;
     }
 
+    /// <summary>Whether <see cref="TryNote"/> could return false for one of these commands.</summary>
+    public bool MayLackRoomFor(ReadOnlySpan<Request> requests)
+    {
+        var bytes = _queuedBytes;
+        foreach (var request in requests)
+        {
+            bytes += SizeOf(request);
+        }
+
+        return bytes > BufferBudget.ExemptBytes;
+    }
+
+    /// <summary>Notes that the proxy has answered WATCH with an error. As at an instance, the next EXEC then answers as after a conflict.</summary>
+    public void FailWatch() => (_isWatching, IsTransactionLost) = (true, true);
+
     /// <summary>Notes that the proxy has answered a command with an error, which the instance knows nothing of.</summary>
     public void Spoil()
     {
@@ -75,9 +90,11 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
 
     public void Dispose() => EndTransaction();
 
+    private static long SizeOf(Request request) => request.Arguments.Size + RequestBytes;
+
     private bool TryQueue(Request request)
     {
-        _queuedBytes += request.Arguments.Size + RequestBytes;
+        _queuedBytes += SizeOf(request);
         if (!budget.TryCover(ref _reserved, _queuedBytes))
         {
             Spoil();

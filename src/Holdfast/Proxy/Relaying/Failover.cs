@@ -140,7 +140,22 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         Instance.Release(link, isReusable);
     }
 
-    public void Dispose() => Release(isReusable: false);
+    /// <summary>Call this when all commands have their replies, or the client has left.</summary>
+    public void EndBurst()
+    {
+        if (Fencing.Abandon() is { } name)
+        {
+            _services.Abandoned.Add(name, context.State.Handshake, context.Order.HandOverPlace());
+        }
+
+        Fencing.EndBurst();
+    }
+
+    public void Dispose()
+    {
+        EndBurst();
+        Release(isReusable: false);
+    }
 
     /// <summary>A transaction stays while its instance can serve, because it would lose its watches.</summary>
     private bool IsStillChosen(InstanceState state) =>
@@ -163,7 +178,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
             mayRepeat =
                 HasLostLogin
                 || !MustFenceBefore(context.Burst.First)
-                || await Fencing.TryRaiseAsync(Link, instance, abandoned.Token);
+                || await Fencing.TryRaiseLostAsync(Link, instance, abandoned.Token);
         }
         catch (Exception failed) when (failed is IOException or OperationCanceledException)
         {

@@ -7,8 +7,8 @@ namespace Holdfast.Proxy.Relaying;
 
 /// <summary>Keeps the writes of a client's lost link from taking effect after its later ones.</summary>
 /// <remarks>
-/// The next link first raises the fence of the lost one. If the storage orders writes by timestamps, each attempt also gets a window for
-/// them, and the window of a repeat begins where that of the lost attempt has ended. So no clock decides which of them wins.
+/// The next link first raises the fence of the lost one. If the storage orders writes by timestamps, each attempt also gets a window of
+/// timestamps. A repeat's window begins after the lost attempt's window. So the repeat wins, whatever the clocks say.
 /// </remarks>
 internal sealed class Fencing(TimeProvider time)
 {
@@ -18,7 +18,8 @@ internal sealed class Fencing(TimeProvider time)
     /// <summary>An instance follows a faster clock only so far.</summary>
     private const long FurthestAhead = 10 * TimeSpan.MicrosecondsPerSecond;
 
-    private static readonly TimeSpan s_longestWait = TimeSpan.FromMilliseconds(500);
+    /// <summary>A repeat waits for the end of the lost window. A wrong clock adds at most this to the wait.</summary>
+    private const long LongestWaitForClock = 250 * TimeSpan.MicrosecondsPerMillisecond;
 
     private LostLink? _lost;
     private long _window = FirstWindow;
@@ -29,11 +30,16 @@ internal sealed class Fencing(TimeProvider time)
     /// <summary>The client has neither read nor written a later timestamp on its earlier links.</summary>
     private long _seen;
 
-    /// <summary>Whether <see cref="TryRaiseAsync"/> must come before the next write.</summary>
+    /// <summary>Whether <see cref="TryRaiseLostAsync"/> must come before the next write.</summary>
     public bool IsDue => _lost is not null;
 
     /// <summary>Whether a link has been told to write ahead of its clock. It would do so for its next client too.</summary>
     public bool HasLeftTraces { get; private set; }
+
+    /// <summary>Raises the fence with this name. Returns false if the instance refuses that.</summary>
+    /// <exception cref="IOException">The link has ended.</exception>
+    public static async Task<bool> TryRaiseAsync(Link link, string name, CancellationToken cancellationToken) =>
+        (await link.AskAsync(Arguments.Of("PROXY", "FENCE", name), cancellationToken)).Span[0] == '+';
 
     /// <summary>Call this before commands that may write are added to a link.</summary>
     public void AddWindow(Link link, Instance instance, int commands)
@@ -50,7 +56,7 @@ internal sealed class Fencing(TimeProvider time)
         static string Text(long timestamp) => timestamp.ToString(CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Lets the client's next write win over what it has seen, although the clock of its next instance may be slower.</summary>
+    /// <summary>Notes the timestamp of the instance that the client leaves. Its next write must be later, even on a slower clock.</summary>
     public void NoteLeft(Instance instance) => _seen = Math.Max(_seen, instance.Timestamp ?? 0);
 
     /// <summary>Notes that a write has missed its window. A slow storage or a jump of the clock must not fail each attempt.</summary>
@@ -59,13 +65,13 @@ internal sealed class Fencing(TimeProvider time)
     /// <summary>Notes a link on which writes may be under way. Returns false if nothing can stop them.</summary>
     public bool TryNoteLost(Link link, bool hasFence)
     {
-        _lost = hasFence ? new(link.Name, _until, link.WasClosed) : null;
+        _lost = hasFence ? new(link.Name, _until, _window, link.WasClosed) : null;
         return hasFence || link.WasClosed;
     }
 
     /// <summary>Raises the fence of the lost link. Returns false if its writes must not be repeated.</summary>
     /// <exception cref="IOException">The new link has ended.</exception>
-    public async Task<bool> TryRaiseAsync(Link link, Instance instance, CancellationToken cancellationToken)
+    public async Task<bool> TryRaiseLostAsync(Link link, Instance instance, CancellationToken cancellationToken)
     {
         var lost = _lost!;
         if (instance.Report is not { HasFences: true })
@@ -74,14 +80,13 @@ internal sealed class Fencing(TimeProvider time)
             return lost.WasClosed;
         }
 
-        var reply = await link.AskAsync(Arguments.Of("PROXY", "FENCE", lost.Name), cancellationToken);
-        var isRaised = reply.Span[0] == '+';
+        var isRaised = await TryRaiseAsync(link, lost.Name, cancellationToken);
 
         // A timestamp in the future would hide the next writes of other instances.
         if (lost.Until - instance.Timestamp is > 0 and var ahead)
         {
             await Task.Delay(
-                TimeSpan.FromMicroseconds(Math.Min(ahead, s_longestWait.TotalMicroseconds)),
+                TimeSpan.FromMicroseconds(Math.Min(ahead, lost.Window + LongestWaitForClock)),
                 time,
                 cancellationToken
             );
@@ -91,9 +96,18 @@ internal sealed class Fencing(TimeProvider time)
         return isRaised;
     }
 
+    /// <summary>Returns the name of a fence that is still due, once. The client may never write again, so someone else must raise it too.</summary>
+    public string? Abandon()
+    {
+        var name = _lost is { IsAbandoned: false } ? _lost.Name : null;
+        _lost = name is null ? _lost : _lost! with { IsAbandoned = true };
+        return name;
+    }
+
     /// <summary>Call this when all commands have their replies.</summary>
     public void EndBurst() => (_window, _needed, _after) = (FirstWindow, 0, 0);
 
     /// <param name="Until">The end of its last window; 0 for none.</param>
-    private sealed record LostLink(string Name, long Until, bool WasClosed);
+    /// <param name="Window">The length of that window.</param>
+    private sealed record LostLink(string Name, long Until, long Window, bool WasClosed, bool IsAbandoned = false);
 }

@@ -11,7 +11,7 @@ internal enum Remedy
     /// <summary>Send the first read to another instance too.</summary>
     Hedge,
 
-    /// <summary>Try a write on another instance, although this one answers its probes.</summary>
+    /// <summary>Try the commands on a new link, although this instance answers its probes.</summary>
     Move,
 
     /// <summary>Give up on an instance that has failed.</summary>
@@ -42,10 +42,16 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
     /// <summary>Whether <c>redis.storage_wait</c> is over, with the time in which an instance answers after that.</summary>
     public bool IsOverdue { get; init; }
 
-    /// <summary>Whether this is not their first attempt. A first one on a serving instance may take any time, as a flush does.</summary>
+    /// <summary>Whether this is not their first attempt.</summary>
     public bool HasFailed { get; init; }
 
+    /// <summary>Whether one of them works on a whole database. Its first attempt on a serving instance may take any time.</summary>
+    public bool MayTakeLong { get; init; }
+
     public bool ClientHasClosed { get; init; }
+
+    /// <summary>A firewall can forget one connection, and then drops its packets while the probes pass.</summary>
+    private bool MayBeForgotten => Own == InstanceState.Serving && Waited >= s_lastHope && !HasFailed && !MayTakeLong;
 
     public Remedy Decide()
     {
@@ -61,7 +67,7 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
             return Remedy.Leave;
         }
 
-        if ((IsOverdue && (HasFailed || !Own.CanServe())) || (ClientHasClosed && !Best.CanServe()))
+        if ((IsOverdue && (HasFailed || !MayTakeLong || !Own.CanServe())) || (ClientHasClosed && !Best.CanServe()))
         {
             return Remedy.GiveUp;
         }
@@ -70,6 +76,7 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
         {
             (true, Repeat.Freely) => Remedy.Hedge,
             (true, Repeat.BehindFence) when Waited >= s_writeThreshold => Remedy.Move,
+            (false, not Repeat.Never) when MayBeForgotten => Remedy.Move,
             _ => Remedy.Wait,
         };
     }

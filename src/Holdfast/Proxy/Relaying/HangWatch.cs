@@ -152,6 +152,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
             HasUntried = untried is not null,
             IsOverdue = context.IsOverdue,
             HasFailed = context.Attempts.HasFailed,
+            MayTakeLong = MayTakeLong(),
             ClientHasClosed = context.HasClosed(),
         };
         var remedy = hang.Decide();
@@ -182,6 +183,14 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
             // Nothing waits for it any more.
         }
     }
+
+    private bool MayTakeLong() =>
+        _link is not null
+        && context
+            .Burst.Pending[.._commands]
+            .ToArray()
+            .Concat(context.State.Queued ?? [])
+            .Any(request => request.Command?.Has(Traits.WholeDatabase) is true || request.Name == "FLUSHALL");
 
     /// <summary>To prepare a link is as harmless as a write that can be repeated, and may take as long.</summary>
     private Repeat RepeatOfWait(Instance instance)

@@ -92,7 +92,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
 
     private void CountAndFail(Request request, string error)
     {
-        context.Services.NoteFailedCommand(request.Command, isInDoubt: error == ProxyErrors.InDoubt);
+        context.Services.NoteFailedCommand(request.Command, error);
         Fail(request, error);
     }
 
@@ -104,6 +104,10 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
             // Nobody knows which database or login the connection has now.
             HasQuit |= error == ProxyErrors.InDoubt && queued.Any(Handshake.MayBeChangedBy);
             EndTransaction();
+        }
+        else if (request.Name == "WATCH" && State.Queued is null)
+        {
+            State.FailWatch();
         }
         else
         {

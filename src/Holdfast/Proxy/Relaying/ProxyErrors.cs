@@ -9,6 +9,10 @@ internal static class ProxyErrors
     /// <summary>It has a code of its own: clients repeat a command after LOADING, and phpredis takes ERR for "missing".</summary>
     public const string InDoubt = "INDOUBT the outcome of this command is unknown: its instance has failed before it answered";
 
+    /// <summary>For a read in a pipeline. The client may send it again.</summary>
+    public const string Overtaken =
+        "LOADING the instance has failed before it answered, and a repeat of this read could show a later write";
+
     public const string OwnCommand = "ERR this is the port of 'holdfast proxy', and not that of an instance";
 
     /// <summary>What an instance answers at the end of its wait.</summary>

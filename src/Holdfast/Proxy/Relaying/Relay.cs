@@ -142,7 +142,7 @@ internal sealed class Relay : IDisposable
 
         foreach (var request in pending)
         {
-            if (_underWay > 0 && MustWaitForReplies(request, previous: pending[_underWay - 1], link))
+            if (_underWay > 0 && MustWaitForReplies(request, pending[.._underWay], link))
             {
                 break;
             }
@@ -166,11 +166,12 @@ internal sealed class Relay : IDisposable
         }
     }
 
-    /// <summary>SCRIPT can change what the proxy knows of scripts.</summary>
-    private bool MustWaitForReplies(Request request, Request previous, Link link) =>
+    /// <summary>SCRIPT can change what the proxy knows of scripts. EXEC must not run a command that the proxy refuses for its size.</summary>
+    private bool MustWaitForReplies(Request request, ReadOnlySpan<Request> underWay, Link link) =>
         _own.MayAnswer(request)
         || _failover.MustFenceBefore(request)
-        || previous.Name == "SCRIPT"
+        || underWay[^1].Name == "SCRIPT"
+        || (request.Name == "EXEC" && _context.State.MayLackRoomFor(underWay))
         || link.UnsentBytes > MaxPipelineBytes;
 
     private void Accept(ReadOnlyMemory<byte> reply)
@@ -258,7 +259,7 @@ internal sealed class Relay : IDisposable
         }
 
         _failover.Link?.Rest();
-        _failover.Fencing.EndBurst();
+        _failover.EndBurst();
         _watch.EndBurst();
         _context.Order.Dispose();
         _context.Attempts.EndBurst();

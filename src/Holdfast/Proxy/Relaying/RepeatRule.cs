@@ -6,8 +6,8 @@ namespace Holdfast.Proxy.Relaying;
 
 /// <summary>Decides which commands may be sent again after their replies were lost. It does no I/O.</summary>
 /// <remarks>
-/// The instance may have run any number of them, from the first on. So a command is also not repeated if it could meet the effect of a later
-/// one: after <c>GET a</c> and <c>SET a</c>, the repeated read would show the write.
+/// The instance may have run any number of them, from the first on. So a command is not repeated if a later one may have changed its key.
+/// After <c>GET a</c> and <c>SET a</c>, the repeated read would show the write.
 /// </remarks>
 internal static class RepeatRule
 {
@@ -41,12 +41,12 @@ internal static class RepeatRule
                 || (ShowsTtl(request) && renewals.Touch(request));
             if (repeat == Repeat.Freely)
             {
-                request.Error ??= isOvertaken ? ProxyErrors.Unavailable : null;
+                request.Error ??= isOvertaken ? ProxyErrors.Overtaken : null;
             }
             else if (repeat == Repeat.Never || isOvertaken || !repeatsWrites || request.Error is not null)
             {
                 request.Error = ProxyErrors.InDoubt;
-                edits.Add(request);
+                (request.Name == "EXEC" ? QueueOf(requests[..index], repeats, queued) : [request]).ForEach(edits.Add);
             }
             else
             {
@@ -84,6 +84,19 @@ internal static class RepeatRule
         }
 
         return repeats;
+    }
+
+    /// <summary>The writes that an EXEC after these commands runs.</summary>
+    private static List<Request> QueueOf(ReadOnlySpan<Request> before, Repeat?[] repeats, IReadOnlyList<Request>? queued)
+    {
+        var start = before.Length;
+        while (start > 0 && !(before[start - 1].Name == "MULTI" && repeats[start - 1] is not null))
+        {
+            start--;
+        }
+
+        List<Request> queue = [.. start == 0 ? queued ?? [] : [], .. before[start..]];
+        return queue.FindAll(request => request.MayWrite);
     }
 
     private static bool IsRenewal(Request request) =>

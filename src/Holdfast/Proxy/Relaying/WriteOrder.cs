@@ -22,12 +22,11 @@ internal sealed class WriteOrder(WaitingWrites writes, Burst burst, ClientState 
     public Task FollowAsync(CancellationToken cancellationToken) =>
         writes.WhenFirstAsync(WrittenKeys(), Arrival, cancellationToken);
 
+    /// <summary>Returns the place, which the caller must give up; null if none is held.</summary>
+    public IDisposable? HandOverPlace() => Interlocked.Exchange(ref _place, null);
+
     /// <summary>Gives up the place. It can be used again.</summary>
-    public void Dispose()
-    {
-        _place?.Dispose();
-        _place = null;
-    }
+    public void Dispose() => HandOverPlace()?.Dispose();
 
     private List<SessionKey> WrittenKeys()
     {

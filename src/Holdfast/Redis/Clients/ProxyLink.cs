@@ -5,7 +5,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Clients;
 
-/// <summary>What a connection from a proxy has beside the state of its client: a fence, and a goodbye at its end.</summary>
+/// <summary>The fence of a connection from a proxy, and the goodbye that ends the connection.</summary>
 /// <param name="name">The proxy has drawn it.</param>
 internal sealed class ProxyLink(string name)
 {

@@ -19,11 +19,15 @@ internal sealed class SimulatedProxy : INetwork
         Services = new(options, this, site.CreateMeters(), Process.Time, site.LoggerOf("proxy"));
         Process.Start(() => Services.Pool.RunAsync(default));
         Process.Start(() => Services.WatchAsync(default));
+        Process.Start(() => Services.Abandoned.RunAsync(default));
     }
 
     public SimulatedProcess Process { get; }
 
     public ProxyServices Services { get; }
+
+    /// <summary>The proxy's end of the link that it has opened last.</summary>
+    public SimulatedStream? LastLink { get; private set; }
 
     /// <summary>Those of the instances, in their order, such as "serving down".</summary>
     public string States => string.Join(' ', Services.Pool.Describe().Select(instance => instance.State));
@@ -53,6 +57,7 @@ internal sealed class SimulatedProxy : INetwork
     {
         var instance = _site.Instances.Single(one => one.Address.Equals(address.EndPoint.Address));
         var (near, far) = SimulatedStream.Connect(instance.Network);
+        LastLink = near;
         near.Rewrite = instance.IsOldRelease ? HideProxy : near.Rewrite;
         TaskCompletionSource<bool> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         instance.Network.Send(() =>

@@ -14,6 +14,9 @@ internal sealed class SimulatedStream : Stream
     /// <summary>Changes the bytes of each write.</summary>
     public Func<byte[], byte[]> Rewrite { get; set; } = bytes => bytes;
 
+    /// <summary>Whether a firewall drops all that this end sends.</summary>
+    public bool IsForgotten { get; set; }
+
     public bool IsClosed { get; private set; }
 
     public bool HasPeerClosed { get; private set; }
@@ -65,7 +68,11 @@ internal sealed class SimulatedStream : Stream
     {
         ThrowIfBroken();
         var bytes = Rewrite(buffer.ToArray());
-        _cable.Send(() => _peer.Receive(bytes));
+        if (!IsForgotten)
+        {
+            _cable.Send(() => _peer.Receive(bytes));
+        }
+
         return default;
     }
 

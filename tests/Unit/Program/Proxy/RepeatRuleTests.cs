@@ -20,6 +20,10 @@ public sealed class RepeatRuleTests
     [InlineData("SET a 1, EVAL x 0", "DD")] // a script can write any key
     [InlineData("MULTI, GET a, EXEC", "rrr")]
     [InlineData("MULTI, SET a 1, EXEC", "rrD")]
+    [InlineData("GET a, SET b 1, MULTI, INCR c, EXEC", "rrrrD")]
+    [InlineData("GET a, SET a 1, MULTI, INCR a, EXEC", "LDrrD")]
+    [InlineData("MULTI, INCR a, EXEC, GET a, MULTI, INCR b, EXEC", "rrDrrrD")]
+    [InlineData("GET a, MULTI, EVAL x 0, EXEC", "LrrD")]
     [InlineData("MULTI, INCR a, DISCARD", "rrr")]
     [InlineData("MULTI, AUTH token, INCR a", "rrD")] // the MULTI may have been refused
     public void A_command_in_doubt_is_repeated_only_if_that_cannot_be_wrong(string pipeline, string expected) =>

@@ -1,0 +1,108 @@
+using Holdfast.Proxy.Instances;
+using Holdfast.Proxy.Links;
+using Holdfast.Redis.Protocol;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>Raises the fences of lost links whose clients have got an error or have left, as soon as an instance can serve. Thread-safe.</summary>
+/// <remarks>Otherwise a frozen instance could apply such a write after the application's own repeat, and after the logout that followed.</remarks>
+internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, TimeProvider time, ILogger logger)
+{
+    private const int MaxLinks = 10_000;
+    private const int LinksPerRound = 32;
+
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_afterFailure = TimeSpan.FromMilliseconds(500);
+
+    private readonly Queue<Abandoned> _links = [];
+    private readonly OnceAMinute _fullLine = new(time);
+
+    /// <param name="name">That of the link's fence.</param>
+    /// <param name="handshake">The proxy has no rights of its own, so it logs in as the client did.</param>
+    /// <param name="place">Later writes of the same keys wait behind it. This class disposes of it.</param>
+    public void Add(string name, Handshake handshake, IDisposable? place) => Add(new Abandoned(name, handshake, place));
+
+    /// <summary>Runs until the proxy stops.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        List<Instance> failed = [];
+        while (true)
+        {
+            if (pool.Choose(one => one.State.CanServe() && !failed.Contains(one)) is { } instance && TakeRound() is [_, ..] round)
+            {
+                var results = await Task.WhenAll(round.Select(link => TryRaiseAsync(link, instance, stopping)));
+                failed.AddRange(results.Contains(false) ? [instance] : []);
+            }
+            else
+            {
+                await Task.Delay(failed.Count > 0 ? s_afterFailure : HangWatch.TickInterval, time, stopping);
+                failed.Clear();
+            }
+        }
+    }
+
+    private void Add(Abandoned link)
+    {
+        lock (_links)
+        {
+            if (_links.Count < MaxLinks)
+            {
+                _links.Enqueue(link);
+                return;
+            }
+        }
+
+        link.Place?.Dispose();
+        if (_fullLine.TryTake())
+        {
+            logger.TooManyAbandonedWrites(MaxLinks);
+        }
+    }
+
+    private List<Abandoned> TakeRound()
+    {
+        lock (_links)
+        {
+            return [.. Enumerable.Range(0, Math.Min(_links.Count, LinksPerRound)).Select(_ => _links.Dequeue())];
+        }
+    }
+
+    /// <summary>Returns false if the link has gone back into the queue. If the instance refuses the login, no attempt would help.</summary>
+    private async Task<bool> TryRaiseAsync(Abandoned lost, Instance instance, CancellationToken stopping)
+    {
+        using CancellationTokenSource timeout = new(s_timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
+        Link? link = null;
+        try
+        {
+            if (instance.Report is { HasFences: true })
+            {
+                link = await instance.TakeAsync(either.Token);
+                _ =
+                    await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, either.Token)
+                    && await Fencing.TryRaiseAsync(link, lost.Name, either.Token);
+            }
+
+            lost.Place?.Dispose();
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        {
+            // If waiting would not help, later writes must get their own error at once.
+            var isHopeless = link?.Goodbye?.Reason == GoodbyeReason.Failure;
+            (isHopeless ? lost.Place : null)?.Dispose();
+            Add(isHopeless ? lost with { Place = null } : lost);
+            return false;
+        }
+        finally
+        {
+            if (link is not null)
+            {
+                instance.Release(link, isReusable: false);
+            }
+        }
+    }
+
+    private sealed record Abandoned(string Name, Handshake Handshake, IDisposable? Place);
+}
