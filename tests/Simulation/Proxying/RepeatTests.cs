@@ -206,21 +206,26 @@ public sealed class RepeatTests
             await other.Connect().ExpectAsync("GET atomic -> $-1");
         });
 
-    [Theory]
-    [InlineData(6.0)]
-    [InlineData(8.0)]
-    [InlineData(9.5)]
-    public void A_repeat_after_an_outage_of_Cassandra_has_no_timestamp_in_the_future(double seconds) =>
+    [Fact]
+    public void A_repeat_after_a_long_window_has_no_timestamp_in_the_future() =>
         ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site =>
         {
             var proxy = await site.StartAsync();
             var redis = proxy.Connect();
-            site.Instances.ForEach(instance => instance.Storage.Cut());
-            var writing = redis.ExpectAsync("SET a 1 -> +OK");
-            await site.PassAsync(seconds);
-            var idle = proxy.Services.Pool.Describe().FindIndex(instance => instance.Clients == 0);
+            await redis.ExpectAsync("SET a 1 -> +OK");
+            var (slow, other) = (site.Instances[0], site.Instances[1]);
+            other.Kill();
+            slow.Storage.Cut();
+            var writing = redis.ExpectAsync("EXPIRE a 600 -> :1");
+            foreach (var seconds in new[] { 0.3, 0.6, 1.1 })
+            {
+                // The read passes, and the write misses its window. The next window is twice as long.
+                await site.PassAsync(seconds);
+                slow.Storage.Mend();
+                slow.Storage.Cut();
+            }
 
-            site.Instances[idle].Storage.Mend();
+            other.Start();
 
             await writing;
             await site.PassAsync(0.15);
