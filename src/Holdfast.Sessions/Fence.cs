@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Holdfast.Sessions;
 
 /// <summary>
@@ -29,6 +31,13 @@ internal sealed class Fence(SessionKey key)
 
     /// <summary>The timestamp that a write has needed beyond the window; null if none has.</summary>
     public long? Missed { get; private set; }
+
+    private static ReadOnlySpan<byte> KeyPrefix => "\0holdfast-fence/"u8;
+
+    /// <summary>The key of the fence of the link with this name.</summary>
+    public static SessionKey KeyOf(string link) => new((byte[])[.. KeyPrefix, .. Encoding.ASCII.GetBytes(link)]);
+
+    public static bool IsKey(SessionKey key) => key.Utf8.Span.StartsWith(KeyPrefix);
 
     /// <summary>Sets the timestamps that the next writes may have, in microseconds.</summary>
     public void OpenWindow(long after, long until) => (After, _until, Missed) = (Math.Max(After, after), until, null);

@@ -54,6 +54,21 @@ public abstract partial class EntryStoreContract
     }
 
     [Fact]
+    public async Task A_fence_that_has_let_commits_pass_stops_them_once_it_is_raised()
+    {
+        SkipWithout(Need.MultiKeyCommits);
+        var fence = Fence.KeyOf(Convert.ToHexString(A.Utf8.Span));
+        Change check = new(ChangeKind.Check, fence, Condition.Absent);
+        Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(A, "first"), check));
+        Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(A, "second"), check));
+
+        await Store.Commit(Put(fence, "1"));
+
+        Assert.Equal(StoreStatus.Exists, await Store.Commit(Put(A, "late"), check));
+        Assert.Equal("second", await Store.Text(A));
+    }
+
+    [Fact]
     public async Task A_write_that_rests_on_an_end_does_not_undo_a_renewal()
     {
         SkipWithout(Need.MultiKeyCommits);

@@ -21,6 +21,7 @@ internal sealed class CommitBatch(
     private readonly HashSet<KeyRange> _flushed = [];
     private readonly HashSet<Renewal> _frozen = [];
     private readonly List<Renewal> _replaced = [];
+    private readonly AbsentFences _absent = new();
 
     /// <summary>The batch for RocksDB.</summary>
     public WriteBatch Writes { get; } = new();
@@ -117,7 +118,11 @@ internal sealed class CommitBatch(
             renewal.SetFrozen(false);
         }
 
-        if (database is not null)
+        if (database is null)
+        {
+            _absent.Clear();
+        }
+        else
         {
             _replaced.ForEach(renewals.Remove);
             foreach (KeyRange range in _changed.Count == 0 ? _flushed : [])
@@ -148,7 +153,7 @@ internal sealed class CommitBatch(
     {
         foreach (ref readonly Change change in request.Changes)
         {
-            if (change.Condition == Condition.Always)
+            if (change.Condition == Condition.Always || _absent.Satisfies(change))
             {
                 continue;
             }
@@ -157,6 +162,11 @@ internal sealed class CommitBatch(
             if (found.IsLive(nowMs) ? !change.Accepts(found.Version, found.EndsAtMs) : !change.AcceptsAbsence)
             {
                 return found.IsLive(nowMs) ? WriteResult.Exists : WriteResult.NotFound;
+            }
+
+            if (found == EntryState.Absent)
+            {
+                _absent.Add(change);
             }
         }
 
@@ -273,6 +283,7 @@ internal sealed class CommitBatch(
             _replaced.Add(renewal);
         }
 
+        _absent.Remove(id);
         cache.ShardOf(id).BeginWrite(id);
         _changed.Add(id);
         _entries[id] = (state, value);

@@ -28,9 +28,6 @@ internal sealed class InternalKeys(string process)
     /// <summary>A random id, by which a proxy tells one storage from another.</summary>
     public static SessionKey StorageId => Create("storage");
 
-    /// <summary>Its entry stops the writes of one connection from a proxy.</summary>
-    public static SessionKey Fence(string link) => Create($"fence/{link}");
-
     /// <summary>Never written. An instance reads it to find out whether it can read.</summary>
     public static SessionKey Probe => Create("probe");
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Holdfast.Health;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 
@@ -15,7 +14,7 @@ internal sealed class ProxyLink(string name)
 
     private Goodbye _goodbye = new(GoodbyeReason.Closing);
 
-    public Fence Fence { get; } = new(InternalKeys.Fence(name));
+    public Fence Fence { get; } = new(Fence.KeyOf(name));
 
     /// <summary>Whether the proxy watches the instance through it. It then serves no client.</summary>
     public bool IsProbe { get; set; }

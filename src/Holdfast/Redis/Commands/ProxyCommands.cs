@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using Holdfast.Access;
-using Holdfast.Health;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Protocol;
@@ -97,7 +96,7 @@ internal static class ProxyCommands
         }
 
         var sessions = call.Server.Sessions;
-        Change raise = new(ChangeKind.Put, InternalKeys.Fence(NameAt(call, 2)))
+        Change raise = new(ChangeKind.Put, Fence.KeyOf(NameAt(call, 2)))
         {
             Value = new("1"u8.ToArray()),
             EndsAtMs = sessions.Store.NowMs + FenceTtlMs,
