@@ -8,6 +8,25 @@ namespace Holdfast.Acceptance.Proxying;
 public sealed class ProxyTests
 {
     [Fact]
+    public async Task A_script_that_a_transaction_has_flushed_is_unknown()
+    {
+        using TemporaryFolder folder = new();
+        await using var holdfast = await HoldfastProcess.StartAsync(
+            folder.Combine("data"),
+            environment: [("HOLDFAST__REDIS__LISTEN_PORT", "0")]
+        );
+        await using var proxy = await ProxyProcess.StartAsync([holdfast.Redis!]);
+        await using var flushing = await RedisSocket.ConnectAsync(proxy.Redis);
+        await using var loading = await RedisSocket.ConnectAsync(proxy.Redis);
+        await flushing.PipelineAsync("MULTI", "SCRIPT FLUSH");
+        var digest = (await loading.AskAsync("SCRIPT", "LOAD", "return 1")).Split("\r\n")[1];
+
+        await flushing.AskAsync("EXEC");
+
+        Assert.StartsWith("-NOSCRIPT", await loading.AskAsync("EVALSHA", digest, "0"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_connection_its_script_and_its_transaction_survive_a_crash_and_the_status_tells_of_it()
     {
         await using var instance = KillableHoldfast.OnEmbeddedStore();

@@ -206,11 +206,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     private Action CreateHedge(Instance other)
     {
         var (services, first, earlier) = (context.Services, context.Burst.First, _hedge);
-        var hedge = _hedge = new Hedge(
-            other,
-            context.State.Handshake,
-            (services.Scripts.Expand(first) ?? first.Arguments).Copy()
-        );
+        var hedge = _hedge = new Hedge(other, context.State.Handshake, new Request(first.Arguments.Copy()));
         return () =>
         {
             earlier?.Dispose();

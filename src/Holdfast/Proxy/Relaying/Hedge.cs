@@ -1,12 +1,11 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>A read that hangs, on a second instance. The first attempt goes on meanwhile.</summary>
 /// <param name="read">In memory of its own.</param>
-internal sealed class Hedge(Instance instance, Handshake handshake, Arguments read) : IDisposable
+internal sealed class Hedge(Instance instance, Handshake handshake, Request read) : IDisposable
 {
     private readonly CancellationTokenSource _lost = new();
 
@@ -28,7 +27,7 @@ internal sealed class Hedge(Instance instance, Handshake handshake, Arguments re
             Link = await instance.TakeAsync(_lost.Token);
             if (await Link.TryRestoreAsync(handshake, queued: null, scripts, _lost.Token))
             {
-                Reply = await Link.AskAsync(read, _lost.Token);
+                Reply = await Link.AskAsync(scripts.Expand(read, Link) ?? read.Arguments, _lost.Token);
                 hasWon = !ProxyErrors.IsOldOutage(Reply.Span) && tryWin(this);
             }
         }

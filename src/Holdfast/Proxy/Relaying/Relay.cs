@@ -147,7 +147,7 @@ internal sealed class Relay : IDisposable
                 break;
             }
 
-            if (_context.Services.Scripts.Expand(request) is { } expanded)
+            if (_context.Services.Scripts.Expand(request, link) is { } expanded)
             {
                 link.Add(expanded);
             }
@@ -185,7 +185,7 @@ internal sealed class Relay : IDisposable
         }
 
         _own.HasQuit |= _context.State.Queued is null && UnreadErrors.MustClose(request.Arguments, reply.Span);
-        services.Scripts.Note(request, reply.Span);
+        services.Scripts.Note(request, reply.Span, _failover.Link);
         if (_context.State.TryNote(request, reply))
         {
             _context.Output.Add(reply.Span);

@@ -32,7 +32,7 @@ internal static class Restoration
         {
             for (; next < queued.Count && link.UnsentBytes < BufferBudget.ExemptBytes; (next, added) = (next + 1, added + 1))
             {
-                link.Add(scripts.Expand(queued[next]) ?? queued[next].Arguments);
+                link.Add(scripts.Expand(queued[next], link) ?? queued[next].Arguments);
             }
 
             await AreAcceptedAsync(link, added, cancellationToken);
