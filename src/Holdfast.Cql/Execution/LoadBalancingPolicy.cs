@@ -45,11 +45,14 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
     public Coordinator? AheadOfWaiting(Request request) => dataCenters.Remote.Count > 0 ? AboveLimit(request) : null;
 
     /// <summary>True if a coordinator in service has not been asked yet and has as many requests as it can take.</summary>
-    public bool IsAnyFull(Request request)
+    /// <param name="request">The request.</param>
+    /// <param name="orLastResort">Also counts those that get a request after all coordinators in service.</param>
+    public bool IsAnyFull(Request request, bool orLastResort = false)
     {
         foreach (Coordinator candidate in dataCenters.InUse.All)
         {
-            if (candidate is { Weight: > 0, IsFull: true } && !request.WasTried(candidate))
+            bool counts = candidate.Weight > 0 || (orLastResort && options.LastResort.Contains(candidate.State));
+            if (counts && candidate.IsFull && !request.WasTried(candidate))
             {
                 return true;
             }

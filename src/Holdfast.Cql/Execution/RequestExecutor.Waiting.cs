@@ -75,7 +75,7 @@ internal sealed partial class RequestExecutor
     /// <summary>Even without a pause, a failing write goes to several coordinators. It waits for one that is full.</summary>
     private bool TryWaitForRoom(Request request) =>
         request.WriteErrors < FailingWrites.AtOnceMax
-        && _loadBalancing.IsAnyFull(request)
+        && _loadBalancing.IsAnyFull(request, orLastResort: true)
         && Waiting.TryDelay(request, budget: null);
 
     private void Wait(Request request)
