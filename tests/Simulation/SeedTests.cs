@@ -39,6 +39,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(21_040_184_059)] // one slow coordinator that is alone in service is not a slow cluster
     [InlineData(21_050_174_490)] // requests that hang leave half of the retry budget to requests that failed
     [InlineData(22_713_184_495)] // a failing write waits for a coordinator on probation that is full
+    [InlineData(22_713_185_502)] // a request that hangs reaches several coordinators out of service before its deadline
     [InlineData(23_235_754_662)] // a few very late responses do not prevent second attempts
     [InlineData(23_235_754_936)] // after a peak of latency, requests leave a coordinator that does not answer
     [InlineData(24_785_234_151)] // no request gives up while the trial of its range has an attempt without a response

@@ -165,7 +165,7 @@ internal sealed partial class RequestExecutor
 
         if (request is { State: RequestState.Running, Out: [.., var newest] } && newest.NextAt == TimeSpan.MaxValue)
         {
-            newest.NextAt = _speculation.NextAt(request); // no retry followed, so the remaining attempt may need a speculative one
+            newest.NextAt = _speculation.NextAt(request, newest.Coordinator); // no retry followed, so the remaining attempt may need a speculative one
         }
     }
 
@@ -231,7 +231,7 @@ internal sealed partial class RequestExecutor
 
     /// <summary>Sends an attempt; false when the coordinator can take none now.</summary>
     public bool TrySend(Request request, Coordinator coordinator, bool isSecond) =>
-        _attempts.TrySend(request, coordinator, _speculation.NextAt(request), isSecond);
+        _attempts.TrySend(request, coordinator, _speculation.NextAt(request, coordinator), isSecond);
 
     /// <summary>Applies the retry policy to a failed attempt.</summary>
     private void Follow(Request request, AttemptOutcome result)

@@ -78,8 +78,8 @@ internal sealed class SpeculativeExecutionPolicy(
         }
     }
 
-    /// <summary>When the next speculative attempt may follow. The delay grows, so that a request has few attempts.</summary>
-    public TimeSpan NextAt(Request request)
+    /// <summary>When the next speculative attempt may follow one at this coordinator. The delay grows, so that a request has few attempts.</summary>
+    public TimeSpan NextAt(Request request, Coordinator coordinator)
     {
         if (options.SpeculativeDelayMin is null)
         {
@@ -91,9 +91,12 @@ internal sealed class SpeculativeExecutionPolicy(
             return core.Now + (s_conditionalDelay * (1 << Math.Min(request.Out.Count, 8)));
         }
 
+        // At the usual pace, the second half of the time would reach only two coordinators out of service.
+        bool isLastResort = coordinator.Weight == 0 && request.Plan.IsHalfOverAt(core.Now);
+        TimeSpan longest = isLastResort ? Attempt.UnansweredAfter / 2 : Attempt.UnansweredAfter;
         TimeSpan lateAfter = LateAfter(request.Statement.Consistency);
         return core.Now + (request.Out.Count == 0 && request.Statement.Consistency.IsLocal() ? TimeSpan.Min(_usualLatency, lateAfter)
-            : TimeSpan.Min(lateAfter * (1 << Math.Clamp(request.Out.Count - 2, 0, 8)), TimeSpan.Max(lateAfter, Attempt.UnansweredAfter)));
+            : TimeSpan.Min(lateAfter * (1 << Math.Clamp(request.Out.Count - 2, 0, 8)), TimeSpan.Max(lateAfter, longest)));
     }
 
     /// <summary>Every tenth of a second.</summary>
