@@ -112,7 +112,7 @@ internal sealed class RedisConnection : IDisposable
     private bool HasClosed() =>
         _socket is null ? _connection.ConnectionClosed.IsCancellationRequested : ClientSockets.HasClosed(_socket);
 
-    /// <summary>A proxy needs no replies to its last commands. The goodbye says that they have not run.</summary>
+    /// <summary>A proxy needs no replies to its last commands. The goodbye reports those commands as not run.</summary>
     private void EndInput()
     {
         if (_client.Link is null && _socket is not null)

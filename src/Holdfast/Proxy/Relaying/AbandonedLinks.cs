@@ -19,7 +19,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
     private readonly OnceAMinute _fullLine = new(time);
 
     /// <param name="name">That of the link's fence.</param>
-    /// <param name="handshake">The proxy has no rights of its own, so it logs in as the client did.</param>
+    /// <param name="handshake">The client's login. A fence needs the right to write, and the proxy has no token.</param>
     /// <param name="place">Later writes of the same keys wait behind it. This class disposes of it.</param>
     public void Add(string name, Handshake handshake, IDisposable? place) => Add(new Abandoned(name, handshake, place));
 

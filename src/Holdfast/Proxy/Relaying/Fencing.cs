@@ -8,7 +8,7 @@ namespace Holdfast.Proxy.Relaying;
 /// <summary>Keeps the writes of a client's lost link from taking effect after its later ones.</summary>
 /// <remarks>
 /// The next link first raises the fence of the lost one. If the storage orders writes by timestamps, each attempt also gets a window of
-/// timestamps. A repeat's window begins after the lost attempt's window. So the repeat wins, whatever the clocks say.
+/// timestamps. A repeat's window begins after the lost attempt's window. So the storage keeps the repeat, even if a clock is wrong.
 /// </remarks>
 internal sealed class Fencing(TimeProvider time)
 {
@@ -107,7 +107,7 @@ internal sealed class Fencing(TimeProvider time)
     /// <summary>Call this when all commands have their replies.</summary>
     public void EndBurst() => (_window, _needed, _after) = (FirstWindow, 0, 0);
 
-    /// <param name="Until">The end of its last window; 0 for none.</param>
+    /// <param name="Until">The last timestamp that the link may use; 0 if the storage has no timestamps.</param>
     /// <param name="Window">The length of that window.</param>
     private sealed record LostLink(string Name, long Until, long Window, bool WasClosed, bool IsAbandoned = false);
 }

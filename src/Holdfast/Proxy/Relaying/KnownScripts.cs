@@ -42,7 +42,7 @@ internal sealed class KnownScripts
         }
     }
 
-    /// <summary>Returns the EVAL for an EVALSHA whose script the instance of the link may lack; null for every other command.</summary>
+    /// <summary>Turns EVALSHA into EVAL if the instance may not have the script. Otherwise returns null.</summary>
     public Arguments? Expand(Request request, Link link)
     {
         if (request.Name is not ("EVALSHA" or "EVALSHA_RO") || request.Arguments[1].Length != DigestLength)

@@ -6,7 +6,7 @@ namespace Holdfast.Proxy.Relaying;
 /// <summary>The errors that only a proxy has.</summary>
 internal static class ProxyErrors
 {
-    /// <summary>It has a code of its own: clients repeat a command after LOADING, and phpredis takes ERR for "missing".</summary>
+    /// <summary>No Redis error code fits. Clients repeat a command after LOADING, and phpredis treats ERR as a missing key.</summary>
     public const string InDoubt = "INDOUBT the outcome of this command is unknown: its instance has failed before it answered";
 
     /// <summary>For a read in a pipeline. The client may send it again.</summary>
