@@ -32,7 +32,10 @@ internal sealed class SimulatedProxy : INetwork
     /// <summary>Those of the instances, in their order, such as "serving down".</summary>
     public string States => string.Join(' ', Services.Pool.Describe().Select(instance => instance.State));
 
-    public RedisSocket Connect()
+    public RedisSocket Connect() => new(Open());
+
+    /// <summary>Returns the client's end of a new connection.</summary>
+    public SimulatedStream Open()
     {
         var (client, served) = SimulatedStream.Connect(_loopback);
         Process.Start(async () =>
@@ -45,7 +48,7 @@ internal sealed class SimulatedProxy : INetwork
             );
             await served.DisposeAsync();
         });
-        return new(client);
+        return client;
     }
 
     public Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken) =>

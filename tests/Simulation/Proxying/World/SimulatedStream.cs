@@ -5,6 +5,7 @@ internal sealed class SimulatedStream : Stream
 {
     private readonly Cable _cable;
     private readonly Queue<byte> _unread = [];
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private SimulatedStream _peer = null!;
     private TaskCompletionSource? _reader;
     private bool _isReset;
@@ -16,6 +17,9 @@ internal sealed class SimulatedStream : Stream
 
     /// <summary>Whether a firewall drops all that this end sends.</summary>
     public bool IsForgotten { get; set; }
+
+    /// <summary>Whether its buffer has no room. A write of the other end then waits until that end is closed.</summary>
+    public bool IsFull { get; set; }
 
     public bool IsClosed { get; private set; }
 
@@ -64,16 +68,15 @@ internal sealed class SimulatedStream : Stream
         return count;
     }
 
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        await (_peer.IsFull ? _closed.Task : Task.CompletedTask);
         ThrowIfBroken();
         var bytes = Rewrite(buffer.ToArray());
         if (!IsForgotten)
         {
             _cable.Send(() => _peer.Receive(bytes));
         }
-
-        return default;
     }
 
     public override async Task CopyToAsync(Stream destination, int bufferSize, CancellationToken cancellationToken)
@@ -100,6 +103,7 @@ internal sealed class SimulatedStream : Stream
         if (!IsClosed)
         {
             IsClosed = true;
+            _closed.SetResult();
             _reader?.TrySetResult();
             var resets = _unread.Count > 0;
             _cable.Send(() => _peer.End(resets));

@@ -1,0 +1,89 @@
+using Holdfast.Simulation.Tests.Proxying.World;
+using Xunit;
+
+namespace Holdfast.Simulation.Tests.Proxying;
+
+/// <summary>Large commands and slow clients. Each test runs at an instance and at its proxy, with the same expectations.</summary>
+public sealed class LimitTests
+{
+    private const int MaxValueBytes = 200 * 1024;
+
+    /// <summary>The grace of ten seconds, and the time for the largest value at the slowest rate.</summary>
+    private const int SlowSeconds = 12;
+
+    private static readonly string s_largest = new('x', MaxValueBytes);
+
+    [Fact]
+    public void A_value_beyond_the_limit_of_the_instance_gets_its_error_and_the_connection_stays() =>
+        AtBoth(
+            async (_, connect) =>
+            {
+                RedisSocket redis = new(connect());
+
+                var refusal = await redis.AskAsync("SET", "a", s_largest + s_largest);
+
+                await redis.ExpectAsync("EXISTS a -> :0", $"SET a {s_largest} -> +OK", "DEL a -> :1");
+                Assert.Contains("max_value_bytes", refusal, StringComparison.Ordinal);
+                return refusal;
+            }
+        );
+
+    [Fact]
+    public void A_client_that_stops_within_a_large_command_is_disconnected_and_its_memory_is_free_again() =>
+        AtBoth(
+            async (site, connect) =>
+            {
+                RedisSocket slow = new(connect()),
+                    other = new(connect());
+                var (half, began) = (RedisSocket.Encode("SET", "a", s_largest)[..^100], site.Now);
+                await slow.SendAsync(half);
+                await site.PassAsync(1);
+
+                var refusal = await other.AskAsync("SET", "b", s_largest);
+                await other.ExpectAsync("SET small 1 -> +OK");
+
+                Assert.Contains("max_buffered_bytes", refusal, StringComparison.Ordinal);
+                Assert.True(await slow.IsClosedAsync());
+                Assert.InRange((site.Now - began).TotalSeconds, SlowSeconds, SlowSeconds + 0.1);
+                await other.ExpectAsync($"SET b {s_largest} -> +OK", "EXISTS a -> :0");
+                return refusal;
+            }
+        );
+
+    [Fact]
+    public void A_client_that_reads_no_reply_is_disconnected_and_holds_up_no_other() =>
+        AtBoth(
+            async (site, connect) =>
+            {
+                var (stream, other) = (connect(), new RedisSocket(connect()));
+                (stream.IsFull, var began) = (true, site.Now);
+
+                await new RedisSocket(stream).SendAsync(RedisSocket.Encode("ECHO", s_largest));
+                await site.PassAsync(1);
+                await other.ExpectAsync("SET small 1 -> +OK");
+
+                await site.UntilAsync(() => stream.HasPeerClosed);
+                Assert.InRange((site.Now - began).TotalSeconds, SlowSeconds, SlowSeconds + 0.1);
+                return await other.AskAsync("GET", "small");
+            }
+        );
+
+    /// <param name="test">Gets the way to connect. It must return the same text at both.</param>
+    private static void AtBoth(Func<ProxySite, Func<SimulatedStream>, Task<string>> test) =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            const int Budget = 3 * MaxValueBytes / 2;
+            var instance = site.AddInstance();
+            (instance.Options.Redis.MaxValueBytes, instance.Options.Limits.MaxBufferedBytes) = (MaxValueBytes, Budget);
+            var proxy = await site.StartAsync(options => options.Limits.MaxBufferedBytes = Budget);
+
+            var atInstance = await test(site, () =>
+            {
+                var (client, served) = SimulatedStream.Connect(instance.Network);
+                instance.Accept(served);
+                return client;
+            });
+
+            Assert.Equal(atInstance, await test(site, proxy.Open));
+        });
+}
