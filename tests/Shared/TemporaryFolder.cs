@@ -24,5 +24,15 @@ internal sealed class TemporaryFolder : IDisposable
         }
     }
 
-    public void Dispose() => Directory.Delete(Path, recursive: true);
+    public void Dispose()
+    {
+        try
+        {
+            Directory.Delete(Path, recursive: true);
+        }
+        catch (DirectoryNotFoundException) when (Directory.Exists(Path))
+        {
+            Dispose(); // a program that is ending has removed a folder of its own, as Aspire's orchestrator does
+        }
+    }
 }
