@@ -59,7 +59,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         }
 
         bool sync = options.Durability == Durability.Sync;
-        CommitBatch batch = new(_current, cache, renewals, _listing.CanList ? new IdSeal(options.ListingSecret) : null, folder.Format.AllowNewEntries);
+        CommitBatch batch = new(_current, cache, renewals, _listing.CanList ? new IdSeal(options.ListingSecret) : null, folder.Format.RaiseTo);
         _commitThread = new CommitThread(
             _current, recovery, batch, renewals, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
         {

@@ -59,8 +59,8 @@ internal sealed class StoreMetrics
 internal static partial class Log
 {
     [LoggerMessage(230, LogLevel.Information,
-        "{Path} has format {Format} from now on, for an entry that version 0.2 cannot read. To go back to 0.2, restore an earlier backup")]
-    public static partial void FormatRaised(ILogger logger, string path, int format);
+        "{Path} has format {Format} from now on, for an entry that version {Version} cannot read. To go back to it, restore an earlier backup")]
+    public static partial void FormatRaised(ILogger logger, string path, int format, string version);
 
     [LoggerMessage(231, LogLevel.Information,
         "Sessions are sealed by the slower cipher of .NET: this processor has no AES instructions, or libsodium is not beside the program")]

@@ -57,7 +57,7 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
             Kind = (EntryKind)entry[Length],
             SealedIdBytes = BinaryPrimitives.ReadUInt16LittleEndian(entry[(Length + 1)..]),
         };
-        return header.NeedsVersion2 && header.Kind <= EntryKind.List && entry.Length >= header.Bytes;
+        return header.NeedsVersion2 && header.Kind <= EntryKind.SortedSet && entry.Length >= header.Bytes;
     }
 
     public bool IsExpired(long nowMs) => ExpiresAtMs != 0 && ExpiresAtMs <= nowMs;

@@ -14,6 +14,9 @@ public enum EntryKind : byte
 
     /// <summary>Items in an order.</summary>
     List = 3,
+
+    /// <summary>Different members in the order of their scores.</summary>
+    SortedSet = 4,
 }
 
 /// <summary>What a key has.</summary>

@@ -6,7 +6,7 @@ internal enum Need
     /// <summary>The store can hold the key: its database, and the bytes of its name.</summary>
     Key,
 
-    /// <summary>The key can be a hash, set or list.</summary>
+    /// <summary>The key can be a hash, set, list or sorted set.</summary>
     Collections,
 
     /// <summary>

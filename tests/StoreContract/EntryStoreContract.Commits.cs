@@ -15,6 +15,7 @@ public abstract partial class EntryStoreContract
     [InlineData(EntryKind.Hash)]
     [InlineData(EntryKind.Set)]
     [InlineData(EntryKind.List)]
+    [InlineData(EntryKind.SortedSet)]
     public async Task An_entry_keeps_its_kind_and_its_end_through_a_renewal(EntryKind kind)
     {
         SkipWithout(Need.MultiKeyCommits);

@@ -11,6 +11,7 @@ public abstract partial class EntryStoreContract
     [InlineData(EntryKind.Hash, 0)]
     [InlineData(EntryKind.Set, 1)]
     [InlineData(EntryKind.List, 1)]
+    [InlineData(EntryKind.SortedSet, 1)]
     public async Task An_entry_keeps_its_kind_and_its_exact_end(EntryKind kind, int database)
     {
         SkipWithout(Need.Conditions);

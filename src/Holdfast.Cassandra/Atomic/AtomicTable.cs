@@ -19,6 +19,10 @@ internal sealed class AtomicTable(
 {
     public const int RowsPerPage = 1000;
 
+    private static readonly WriteResult s_unknownKind = WriteResult.Permanent(
+        "an atomic key has a type of a later version: upgrade this instance"
+    );
+
     /// <param name="began">The timestamp at which the operation began.</param>
     public async ValueTask<AtomicRow> ReadAsync(SessionKey key, long began, CancellationToken cancellationToken)
     {
@@ -35,9 +39,9 @@ internal sealed class AtomicTable(
             return AtomicRow.None;
         }
 
-        EntryKind kind = (EntryKind)BinaryPrimitives.ReadInt32BigEndian(rows.Column(0));
+        EntryKind kind = KindColumn.Read(rows, 0);
         return new(
-            kind,
+            Enum.IsDefined(kind) ? kind : throw new ClusterFailedException(s_unknownKind),
             rows.Column(1).ToArray(),
             NumberIn(rows, 2),
             NumberIn(rows, 3),
@@ -114,7 +118,7 @@ internal sealed class AtomicTable(
         List<RowHead> heads = [];
         while (rows.Read())
         {
-            EntryKind kind = (EntryKind)BinaryPrimitives.ReadInt32BigEndian(rows.Column(2));
+            EntryKind kind = KindColumn.Read(rows, 2);
             heads.Add(
                 new(NumberIn(rows, 0), new SessionKey(rows.Column(1).ToArray()), kind, NumberIn(rows, 3), NumberIn(rows, 4))
             );
@@ -154,7 +158,7 @@ internal sealed class AtomicTable(
         public void Write(CqlValueWriter writer)
         {
             writer.WriteInt32(ttlSeconds);
-            writer.WriteInt32((int)next.Kind);
+            KindColumn.Write(writer, next.Kind);
             writer.WriteBytes(next.Value);
             writer.WriteInt64(next.EndsAtMs);
             writer.WriteInt64(next.HidesUntilMs);

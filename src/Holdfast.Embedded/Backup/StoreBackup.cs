@@ -236,7 +236,7 @@ internal sealed class BackupManifest
         }
 
         string[] lines = File.ReadAllLines(path);
-        int format = lines.Length == 0 ? 0 : Array.IndexOf([FirstLine + 1, FirstLine + 2, FirstLine + 3], lines[0]) + 1;
+        int format = lines.Length == 0 ? 0 : Enumerable.Range(1, FormatFile.Newest).FirstOrDefault(known => lines[0] == FirstLine + known);
         if (format == 0)
         {
             throw new IOException($"{path}: is not the list of a backup that this version can read.");

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sealing;
@@ -11,9 +12,9 @@ namespace Holdfast.Embedded.Commit;
 /// uses this class, so nothing changes the database between the decision and the commit.
 /// </summary>
 /// <param name="seal">Null to store no ids.</param>
-/// <param name="allowNewEntries">Called before each entry that only format 3 can hold. Returns the failure if the folder cannot get that format.</param>
+/// <param name="raiseFormat">Called before each entry that format 2 cannot hold, with the format that can. Returns the failure if the folder cannot get it.</param>
 internal sealed class CommitBatch(
-    CurrentDatabase databases, ValueCache cache, RenewalTable renewals, IdSeal? seal, Func<WriteResult?> allowNewEntries) : IDisposable
+    CurrentDatabase databases, ValueCache cache, RenewalTable renewals, IdSeal? seal, Func<int, WriteResult?> raiseFormat) : IDisposable
 {
     /// <summary>The state of each key that this batch has read or changed. The value is there if it was written, or read for a renewal.</summary>
     private readonly Dictionary<SessionKey, (EntryState State, ReadOnlySequence<byte>? Value)> _entries = [];
@@ -201,7 +202,12 @@ internal sealed class CommitBatch(
     }
 
     private WriteResult? FindFormatObstacle(SessionKey key, EntryKind kind) =>
-        EntryHeader.For(key, kind, 0, seal).NeedsVersion2 || Databases.DatabaseOf(key.Utf8.Span) > 0 ? allowNewEntries() : null;
+        kind switch
+        {
+            EntryKind.Bytes when !EntryHeader.For(key, kind, 0, seal).NeedsVersion2 && Databases.DatabaseOf(key.Utf8.Span) is null or 0 => null,
+            EntryKind.Bytes or EntryKind.Hash or EntryKind.Set or EntryKind.List => raiseFormat(FormatFile.WithCollections),
+            EntryKind.SortedSet => raiseFormat(FormatFile.WithSortedSets),
+        };
 
     /// <exception cref="RocksDbException">The database cannot be read.</exception>
     private (EntryState State, ReadOnlySequence<byte>? Value) Find(SessionKey id, bool needsValue)

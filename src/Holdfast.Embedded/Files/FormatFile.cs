@@ -12,8 +12,13 @@ internal sealed class FormatFile(string folder, ILogger logger)
     /// <summary>The format of a store with encrypted strings in database 0, which version 0.2 can read.</summary>
     public const int Encrypted = 2;
 
-    /// <summary>The same files with entries of other kinds, with stored ids, or in other databases.</summary>
-    public const int Newest = 3;
+    /// <summary>The same files with hashes, sets or lists, with stored ids, or with other databases. Version 0.3 can read it.</summary>
+    public const int WithCollections = 3;
+
+    /// <summary>The same files with sorted sets.</summary>
+    public const int WithSortedSets = 4;
+
+    public const int Newest = WithSortedSets;
 
     private const string Prefix = "holdfast embedded store, format ";
 
@@ -53,16 +58,16 @@ internal sealed class FormatFile(string folder, ILogger logger)
         Current = format;
     }
 
-    /// <summary>Raises the format before the first entry that needs it. Until then, the operator can go back to version 0.2.</summary>
+    /// <summary>Raises the format before the first entry that needs it. Until then, the operator can go back to an earlier version.</summary>
     /// <returns>Null, or the result for the write that has to be refused.</returns>
-    public WriteResult? AllowNewEntries()
+    public WriteResult? RaiseTo(int format)
     {
         try
         {
-            if (Current < Newest)
+            if (Current < format)
             {
-                Write(Newest);
-                Log.FormatRaised(logger, folder, Newest);
+                Write(format);
+                Log.FormatRaised(logger, folder, format, format == WithCollections ? "0.2" : "0.3");
             }
 
             return null;

@@ -19,7 +19,7 @@ internal static class CommitNeeds
 
             if (slot.Value is { Kind: not EntryKind.Bytes })
             {
-                Require(slot.Key, Need.Collections, "a hash, set or list");
+                Require(slot.Key, Need.Collections, "a hash, set, list or sorted set");
             }
 
             Require(slot.Key, Need.Key, "this key");

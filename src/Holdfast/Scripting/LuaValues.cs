@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Values;
 using Lua;
 
 namespace Holdfast.Scripting;

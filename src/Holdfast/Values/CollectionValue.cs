@@ -1,6 +1,6 @@
 namespace Holdfast.Values;
 
-/// <summary>A hash, set or list. An empty one stands for a missing key, and is never stored.</summary>
+/// <summary>A hash, set, list or sorted set. An empty one stands for a missing key, and is never stored.</summary>
 /// <param name="stored">Empty for a new collection.</param>
 internal abstract class CollectionValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : EntryValue
 {

@@ -26,6 +26,7 @@ internal abstract class EntryValue
             EntryKind.Hash => new HashValue(bytes, meter),
             EntryKind.Set => new SetValue(bytes, meter),
             EntryKind.List => new ListValue(bytes, meter),
+            EntryKind.SortedSet => new SortedSetValue(bytes, meter),
         };
 
     /// <summary>The bytes to store.</summary>

@@ -10,16 +10,12 @@ namespace Holdfast.Values;
 /// <param name="width">The number of items in a row.</param>
 internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryMeter meter)
 {
-    /// <summary>A few searches cost less than an index.</summary>
-    private const int SearchesWithoutIndex = 8;
-    private const int IndexBytesPerRow = 16;
-
     private readonly PackedItems _items = new(stored, meter);
 
     /// <summary>A removed row leaves a gap, so that no other row moves. At most half of the used places are gaps.</summary>
     private int[]? _handles;
     private int _used;
-    private HashSet<int>? _index;
+    private NameIndex? _index;
     private int _searches;
 
     public int Count => _items.Count / width;
@@ -47,10 +43,9 @@ internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryM
     public int? Find(ReadOnlySpan<byte> name)
     {
         Unpack();
-        if (++_searches > SearchesWithoutIndex)
+        if (++_searches > NameIndex.SearchesWithout)
         {
-            _index ??= BuildIndex();
-            return _index.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out var found) ? found : null;
+            return (_index ??= new(Positions, Count, position => this[position, 0], meter)).Find(name);
         }
 
         for (var position = 0; position < _used; position += width)
@@ -148,14 +143,6 @@ internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryM
         }
     }
 
-    private HashSet<int> BuildIndex()
-    {
-        meter.Hold((long)Count * IndexBytesPerRow);
-        HashSet<int> index = new(Count, new ByName(this));
-        index.UnionWith(Positions);
-        return index;
-    }
-
     private void CloseGaps()
     {
         var kept = 0;
@@ -180,25 +167,5 @@ internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryM
                 yield return position;
             }
         }
-    }
-
-    /// <summary>Lets a set of positions be searched by a name.</summary>
-    private sealed class ByName(NamedRows rows) : IEqualityComparer<int>, IAlternateEqualityComparer<ReadOnlySpan<byte>, int>
-    {
-        public bool Equals(int x, int y) => x == y;
-
-        public bool Equals(ReadOnlySpan<byte> alternate, int other) => alternate.SequenceEqual(rows[other, 0].Span);
-
-        public int GetHashCode(int obj) => GetHashCode(rows[obj, 0].Span);
-
-        /// <summary>Clients cannot predict it, because .NET seeds it at random.</summary>
-        public int GetHashCode(ReadOnlySpan<byte> alternate)
-        {
-            HashCode hash = default;
-            hash.AddBytes(alternate);
-            return hash.ToHashCode();
-        }
-
-        public int Create(ReadOnlySpan<byte> alternate) => throw new NotSupportedException("Rows are added by their positions.");
     }
 }

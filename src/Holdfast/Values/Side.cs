@@ -1,6 +1,6 @@
 namespace Holdfast.Values;
 
-/// <summary>An end of a list. The first element is at the left one.</summary>
+/// <summary>An end of a list or a sorted set. The first element is at the left one.</summary>
 internal enum Side
 {
     Left,

@@ -48,7 +48,7 @@ public sealed class RefusedFolderTests(FilledFolder filled) : IClassFixture<Fill
 
     [Fact]
     public Task A_newer_format() => RefusesAsync(
-        () => File.WriteAllText(Path.Combine(Data, "FORMAT"), "holdfast embedded store, format 4\n"), Path.Combine(Data, "FORMAT"), "format 4");
+        () => File.WriteAllText(Path.Combine(Data, "FORMAT"), "holdfast embedded store, format 5\n"), Path.Combine(Data, "FORMAT"), "format 5");
 
     [Fact]
     public Task A_flipped_byte_in_the_log() => RefusesAsync(

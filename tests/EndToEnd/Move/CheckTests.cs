@@ -10,17 +10,17 @@ public sealed class CheckTests
     public async Task A_site_with_sessions_passes_twice_and_nothing_is_changed()
     {
         using var redis = await RealRedis.StartAsync();
-        await redis.Address.AskAsync("SET s in EX 5000", "GET s", "HSET h a 1", "CONFIG SET maxmemory 0");
+        await redis.Address.AskAsync("SET s in EX 5000", "GET s", "HSET h a 1", "ZADD z 1 a", "CONFIG SET maxmemory 0");
 
         for (var round = 0; round < 2; round++)
         {
             var (exitCode, output) = await CheckAsync(redis);
             Assert.True(exitCode == 0, output);
-            Assert.Contains("hash 1, string 1", output);
+            Assert.Contains("hash 1, string 1, zset 1", output);
             Assert.Contains("note: CONFIG SET (1 call): not offered", output);
         }
 
-        Assert.Contains("rdb_changes_since_last_save:2\r\n", await redis.Address.AskAsync("INFO persistence"));
+        Assert.Contains("rdb_changes_since_last_save:3\r\n", await redis.Address.AskAsync("INFO persistence"));
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class CheckTests
     {
         using var redis = await RealRedis.StartAsync();
         await redis.Address.AskAsync(
-            "ZADD secret-queue 1 a",
+            "XADD secret-queue * a 1",
             "PUBLISH secret-news x",
             "KEYS *",
             $"SET secret-large {new string('x', 2000)}"
@@ -37,10 +37,10 @@ public sealed class CheckTests
         var (exitCode, output) = await CheckAsync(redis, ("HOLDFAST__LIMITS__MAX_VALUE_BYTES", "1000"));
 
         Assert.Equal(1, exitCode);
-        Assert.Contains("would not work: ZADD (1 call): Holdfast has no sorted sets", output);
+        Assert.Contains("would not work: XADD (1 call): Holdfast has no streams", output);
         Assert.Contains("would not work: PUBLISH (1 call): Holdfast has no publish and subscribe", output);
         Assert.Contains("would not work: KEYS (1 call): this needs the setting listing.key_file", output);
-        Assert.Contains("1 key of database 0: Holdfast lacks the type zset", output);
+        Assert.Contains("1 key of database 0: Holdfast lacks the type stream", output);
         Assert.Contains("1 key of database 0: the value is larger than limits.max_value_bytes (1000)", output);
         Assert.DoesNotContain("secret", output);
     }
@@ -93,7 +93,7 @@ public sealed class CheckTests
 
     [Theory]
     [Trait(TestRun.Trait, TestRun.Long)]
-    [InlineData("~* +@all -@write", "forbids SET, DEL, PEXPIREAT, PERSIST, HSET, SADD, RPUSH")]
+    [InlineData("~* +@all -@write", "forbids SET, DEL, PEXPIREAT, PERSIST, HSET, SADD, RPUSH, ZADD")]
     [InlineData("%R~* +@all", "forbids some keys")]
     [InlineData("~sess:* +@all", "forbids some keys")]
     [InlineData("~* +@all -info", "forbids INFO")]

@@ -21,13 +21,14 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
         "EXPIRE hash 5000",
         "SADD set x",
         "RPUSH list x y x",
+        "ZADD zset inf x 0.1 y",
     ];
 
     [Fact]
     public async Task From_Redis_it_copies_types_databases_and_lives_and_lists_the_rest()
     {
         using var redis = await RealRedis.StartAsync();
-        await redis.Address.AskAsync([.. s_allKinds, "ZADD secret-queue 1 a", $"SET secret-large {new string('x', 2000)}"]);
+        await redis.Address.AskAsync([.. s_allKinds, "XADD secret-queue * a 1", $"SET secret-large {new string('x', 2000)}"]);
         using TemporaryFolder folder = new();
         await using var holdfast = await StartEmbeddedAsync(folder, redis.Address, ("HOLDFAST__LIMITS__MAX_VALUE_BYTES", "1000"));
 
@@ -35,7 +36,7 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
         await redis.Address.AskAsync("FLUSHALL");
 
         await AssertAllKindsAsync(holdfast.Redis!);
-        Assert.Contains("could not take 1 key of database 2: Holdfast lacks the type zset", output);
+        Assert.Contains("could not take 1 key of database 2: Holdfast lacks the type stream", output);
         Assert.Contains("could not take 1 key of database 2: the value is larger than limits.max_value_bytes (1000)", output);
         Assert.DoesNotContain("secret", output + holdfast.Output);
         Assert.DoesNotContain("can go", output);
@@ -103,12 +104,12 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
         await using var first = await StartOnPostgresAsync((await postgres.NewSchemaAsync()).Url, Settings(embedded.Redis));
         await first.Redis!.AskAsync("SELECT 2", "HSET hash b 3", "HSET hash b 2");
 
-        Assert.Contains("done, with 6 keys", await first.FinishAsync());
+        Assert.Contains("done, with 7 keys", await first.FinishAsync());
         embedded.Signal(HoldfastProcess.SigKill);
         await AssertAllKindsAsync(first.Redis!);
 
         await using var second = await StartOnPostgresAsync((await postgres.NewSchemaAsync()).Url, Settings(first.Redis));
-        Assert.Contains("done, with 6 keys", await second.FinishAsync());
+        Assert.Contains("done, with 7 keys", await second.FinishAsync());
         first.Signal(HoldfastProcess.SigKill);
         await AssertAllKindsAsync(second.Redis!);
     }
@@ -126,6 +127,7 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
         await redis.Address.AskAsync("FLUSHALL");
 
         Assert.Equal(Bulk("2"), await cassandra.Redis!.AskAsync("SELECT 2", "HGET hash b"));
+        Assert.Equal(Bulk("inf"), await cassandra.Redis!.AskAsync("SELECT 2", "ZSCORE zset x"));
         Assert.Contains("1 key of database 0: Kask's table on Cassandra cannot serve the type hash", output);
         Assert.Contains(
             "1 key of database 0: Kask's table on Cassandra cannot serve a key that is empty, has a NUL or is not UTF-8",
@@ -186,9 +188,13 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
         Assert.Equal($"*4\r\n{Bulk("a")}{Bulk("1")}{Bulk("b")}{Bulk("2")}", await store.AskAsync("SELECT 2", "HGETALL hash"));
         Assert.Equal($"*1\r\n{Bulk("x")}", await store.AskAsync("SELECT 2", "SMEMBERS set"));
         Assert.Equal($"*3\r\n{Bulk("x")}{Bulk("y")}{Bulk("x")}", await store.AskAsync("SELECT 2", "LRANGE list 0 -1"));
+        Assert.Equal(
+            $"*4\r\n{Bulk("y")}{Bulk("0.10000000000000001")}{Bulk("x")}{Bulk("inf")}",
+            await store.AskAsync("SELECT 2", "ZRANGE zset 0 -1 WITHSCORES")
+        );
         Assert.InRange(await store.AskNumberAsync("TTL string"), 4000, 5000);
         Assert.InRange(await store.AskNumberAsync("SELECT 2", "TTL hash"), 4000, 5000);
         Assert.Equal(-1, await store.AskNumberAsync("TTL endless"));
-        Assert.Equal((3, 3), (await store.AskNumberAsync("DBSIZE"), await store.AskNumberAsync("SELECT 2", "DBSIZE")));
+        Assert.Equal((3, 4), (await store.AskNumberAsync("DBSIZE"), await store.AskNumberAsync("SELECT 2", "DBSIZE")));
     }
 }

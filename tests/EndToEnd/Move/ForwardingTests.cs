@@ -19,14 +19,15 @@ public sealed class ForwardingTests
 
         foreach (var (one, other) in new[] { (redis.Address, holdfast.Redis!), (holdfast.Redis!, redis.Address) })
         {
-            await one.AskAsync("SET s in EX 5000", "SELECT 3", "HSET h a 1", "RPUSH l x y");
+            await one.AskAsync("SET s in EX 5000", "SELECT 3", "HSET h a 1", "RPUSH l x y", "ZADD z 2.5 x -inf y");
             Assert.Equal(Bulk("in"), await other.AskAsync("GET s"));
             Assert.Equal("in", await http.GetStringAsync(new Uri(holdfast.Sessions, "s")));
             Assert.InRange(await other.AskNumberAsync("TTL s"), 4000, 5000);
             Assert.Equal(Bulk("1"), await other.AskAsync("SELECT 3", "HGET h a"));
             Assert.Equal(Bulk("y"), await other.AskAsync("SELECT 3", "LINDEX l 1"));
+            Assert.Equal(Bulk("3"), await other.AskAsync("SELECT 3", "ZINCRBY z 0.5 x"));
 
-            await other.AskAsync("DEL s", "SELECT 3", "DEL h l");
+            await other.AskAsync("DEL s", "SELECT 3", "DEL h l z");
             Assert.Equal(Null, await one.AskAsync("GET s"));
             Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync(new Uri(holdfast.Sessions, "s"))).StatusCode);
         }

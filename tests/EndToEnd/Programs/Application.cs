@@ -117,6 +117,13 @@ internal sealed class Application : IDisposable
         return application;
     }
 
+    public static async Task<Application> SortedSetsAsync(Uri store)
+    {
+        string folder = Source("sorted-sets");
+        await ForeignProgram.RequireNodePackagesAsync(folder);
+        return new(store, "node", address => [Path.Combine(folder, "site.js"), address]);
+    }
+
     /// <summary>oauth2-proxy, which refreshes a session at the first request after a second.</summary>
     public static async Task<Application> OAuth2ProxyAsync(Uri store, Uri identityProvider)
     {

@@ -61,13 +61,15 @@ public sealed class KeyListingTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0, EntryKind.Hash, false)]
-    [InlineData(1, EntryKind.Bytes, false)]
-    [InlineData(0, EntryKind.Bytes, true)]
+    [InlineData(0, EntryKind.Hash, false, "3")]
+    [InlineData(1, EntryKind.Bytes, false, "3")]
+    [InlineData(0, EntryKind.Bytes, true, "3")]
+    [InlineData(0, EntryKind.SortedSet, false, "4")]
     public async Task The_format_changes_with_the_first_entry_that_needs_it_and_a_backup_has_it(
         int database,
         EntryKind kind,
-        bool lists
+        bool lists,
+        string format
     )
     {
         using DataFolder restored = new();
@@ -79,10 +81,11 @@ public sealed class KeyListingTests : IDisposable
 
         await store.Commit(Put(Key("b", database), "v", kind: kind));
 
-        Assert.Equal("3", Format);
+        Assert.Equal(format, Format);
+        await store.Commit(Put(Key("c"), "v", kind: EntryKind.List)); // it never goes down
         await store.BackupAsync(backup, new Progress<BackupProgress>(), CancellationToken.None);
         await StoreBackup.RestoreAsync(backup, restored.Options, CancellationToken.None);
-        Assert.EndsWith("3\n", File.ReadAllText(Path.Combine(restored.Data, "FORMAT")));
+        Assert.EndsWith($"{format}\n", File.ReadAllText(Path.Combine(restored.Data, "FORMAT")));
         await using var copy = restored.Open();
         Assert.Equal(("v", false), (await copy.Text(Key("b", database)), copy.KeepsDefaultLife));
     }

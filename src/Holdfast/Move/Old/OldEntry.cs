@@ -28,10 +28,11 @@ internal sealed record OldContent(EntryKind Kind, ReadOnlyMemory<byte> Bytes, lo
             "hash" => EntryKind.Hash,
             "set" => EntryKind.Set,
             "list" => EntryKind.List,
+            "zset" => EntryKind.SortedSet,
             _ => null,
         };
 
-    /// <param name="items">One for a string; for a hash, its fields and values in turn.</param>
+    /// <param name="items">One for a string; for a hash, its fields and values in turn; for a sorted set, its members and scores.</param>
     public static OldContent Of(string type, List<ReadOnlyMemory<byte>> items, long version)
     {
         var meter = IMemoryMeter.None;
@@ -41,6 +42,10 @@ internal sealed record OldContent(EntryKind Kind, ReadOnlyMemory<byte> Bytes, lo
             EntryKind.Hash => HashValue.Of(DistributedCacheText.InOrder(items) ?? items, meter),
             EntryKind.Set => SetValue.Of(items, meter),
             EntryKind.List => ListValue.Of(items, meter),
+            EntryKind.SortedSet => SortedSetValue.Of(
+                items.Chunk(2).Select(pair => new ScoredMember(pair[0], Scores.Parse(pair[1].Span)!.Value)),
+                meter
+            ),
         };
         return new(value.Kind, value.Encode(), version);
     }
@@ -56,6 +61,7 @@ internal sealed record OldContent(EntryKind Kind, ReadOnlyMemory<byte> Bytes, lo
             EntryKind.Bytes or EntryKind.Hash => "HSET",
             EntryKind.Set => "SADD",
             EntryKind.List => "RPUSH",
+            EntryKind.SortedSet => "ZADD",
         };
         return (command, [.. collection?.Items ?? [Bytes]]);
     }

@@ -55,7 +55,14 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
         }
 
         var outcome = (string)(await EvaluateAsync(s_commit, [.. keys], [.. arguments]))!;
-        return outcome == "Fenced" ? null : new WriteResult(Enum.Parse<StoreStatus>(outcome));
+        return outcome switch
+        {
+            "Fenced" => null,
+            "NoSortedSets" => WriteResult.Permanent(
+                "the old store is a Holdfast without sorted sets: upgrade it, or run 'holdfast move finish'"
+            ),
+            _ => new WriteResult(Enum.Parse<StoreStatus>(outcome)),
+        };
     }
 
     public async Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence) =>

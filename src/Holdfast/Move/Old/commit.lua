@@ -15,9 +15,18 @@ for index = 2, #KEYS do
   at = changes[index - 1].last + 1
 end
 
+-- Holdfast 0.3 would refuse ZADD only after the changes before it.
+local function lacks_sorted_sets(change)
+  use(change.database)
+  local reply = not is_redis and redis.pcall('ZCARD', change.key)
+  return type(reply) == 'table' and string.find(reply.err, 'Unknown Redis command', 1, true)
+end
+
 local function find_obstacle(change)
   local condition = change.condition
-  if condition == 'Always' then
+  if change.writer == 'ZADD' and lacks_sorted_sets(change) then
+    return 'NoSortedSets'
+  elseif condition == 'Always' then
     return nil
   end
   use(change.database)

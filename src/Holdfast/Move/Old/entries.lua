@@ -41,13 +41,15 @@ local function end_of(key)
   end
 end
 
-local counters = { hash = 'HLEN', set = 'SCARD', list = 'LLEN' }
+local counters = { hash = 'HLEN', set = 'SCARD', list = 'LLEN', zset = 'ZCARD' }
 
 local function items_of(key, kind)
   if kind == 'hash' then
     return redis.call('HGETALL', key)
   elseif kind == 'set' then
     return redis.call('SMEMBERS', key)
+  elseif kind == 'zset' then
+    return redis.call('ZRANGE', key, 0, -1, 'WITHSCORES')
   end
   return redis.call('LRANGE', key, 0, -1)
 end
@@ -68,8 +70,9 @@ local function read(key)
     return kind, least_bytes, false
   end
   local items, bytes = items_of(key, kind), 4
-  for _, item in ipairs(items) do
-    bytes = bytes + 4 + #item
+  for index, item in ipairs(items) do
+    local is_score = kind == 'zset' and index % 2 == 0
+    bytes = bytes + (is_score and 8 or 4 + #item)
   end
   return kind, bytes, bytes <= most_bytes and items
 end

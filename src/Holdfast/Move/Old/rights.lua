@@ -11,9 +11,13 @@ for _, command in ipairs(harmless) do
   end
 end
 
--- These would change something. From version 7 on, Redis tells without running them.
+-- These would change something, or an old Holdfast lacks them. From version 7 on, Redis tells without running them.
 if is_redis and has_expire_time then
-  for _, command in ipairs({ { 'HSET', key, '', '' }, { 'SADD', key, '' }, { 'RPUSH', key, '' }, { 'SELECT', '1' }, { 'SCAN', '0' } }) do
+  local others = {
+    { 'HSET', key, '', '' }, { 'SADD', key, '' }, { 'RPUSH', key, '' }, { 'ZADD', key, '0', '' }, { 'ZRANGE', key, '0', '-1' },
+    { 'SELECT', '1' }, { 'SCAN', '0' },
+  }
+  for _, command in ipairs(others) do
     if not redis.acl_check_cmd(unpack(command)) then
       forbidden[#forbidden + 1] = command[1]
     end

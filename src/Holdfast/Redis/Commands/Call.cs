@@ -80,6 +80,10 @@ internal sealed class Call
         return number >= least ? number : throw new CommandException(error ?? Errors.OutOfRange(least, long.MaxValue));
     }
 
+    /// <summary>An argument as a score of a sorted set.</summary>
+    public double ScoreAt(int index, string error = "ERR value is not a valid float") =>
+        Scores.Parse(Arguments[index].Span) ?? throw new CommandException(error);
+
     /// <summary>Refuses the command if the store does not meet a need for a key.</summary>
     /// <param name="asked">What the client has asked for. It has nothing that the client sent.</param>
     public void Require(SessionKey key, Need need, string asked)
@@ -121,6 +125,10 @@ internal sealed class Call
     public async ValueTask<ListValue> ListAsync(SessionKey key) =>
         OfType<ListValue>(await Transaction.ReadAsync(key)) ?? new(default, Transaction);
 
+    /// <inheritdoc cref="HashAsync"/>
+    public async ValueTask<SortedSetValue> SortedSetAsync(SessionKey key) =>
+        OfType<SortedSetValue>(await Transaction.ReadAsync(key)) ?? new(default, Transaction);
+
     /// <summary>Stores a collection that was read and edited. An empty one deletes the key, also if that seemed missing.</summary>
     /// <param name="expiresAtMs">Null to keep the key's expiry.</param>
     public async ValueTask SaveAsync(SessionKey key, CollectionValue collection, long? expiresAtMs = null)
@@ -133,6 +141,24 @@ internal sealed class Call
         {
             Transaction.Put(key, collection, expiresAtMs ?? Transaction.ExpiryOf(key));
         }
+    }
+
+    /// <summary>Stores the collection of the first key if it has changed or is empty. Answers the number of changes.</summary>
+    public async ValueTask<Reply> SaveCountedAsync(CollectionValue collection, int changed)
+    {
+        if (changed > 0 || collection.IsEmpty)
+        {
+            await SaveAsync(Key, collection);
+        }
+
+        return Reply.Integer(changed);
+    }
+
+    /// <summary>Replaces the first key, and its expiry, by a new collection. Answers the number of its members.</summary>
+    public async ValueTask<Reply> StoreResultAsync(CollectionValue result)
+    {
+        await SaveAsync(Key, result, expiresAtMs: 0);
+        return Reply.Integer(result.Count);
     }
 
     /// <summary>Another command in this one's transaction.</summary>

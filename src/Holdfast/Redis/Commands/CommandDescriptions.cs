@@ -89,16 +89,22 @@ internal static class CommandDescriptions
             throw new CommandException("ERR The command has no key arguments");
         }
 
-        return command.Takes(arguments.Count)
+        if (!command.Takes(arguments.Count))
+        {
+            throw new CommandException("ERR Invalid number of arguments specified for command");
+        }
+
+        return command.Keys.IsCountRightIn(arguments)
             ? Reply.Strings(
                 Enumerable.Range(0, command.Keys.CountIn(arguments)).Select(key => arguments[command.Keys.IndexOf(key)])
             )
-            : throw new CommandException("ERR Invalid number of arguments specified for command");
+            : throw new CommandException("ERR Invalid arguments specified for command");
     }
 
     private static Reply Describe(Command command)
     {
-        var fixedKeys = command.Keys.IsCounted ? Keys.None : command.Keys;
+        Keys[] ranges = command.Keys.HasDestination ? [Keys.First, command.Keys] : [command.Keys];
+        var fixedKeys = ranges[0].IsCounted ? Keys.None : ranges[0];
         return Reply.Array(
             NameOf(command),
             Reply.Integer(command.Arity),
@@ -108,14 +114,13 @@ internal static class CommandDescriptions
             Reply.Integer(fixedKeys.Step),
             Reply.Set([.. CategoriesOf(command).Select(Reply.Status)]),
             Reply.Set(), // tips for the clients of a cluster
-            command.Keys == Keys.None ? Reply.Set() : Reply.Set(DescribeKeys(command)),
+            Reply.Set([.. ranges.Where(keys => keys != Keys.None).Select(keys => DescribeKeys(command, keys))]),
             Reply.Set() // subcommands
         );
     }
 
-    private static Reply DescribeKeys(Command command)
+    private static Reply DescribeKeys(Command command, Keys keys)
     {
-        var keys = command.Keys;
         var step = ("keystep", Reply.Integer(keys.Step));
         var last = keys.To < 0 ? keys.To : keys.To - keys.From;
         return Map(

@@ -17,6 +17,7 @@ internal static class CommandTable
         ("hashes", HashCommands.Rows),
         ("sets", SetCommands.Rows),
         ("lists", ListCommands.Rows),
+        ("sorted sets", [.. SortedSetCommands.Rows, .. SortedSetRangeCommands.Rows, .. SortedSetAlgebraCommands.Rows]),
         ("databases", DatabaseCommands.Rows),
         ("transactions", TransactionCommands.Rows),
         ("scripts", ScriptCommands.Rows),

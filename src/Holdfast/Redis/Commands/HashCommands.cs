@@ -66,22 +66,10 @@ internal static class HashCommands
 
     private static async ValueTask<Reply> DrawAsync(Call call)
     {
-        var arguments = call.Arguments;
-        var count = arguments.Count > 2 ? call.IntegerAt(2, least: -long.MaxValue) : 1;
-        var withValues = arguments.Count > 3;
-        if (withValues && (arguments.Count > 4 || !arguments.Is(3, "WITHVALUES"u8)))
-        {
-            throw Errors.Syntax();
-        }
-
-        if (withValues && Math.Abs(count) > long.MaxValue / 2)
-        {
-            throw new CommandException("ERR value is out of range");
-        }
-
+        var (count, withValues) = RandomPicks.Parse(call, "WITHVALUES"u8);
         var hash = await ReadAsync(call);
         var drawn = hash.Draw(RandomPicks.Admit(call, hash, count));
-        if (arguments.Count == 2)
+        if (call.Arguments.Count == 2)
         {
             return drawn is [var only] ? Reply.String(only.Field) : Reply.Null;
         }

@@ -48,14 +48,6 @@ internal static class ListCommands
     private static int? PlaceOf(long index, ListValue list) =>
         (index < 0 ? index + list.Count : index) is >= 0 and var place && place < list.Count ? (int)place : null;
 
-    /// <summary>The range from one index to another, as far as the list has it.</summary>
-    private static (int Start, int Count) Between(ListValue list, long first, long last)
-    {
-        first = Math.Max(first < 0 ? first + list.Count : first, 0);
-        last = Math.Min(last < 0 ? last + list.Count : last, list.Count - 1);
-        return first > last ? (0, 0) : ((int)first, (int)(last - first) + 1);
-    }
-
     private static async ValueTask<Reply> GetAsync(Call call)
     {
         var list = await ReadAsync(call);
@@ -66,7 +58,7 @@ internal static class ListCommands
     {
         var (first, last) = (call.IntegerAt(2), call.IntegerAt(3));
         var list = await ReadAsync(call);
-        var (start, count) = Between(list, first, last);
+        var (start, count) = Ranks.Between(first, last, list);
         return Reply.Strings(list.Range(start, count));
     }
 
@@ -172,7 +164,7 @@ internal static class ListCommands
     {
         var (first, last) = (call.IntegerAt(2), call.IntegerAt(3));
         var list = await ReadAsync(call);
-        var (start, count) = Between(list, first, last);
+        var (start, count) = Ranks.Between(first, last, list);
         list.Trim(start, count);
         await call.SaveAsync(call.Key, list);
         return Reply.Ok;
@@ -212,16 +204,7 @@ internal static class ListCommands
 
     private static async ValueTask<Reply> PopFromFirstAsync(Call call)
     {
-        var arguments = call.Arguments;
-        var sideAt = call.IntegerAt(1, least: 1, NoKeys) < arguments.Count - 2 ? 2 + call.KeyCount : throw Errors.Syntax();
-        var side = SideAt(call, sideAt);
-        var hasCount = arguments.Is(sideAt + 1, "COUNT"u8) && sideAt + 2 < arguments.Count;
-        var count = hasCount ? call.IntegerAt(sideAt + 2, least: 1, "ERR count should be greater than 0") : 1;
-        if (arguments.Count > sideAt + (hasCount ? 3 : 1))
-        {
-            throw Errors.Syntax();
-        }
-
+        var (side, count) = MultiPop.Parse(call, SideAt);
         for (var key = 0; key < call.KeyCount; key++)
         {
             if (await ReadAsync(call, key) is { IsEmpty: false } list)

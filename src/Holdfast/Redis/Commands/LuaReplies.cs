@@ -1,5 +1,6 @@
 using Holdfast.Redis.Protocol;
 using Holdfast.Scripting;
+using Holdfast.Values;
 using Lua;
 
 namespace Holdfast.Redis.Commands;
@@ -14,7 +15,8 @@ internal static class LuaReplies
         {
             ReplyKind.Null or ReplyKind.NullArray => run.IsResp3 ? LuaValue.Nil : false,
             ReplyKind.Integer => reply.Number,
-            ReplyKind.String => LuaValues.Decode(reply.Bytes.Span, run.Meter),
+            ReplyKind.Double when run.IsResp3 => LuaValues.TableWith("double", Scores.Parse(reply.Bytes.Span)!.Value),
+            ReplyKind.String or ReplyKind.Double => LuaValues.Decode(reply.Bytes.Span, run.Meter),
             ReplyKind.Status => LuaValues.TableWith("ok", LuaValues.Decode(reply.Bytes.Span, run.Meter)),
             ReplyKind.Error => LuaValues.TableWith("err", LuaValues.Decode(reply.Bytes.Span, run.Meter)),
             ReplyKind.Map when run.IsResp3 => LuaValues.TableWith("map", ToTable(reply, run, Shape.Map)),

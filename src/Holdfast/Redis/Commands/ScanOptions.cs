@@ -5,7 +5,7 @@ using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>The options of SCAN, HSCAN and SSCAN.</summary>
+/// <summary>The options of SCAN, HSCAN, SSCAN and ZSCAN.</summary>
 /// <param name="Pattern">Null for everything.</param>
 /// <param name="Type">In capitals; null for all.</param>
 internal record struct ScanOptions(ReadOnlyMemory<byte>? Pattern, long Count, string? Type)
@@ -57,7 +57,7 @@ internal record struct ScanOptions(ReadOnlyMemory<byte>? Pattern, long Count, st
     public static Reply Page(long cursor, IEnumerable<ReadOnlyMemory<byte>> found) =>
         Reply.Array(Reply.String(Integers.Format(cursor)), Reply.Strings(found));
 
-    /// <summary>The options of HSCAN or SSCAN. As in Redis, those of a missing key are not checked.</summary>
+    /// <summary>The options of HSCAN, SSCAN or ZSCAN. As in Redis, those of a missing key are not checked.</summary>
     /// <remarks>A collection is one entry, so its first page has everything, as that of a small one in Redis.</remarks>
     public static ScanOptions For(Call call, CollectionValue collection) =>
         collection.IsEmpty ? default : Parse(call, 3, takesType: false);

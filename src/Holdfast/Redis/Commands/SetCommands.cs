@@ -67,23 +67,13 @@ internal static class SetCommands
     private static async ValueTask<Reply> AddAsync(Call call)
     {
         var set = await ReadAsync(call, 0);
-        return await SaveAsync(call, set, call.Arguments.From(2).Count(set.Add));
+        return await call.SaveCountedAsync(set, call.Arguments.From(2).Count(set.Add));
     }
 
     private static async ValueTask<Reply> RemoveAsync(Call call)
     {
         var set = await ReadAsync(call, 0);
-        return await SaveAsync(call, set, call.Arguments.From(2).Count(set.Remove));
-    }
-
-    private static async ValueTask<Reply> SaveAsync(Call call, SetValue set, int changed)
-    {
-        if (changed > 0 || set.IsEmpty)
-        {
-            await call.SaveAsync(call.Key, set);
-        }
-
-        return Reply.Integer(changed);
+        return await call.SaveCountedAsync(set, call.Arguments.From(2).Count(set.Remove));
     }
 
     private static async ValueTask<Reply> MoveAsync(Call call)
@@ -156,12 +146,8 @@ internal static class SetCommands
     private static async ValueTask<Reply> ShowAsync(Call call, Combine combine) =>
         Reply.Strings(combine(await ReadFromAsync(call, 0)), ReplyKind.Set);
 
-    private static async ValueTask<Reply> StoreAsync(Call call, Combine combine)
-    {
-        var result = SetValue.Of(combine(await ReadFromAsync(call, 1)), call.Transaction);
-        await call.SaveAsync(call.Key, result, expiresAtMs: 0);
-        return Reply.Integer(result.Count);
-    }
+    private static async ValueTask<Reply> StoreAsync(Call call, Combine combine) =>
+        await call.StoreResultAsync(SetValue.Of(combine(await ReadFromAsync(call, 1)), call.Transaction));
 
     private static async ValueTask<Reply> CountIntersectionAsync(Call call)
     {

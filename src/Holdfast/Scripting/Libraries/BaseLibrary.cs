@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Values;
 using Lua;
 using Lua.Runtime;
 

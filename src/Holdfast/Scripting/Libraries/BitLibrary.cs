@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using Holdfast.Values;
 using Lua;
 
 namespace Holdfast.Scripting.Libraries;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using Holdfast.Values;
 using Lua;
 
 namespace Holdfast.Scripting.Libraries;

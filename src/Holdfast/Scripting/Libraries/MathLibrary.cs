@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Holdfast.Values;
 using Lua;
 
 namespace Holdfast.Scripting.Libraries;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Values;
 
 namespace Holdfast.Scripting.Libraries;
 

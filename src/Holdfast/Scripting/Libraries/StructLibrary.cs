@@ -1,3 +1,4 @@
+using Holdfast.Values;
 using Lua;
 
 namespace Holdfast.Scripting.Libraries;

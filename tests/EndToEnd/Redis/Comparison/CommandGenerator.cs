@@ -10,6 +10,11 @@ internal sealed class CommandGenerator(Random random)
     /// <summary>Ends that are given as a date lie after this second, in 2223. Those that are given as a span lie before it.</summary>
     public const long FirstDate = 8_000_000_000;
 
+    /// <summary>
+    /// The key of a sorted set whose scores are all 0, because a range of members is undefined in any other. Only its own shapes draw it.
+    /// </summary>
+    private const string Unscored = "unscored";
+
     private const string Largest = "9223372036854775807";
     private const string Smallest = "-9223372036854775808";
 
@@ -37,6 +42,7 @@ internal sealed class CommandGenerator(Random random)
         ["hash"] = ["h", ""],
         ["set"] = ["set:*", "\xc3\xa4"],
         ["list"] = ["l", "\x01l\0"],
+        ["zset"] = ["z", "z\xfe"],
     };
 
     private static readonly string[] s_scripts =
@@ -44,7 +50,16 @@ internal sealed class CommandGenerator(Random random)
         "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end; return 0",
         "redis.call('APPEND', KEYS[1], ARGV[1]); return redis.call('INCR', KEYS[1])",
         "redis.setresp(3); return {redis.pcall('HGET', KEYS[1], ARGV[1]), redis.pcall('LRANGE', KEYS[1], 0, -1)}",
+        "return {redis.pcall('ZINCRBY', KEYS[1], 0.1, ARGV[1]), redis.pcall('ZRANGE', KEYS[1], 0, -1, 'WITHSCORES')}",
+        "redis.setresp(3); return {redis.pcall('ZPOPMAX', KEYS[1], 2), redis.pcall('ZADD', KEYS[1], 'INCR', 1 / 3, ARGV[1])}",
         "return {redis.call('TYPE', KEYS[1]), redis.call('EXISTS', KEYS[1]) == 1, #ARGV / 2, ARGV[1], nil, 1}",
+    ];
+
+    private static readonly string[] s_usualScores = ["0", "1", "1", "2", "2.5", "-3", "0.1", "1798284294123456", "inf", "-inf"];
+
+    private static readonly string[] s_rareScores =
+    [
+        .. "-0 1e17 1e18 4.7e18 1e308 5e-324 1e-5 2.98023223876953125e-8 0x1p4 .5 5. +Infinity 1e999 1e-999 nan".Split(' '),
     ];
 
     private static readonly Dictionary<string, string[]> s_words = new()
@@ -72,8 +87,12 @@ internal sealed class CommandGenerator(Random random)
             "-inf",
             "nan",
         ],
+        ["score"] = [.. s_usualScores, .. s_usualScores, .. s_usualScores, .. s_rareScores],
+        ["bound"] = [.. s_usualScores, "-inf", "-inf", "+inf", "+inf", "(0", "(1", "(2.5", "(inf", "(-inf", "(", "1e999", "nan"],
+        ["lex"] = ["-", "-", "+", "+", "[a", "(a", "[b", "(b", "[", "(", "[1", "(\xff", "[\xff\0", "a", "+\0", "-a"],
         ["index"] = ["0", "0", "1", "2", "5", "-1", "-1", "-2", "-4", "100", "-100", "4294967296", "-4294967297"],
         ["rank"] = ["1", "2", "-1", "-2", "0", "x", Largest], // the smallest overflows in Redis 7.0, and is an error here
+        ["numkeys"] = ["1", "2", "2", "3", "0", "x"], // COMMAND GETKEYS of Redis 7.0 also takes 01 and 1.5, unlike the command
         ["offset"] = ["0", "1", "3", "20", "-1", "536870912"],
         ["count"] = ["0", "1", "2", "3", "20", "-1", "-3"],
         ["cursor"] = ["0", "0", "0", "0", "0", "00", "", "+0", "-0", " 0", "x", "18446744073709551616"],
@@ -82,12 +101,25 @@ internal sealed class CommandGenerator(Random random)
     };
 
     /// <summary>These come more often, so that there are entries and transactions for the others to meet.</summary>
-    private static readonly string[] s_frequent = ["SET", "HSET", "SADD", "SADD", "RPUSH", "WATCH", "MULTI", "EXEC", "EXEC"];
+    private static readonly string[] s_frequent =
+    [
+        "SET",
+        "HSET",
+        "SADD",
+        "SADD",
+        "RPUSH",
+        "ZADD",
+        "ZADD",
+        "WATCH",
+        "MULTI",
+        "EXEC",
+        "EXEC",
+    ];
 
     private readonly HashSet<int> _usedDays = [];
     private string _lastKey = "";
 
-    public static string[] Keys { get; } = [.. s_keys.Values.SelectMany(keys => keys)];
+    public static string[] Keys { get; } = [.. s_keys.Values.SelectMany(keys => keys), Unscored];
 
     /// <summary>One command, with those that its shape adds.</summary>
     public List<string[]> Next()
@@ -142,7 +174,7 @@ internal sealed class CommandGenerator(Random random)
             place > 0
             && place < words.Count
             && !s_keys.ContainsKey(words[place])
-            && words[place] is not ("key" or "cursor" or "script" or "rank")
+            && words[place] is not ("key" or Unscored or "cursor" or "script" or "rank" or "numkeys")
         )
         {
             words[place] = "oddity";
@@ -153,11 +185,12 @@ internal sealed class CommandGenerator(Random random)
     {
         if (word == "key" || s_keys.ContainsKey(word))
         {
-            return _lastKey = Pick(word == "key" || random.Next(12) == 0 ? Keys : s_keys[word]);
+            return _lastKey = Pick(word == "key" || random.Next(12) == 0 ? Keys[..^1] : s_keys[word]);
         }
 
         return word switch
         {
+            Unscored => Unscored,
             "same" => _lastKey,
             "oddity" => Pick(s_oddities),
             "pattern" => WithoutHighRange(

@@ -15,6 +15,13 @@ internal static class CommandShapes
     /// <summary>Redis goes on counting a key whose end is in the past, until a command asks for it.</summary>
     private const string Sweep = "; EXISTS same";
 
+    private const string Page = "LIMIT,count,count?";
+    private const string Range = $"zset,index,index|zset,bound,bound,BYSCORE|unscored,lex,lex,BYLEX REV? {Page}";
+    private const string Sources = "1,zset|2,zset,zset|2,zset,set|3,set,zset,zset|count,zset,zset";
+    private const string Weights = "WEIGHTS,score|WEIGHTS,score,score|WEIGHTS,score,score|WEIGHTS,score,score,score?";
+    private const string Aggregate = "AGGREGATE,SUM|AGGREGATE,MIN|AGGREGATE,MAX?";
+    private const string AddUnscored = "; ZADD unscored 0 member 0 member 0 member";
+
     /// <summary>All commands but those for moves and for the proxy, which Redis lacks.</summary>
     public static IReadOnlyList<string> Compared { get; } =
     [.. CommandTable.All.Select(command => command.Name).Except(["EXPORTKEYS", "EXPORTSEALED", "PROXY"])];
@@ -36,8 +43,8 @@ internal static class CommandShapes
             ("INCRBYFLOAT", "string float"),
             ("EXISTS TOUCH DEL UNLINK WATCH", "key key?"),
             ("TYPE TTL PTTL EXPIRETIME PEXPIRETIME PERSIST", "key"),
-            ("RENAME RENAMENX", "key,key|string,string|hash,hash|set,set|list,list"),
-            ("COPY", "key,key|string,string|hash,hash|set,set|list,list DB,database|REPLACE*"),
+            ("RENAME RENAMENX", "key,key|string,string|hash,hash|set,set|list,list|zset,zset"),
+            ("COPY", "key,key|string,string|hash,hash|set,set|list,list|zset,zset DB,database|REPLACE*"),
             ("EXPIRE", $"key seconds {LifeOptions}"),
             ("PEXPIRE", $"key millis {LifeOptions}"),
             ("EXPIREAT", $"key unixseconds {LifeOptions}"),
@@ -72,6 +79,31 @@ internal static class CommandShapes
             ("LMPOP", "1,list|2,list,list|count,list,list LEFT|RIGHT COUNT,count? COUNT,count?"),
             ("LMOVE", "list list LEFT|RIGHT LEFT|RIGHT"),
             ("RPOPLPUSH", "list list"),
+            ("ZCARD", "zset"),
+            ("ZSCORE ZRANK ZREVRANK", "zset member"),
+            ("ZMSCORE ZREM", "zset member member*"),
+            ("ZRANDMEMBER", "zset count|count,WITHSCORES?"),
+            ("ZSCAN", "zset cursor MATCH,pattern? COUNT 1000"),
+            (
+                "ZADD",
+                "zset CH|CH|CH|NX|XX|GT|LT|XX,GT|NX,XX|NX,LT|GT,LT? score,member|score,member,score,member,score,member|INCR,score,member"
+            ),
+            ("ZINCRBY", "zset score member"),
+            ("ZPOPMIN ZPOPMAX", "zset count?"),
+            ("ZMPOP", "1,zset|2,zset,zset|count,zset,zset MIN|MAX COUNT,count? COUNT,count?"),
+            ("ZRANGE", $"{Range} WITHSCORES?"),
+            ("ZRANGESTORE", $"zset {Range}"),
+            ("ZREVRANGE", "zset index index WITHSCORES|WITHSCORES|REV|LIMIT,count,count?"),
+            ("ZRANGEBYSCORE ZREVRANGEBYSCORE", $"zset bound bound WITHSCORES? {Page}"),
+            ("ZRANGEBYLEX ZREVRANGEBYLEX", $"unscored lex lex {Page}{AddUnscored}"),
+            ("ZCOUNT ZREMRANGEBYSCORE", "zset bound bound"),
+            ("ZLEXCOUNT ZREMRANGEBYLEX", $"unscored lex lex{AddUnscored}"),
+            ("ZREMRANGEBYRANK", "zset index index"),
+            ("ZUNION ZINTER", $"{Sources} {Weights} {Aggregate} WITHSCORES?"),
+            ("ZUNIONSTORE ZINTERSTORE", $"zset {Sources} {Weights} {Aggregate}"),
+            ("ZDIFF", $"{Sources} WITHSCORES?"),
+            ("ZDIFFSTORE", $"zset {Sources}"),
+            ("ZINTERCARD", $"{Sources} LIMIT,count*"),
             ("SELECT", "database"),
             ("SCAN", "cursor MATCH,pattern? TYPE,type? COUNT 1000"),
             ("KEYS", "pattern"),
@@ -85,7 +117,10 @@ internal static class CommandShapes
             ("HELLO", "2|3|3|4|3,SETNAME,member?"),
             ("CLIENT", "SETNAME,member|GETNAME"),
             ("INFO", "SERVER|CLIENTS"),
-            ("COMMAND", "GETKEYS,MSET,string,value,string,value|GETKEYS,GET,string|INFO,NONE,NONE"),
+            (
+                "COMMAND",
+                "GETKEYS,MSET,string,value,string,value|GETKEYS,GET,string|GETKEYS,ZUNIONSTORE,zset,numkeys,set,zset|INFO,NONE,NONE"
+            ),
             ("CONFIG", "GET,DATABASES"),
             ("SLOWLOG", "LEN|RESET|GET|GET,count"),
             ("LATENCY", "LATEST|RESET"),

@@ -32,12 +32,14 @@ internal sealed class RealRedis : IDisposable
         var version = (await ForeignProgram.RunAsync(".", Program, "--version")).Printed;
         ForeignProgram.Require(version.Contains(" v=7.0.", StringComparison.Ordinal), $"{Program} is not Redis 7.0");
 
-        // Only a hash in Redis's compact form keeps the order of its fields. The slow log would depend on speed.
+        // Only Redis's compact forms keep the order of a hash's fields, and of ZSCAN. The slow log would depend on speed.
         string[] settings =
         [
             "--save",
             "",
             "--hash-max-listpack-value",
+            "1000000",
+            "--zset-max-listpack-value",
             "1000000",
             "--slowlog-log-slower-than",
             "-1",

@@ -17,6 +17,7 @@ internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed, IReadOn
         ["HGETALL"],
         ["SMEMBERS"],
         ["LRANGE", "0", "-1"],
+        ["ZRANGE", "0", "-1", "WITHSCORES"],
     ];
 
     private readonly Random _random = new(seed);

@@ -47,6 +47,7 @@ public sealed class RedisComparisonTests
         [
             .. CommandTable.All.Where(row => row.Keys == Keys.First || row.Has(Traits.KeyByKey)).Select(row => row.Name),
             .. "MGET EXISTS TOUCH SINTER SUNION SDIFF SINTERCARD SINTERSTORE SUNIONSTORE SDIFFSTORE".Split(' '),
+            .. "ZINTER ZUNION ZDIFF ZINTERCARD ZINTERSTORE ZUNIONSTORE ZDIFFSTORE ZRANGESTORE".Split(' '),
         ];
 
         Random seeds = new(TestRun.Seed);

@@ -28,7 +28,7 @@ internal static class ReplyRules
                 && ours.Items.Index().All(item => AreSame(queued[item.Index], item.Item, theirs.Items[item.Index], [], lag)),
             "KEYS" or "SMEMBERS" or "SINTER" or "SUNION" or "SDIFF" => Sorted(ours) == Sorted(theirs),
             "SCAN" or "SSCAN" => ours.Items.Select(Sorted).SequenceEqual(theirs.Items.Select(Sorted)),
-            "SPOP" or "SRANDMEMBER" or "HRANDFIELD" => Outline(ours) == Outline(theirs),
+            "SPOP" or "SRANDMEMBER" or "HRANDFIELD" or "ZRANDMEMBER" => Outline(ours) == Outline(theirs),
             "TTL" => AreNear(ours, theirs, 2 * lag.TotalSeconds),
             "PTTL" => AreNear(ours, theirs, 2 * lag.TotalMilliseconds),
             "EXPIRETIME" => theirs.Number < CommandGenerator.FirstDate && AreNear(ours, theirs, lag.TotalSeconds),
@@ -45,9 +45,11 @@ internal static class ReplyRules
     private static string Sorted(WireReply reply) =>
         reply.Head + string.Concat(reply.Items.Select(item => item.ToString()).Order(StringComparer.Ordinal));
 
-    /// <summary>The reply without the content of its strings.</summary>
+    /// <summary>The reply without the content of its strings and scores.</summary>
     private static string Outline(WireReply reply) =>
-        reply.Kind == '$' && reply.Number >= 0 ? "$" : reply.Head + string.Concat(reply.Items.Select(Outline));
+        reply.Kind == ',' || (reply.Kind == '$' && reply.Number >= 0)
+            ? $"{reply.Kind}"
+            : reply.Head + string.Concat(reply.Items.Select(Outline));
 
     /// <summary>Each server rounds twice.</summary>
     private static bool AreNear(WireReply ours, WireReply theirs, double lag) =>

@@ -26,7 +26,7 @@ public sealed class FailedBatchTests
             new ValueCache(1 << 20),
             new RenewalTable(1 << 20),
             null,
-            () => null
+            _ => null
         );
         Change change = new(ChangeKind.Put, new("key"u8.ToArray())) { Value = new ReadOnlySequence<byte>("same"u8.ToArray()) };
         batch.Add(new WriteRequest(new[] { change }), nowMs: 1, refusesValues: false);

@@ -69,7 +69,7 @@ public sealed class WalSyncerTests : IDisposable
         CurrentDatabase current = new(RocksDatabase.OpenReadOnly(folder.Database));
         DatabaseRecovery recovery = DatabaseRecovery(folder);
         Renewals.RenewalTable renewals = new(0);
-        CommitBatch batch = new(current, new ValueCache(0), renewals, null, folder.Format.AllowNewEntries);
+        CommitBatch batch = new(current, new ValueCache(0), renewals, null, folder.Format.RaiseTo);
         using CommitThread writer = new(
             current, recovery, batch, renewals, _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
             TimeProvider.System, NullLogger.Instance, sync: false);
@@ -99,7 +99,7 @@ public sealed class WalSyncerTests : IDisposable
             () => throw failure, () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics,
             () => long.MaxValue, () => { }, NullLogger.Instance);
         Renewals.RenewalTable renewals = new(0);
-        CommitBatch batch = new(current, new ValueCache(0), renewals, null, folder.Format.AllowNewEntries);
+        CommitBatch batch = new(current, new ValueCache(0), renewals, null, folder.Format.RaiseTo);
         using CommitThread writer = new(
             current, neverOpens, batch, renewals, _queue, new DiskSpaceMonitor(0), folder.Reserve, () => long.MaxValue, _metrics,
             TimeProvider.System, NullLogger.Instance, sync: false);

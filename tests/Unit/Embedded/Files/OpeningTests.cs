@@ -94,9 +94,9 @@ public sealed class OpeningTests : IDisposable
     public async Task A_newer_format_is_refused()
     {
         await Fill(1);
-        File.WriteAllText(Path.Combine(_folder.Data, "FORMAT"), "holdfast embedded store, format 4\n");
+        File.WriteAllText(Path.Combine(_folder.Data, "FORMAT"), "holdfast embedded store, format 5\n");
 
-        RefusesAndChangesNothing(Path.Combine(_folder.Data, "FORMAT"), "format 4");
+        RefusesAndChangesNothing(Path.Combine(_folder.Data, "FORMAT"), "format 5");
     }
 
     [Theory]

@@ -91,13 +91,13 @@ public sealed class RefusalTests
         foreach (var seconds in (int[])[0, 0, 59, 1, 59])
         {
             time.Advance(TimeSpan.FromSeconds(seconds));
-            await client.AskAsync("ZADD", "MARKER", "1", "MARKER");
+            await client.AskAsync("SETBIT", "MARKER", "1", "MARKER");
         }
 
         await client.AskAsync("MARKER");
 
         await Eventually.TrueAsync(() => server.Log.Contains("no command of Redis"), "the second cause");
-        Assert.Equal(2, Regex.Count(server.Log, "such as ZADD"));
+        Assert.Equal(2, Regex.Count(server.Log, "such as SETBIT"));
         Assert.DoesNotContain("MARKER", server.Log);
         Assert.Equal([1, 5], (await ReadStatusAsync(server)).Select(refusal => (int)refusal!["count"]!).Order());
     }

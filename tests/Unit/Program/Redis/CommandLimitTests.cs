@@ -18,6 +18,8 @@ public sealed class CommandLimitTests
     [InlineData("HSET k a HALF", "HSETNX k b HALF", "HGETALL k")]
     [InlineData("HSET k a HALF", "HINCRBY k HALF 1", "HGETALL k")]
     [InlineData("SADD k aHALF", "SADD k b cHALF", "SMEMBERS k")]
+    [InlineData("ZADD k 1 aHALF", "ZADD k 2 b 3 cHALF", "ZRANGE k 0 -1")]
+    [InlineData("ZADD k 1 aHALF", "ZINCRBY k 1 bHALF", "ZRANGE k 0 -1")]
     [InlineData("RPUSH k HALF", "LPUSH k b HALF", "LRANGE k 0 -1")]
     [InlineData("RPUSH k HALF b", "LSET k 1 HALF", "LRANGE k 0 -1")]
     [InlineData("RPUSH k HALF b", "LINSERT k AFTER b HALF", "LRANGE k 0 -1")]

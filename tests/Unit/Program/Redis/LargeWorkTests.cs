@@ -16,6 +16,7 @@ public sealed class LargeWorkTests
     [InlineData("RPUSH k {0}", "LPOP k", "LLEN k", ":1")]
     [InlineData("HSET k large {0}", "HINCRBY k n 1", "HGET k n", "$4\r\n1000")]
     [InlineData("SADD k {0}", "SADD k {1}", "SCARD k", ":1001")]
+    [InlineData("ZADD k 5 {0}", "ZADD k {1} {1}", "ZCARD k", ":1001")]
     [InlineData("SET k {0}", "APPEND k x", "STRLEN k", ":4001000")]
     public async Task Many_edits_of_a_large_value_fit_into_a_small_budget(string create, string edit, string check, string result)
     {

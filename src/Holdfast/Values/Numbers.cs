@@ -1,8 +1,8 @@
 using System.Globalization;
 
-namespace Holdfast.Scripting;
+namespace Holdfast.Values;
 
-/// <summary>Reads and writes numbers as C does, because Lua leaves that to C.</summary>
+/// <summary>Reads and writes numbers as C does, because Lua and the sorted sets of Redis leave that to C.</summary>
 internal static class Numbers
 {
     private const string Blanks = " \t\n\v\f\r";
