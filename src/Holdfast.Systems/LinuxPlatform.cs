@@ -23,6 +23,10 @@ internal sealed partial class LinuxPlatform : UnixPlatform
     private const int TcpInfo = 11;
     private const byte TcpEstablished = 1;
 
+    // unix(7), SO_PEERCRED: the ids of the process, its user and its group
+    private const int SocketLevel = 1;
+    private const int PeerCredentials = 17;
+
     public override StringComparison PathComparison => StringComparison.Ordinal;
 
     /// <summary>.NET has raised the soft limit to the hard one by now.</summary>
@@ -94,6 +98,13 @@ internal sealed partial class LinuxPlatform : UnixPlatform
 
     public override void LimitUnacknowledgedTime(Socket socket, TimeSpan limit) =>
         socket.SetRawSocketOption(TcpLevel, TcpUserTimeout, BitConverter.GetBytes((int)limit.TotalMilliseconds));
+
+    public override uint? ReadPeerUser(Socket socket)
+    {
+        Span<uint> ids = stackalloc uint[3];
+        socket.GetRawSocketOption(SocketLevel, PeerCredentials, MemoryMarshal.AsBytes(ids));
+        return ids[1];
+    }
 
     public override bool HasPeerClosed(Socket socket)
     {

@@ -123,6 +123,10 @@ internal abstract class Platform
     /// <exception cref="SocketException">The connection is broken.</exception>
     public virtual bool HasPeerClosed(Socket socket) => socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0;
 
+    /// <summary>The id of the user who has connected to a Unix socket; null if it is unknown.</summary>
+    /// <exception cref="SocketException">The connection is broken.</exception>
+    public virtual uint? ReadPeerUser(Socket socket) => null;
+
     /// <summary>Sends a datagram on a connected Unix socket. The receiver gets a copy of the attached socket with it.</summary>
     /// <exception cref="IOException">It was not sent.</exception>
     public virtual void SendWithSocket(Socket channel, ReadOnlySpan<byte> datagram, Socket attached) =>

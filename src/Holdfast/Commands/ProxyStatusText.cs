@@ -35,6 +35,12 @@ internal static class ProxyStatusText
                 $"commands       {counts.Commands}, repeated: {counts.Repeated}, not served: {counts.Unavailable}, in doubt: {counts.InDoubt}"
             )
         );
+        if (status.Writers is { Top.Count: > 0 })
+        {
+            console.WriteLine();
+            console.Write(new Rows(WriterTable.Of(status.Writers, isOfProxy: true)));
+        }
+
         StatusCommand.WriteFindings(console, status.Warnings, status.Refusals);
     }
 }

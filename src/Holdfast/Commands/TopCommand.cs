@@ -6,7 +6,7 @@ using Spectre.Console;
 
 namespace Holdfast.Commands;
 
-/// <summary><c>holdfast top</c>: requests a second by method and status, live from the running server.</summary>
+/// <summary><c>holdfast top</c>: requests a second by method and status, and who writes most, live from the running server.</summary>
 internal static class TopCommand
 {
     /// <summary>The lines of a table beside its rows: titles, rule and margins.</summary>
@@ -22,9 +22,9 @@ internal static class TopCommand
         };
         Option<bool> json = new("--json")
         {
-            Description = "Prints the counters since the start of the server as JSON, and exits.",
+            Description = "Prints the counters since the start of the server and the writers of the last minute as JSON, and exits.",
         };
-        Command top = new("top", "Shows requests by method and status.") { once, json };
+        Command top = new("top", "Shows requests by method and status, and who writes most.") { once, json };
         return AdminListener.Attach(terminal, top, changes: false, async (listener, parsed, cancellation) =>
         {
             try
@@ -46,6 +46,7 @@ internal static class TopCommand
                     await terminal
                         .Screen.Live(View(null, before, terminal.Screen.Profile.Height))
                         .Overflow(VerticalOverflow.Crop)
+                        .Cropping(VerticalOverflowCropping.Bottom)
                         .StartAsync(async live =>
                         {
                             while (!await Terminal.IsQuitTypedAsync(s_interval, cancellation))
@@ -76,9 +77,13 @@ internal static class TopCommand
             cancellation
         );
 
+    /// <param name="height">The lines of the window. The writers get those that the rates leave.</param>
+    private static Rows View(RequestReport? before, RequestReport after, int height) =>
+        new([Rates(before, after, height), .. WriterTable.Of(after.Writers)]);
+
     /// <summary>Shows the rates between two reports. Without the first report, or after a restart, shows the rates since the start.</summary>
     /// <param name="height">The lines of the window.</param>
-    private static Table View(RequestReport? before, RequestReport after, int height)
+    private static Table Rates(RequestReport? before, RequestReport after, int height)
     {
         before = before?.Seconds < after.Seconds ? before : new(0, []);
         var earlier = before.Requests.ToDictionary(one => (one.Method, one.Status), one => one.Count);

@@ -296,7 +296,10 @@ internal sealed class HoldfastServer : IAsyncDisposable
             },
             history,
             _events,
-            () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, doors.Metrics.ReadCounts()),
+            () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, doors.Metrics.ReadCounts())
+            {
+                Writers = doors.Sessions.Writers.Read(),
+            },
             _depooling,
             () => _canary?.Report() ?? CanaryReport.None,
             doors.Sessions.Refusals,

@@ -35,17 +35,19 @@ internal sealed class RequestChecks(
         CrossSiteGuard.HasOrigin(request) || (options.OnlyLoopbackHosts && !CrossSiteGuard.NamesThisMachine(request));
 
     /// <summary>Checks the caller, and then in Kask's order: query, number of segments, empty key, method.</summary>
+    /// <param name="caller">Null if everybody may do everything.</param>
     /// <param name="life">What the header Holdfast-TTL asks for.</param>
     /// <param name="wait">For so long, the client must get no answer, because it may be guessing the password.</param>
     public ProblemDetails? FindProblem(
         HttpContext context,
         in RequestPath path,
         Operation operation,
+        out Caller? caller,
         out SessionTtl? life,
         out TimeSpan wait
     )
     {
-        (life, wait) = (null, TimeSpan.Zero);
+        (caller, life, wait) = (null, null, TimeSpan.Zero);
         var request = context.Request;
         var headers = request.Headers;
 
@@ -62,7 +64,7 @@ internal sealed class RequestChecks(
             return ProblemDetails.Forbidden;
         }
 
-        var caller = access?.Find(context, out wait);
+        caller = access?.Find(context, out wait);
         if (access is not null && caller is null)
         {
             Report(context, Refusal.NotLoggedIn);

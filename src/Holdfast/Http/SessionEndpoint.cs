@@ -4,6 +4,7 @@ using Holdfast.Health;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Http;
 
@@ -48,7 +49,7 @@ internal sealed class SessionEndpoint(
                 context.Response.Headers.Connection = HeaderValues.Close;
             }
 
-            var problem = _checks.FindProblem(context, path, operation, out var life, out var wait);
+            var problem = _checks.FindProblem(context, path, operation, out var caller, out var life, out var wait);
             if (wait > TimeSpan.Zero)
             {
                 await Task.Delay(wait, time); // also if the client leaves, so that its connection still counts
@@ -92,9 +93,15 @@ internal sealed class SessionEndpoint(
                 }
                 else
                 {
-                    var outcome = Preconditions.Of(request.Headers) is { } condition
-                        ? await sessions.WriteAsync(key, body.Bytes, life, condition)
-                        : Outcome.Missing;
+                    var condition = Preconditions.Of(request.Headers);
+                    var outcome = condition is null ? Outcome.Missing : await sessions.WriteAsync(key, body.Bytes, life, condition.Value);
+                    if (outcome is not (Outcome.Missing or Outcome.Exists))
+                    {
+                        sessions.Writers.Count(
+                            new(caller?.Name, Via.Http, context.Connection.RemoteIpAddress),
+                            WriteTally.One(body.Bytes.Length, isNew: condition == Condition.Always ? null : condition == Condition.Absent));
+                    }
+
                     status = WriteAcknowledgement(context, path, operation, outcome);
                 }
             }

@@ -49,6 +49,9 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether the key has an entry after the commands so far.</summary>
     public bool Exists => Change == ChangeKind.Check ? Basis is not null : Change != ChangeKind.Delete;
 
+    /// <summary>Whether a write would create the key now; null if only a read could tell.</summary>
+    public bool? IsMissing => IsRead || Change != ChangeKind.Check ? !Exists : null;
+
     /// <summary>False for a key that was only expected. It is no part of the commit.</summary>
     public bool IsUsed => Change != ChangeKind.Check || Dependency != Dependency.None || StaysMissing || Intent != Intent.None;
 

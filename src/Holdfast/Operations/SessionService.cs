@@ -6,6 +6,7 @@ using Holdfast.Configuration;
 using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Operations;
 
@@ -46,6 +47,8 @@ internal sealed class SessionService(
     public StorageFailures Failures { get; } = new(meters, logger);
 
     public Refusals Refusals { get; } = new(meters, time, logger);
+
+    public RecentWriters Writers { get; } = new(time);
 
     public DefaultLife DefaultLife { get; } = new(options.Redis.DefaultTtl, options.Service.DefaultTtl, store, logger);
 

@@ -1,5 +1,6 @@
 using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
+using Holdfast.Telemetry.Writers;
 using Holdfast.Values;
 
 namespace Holdfast.Operations;
@@ -70,6 +71,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _effect.Done |= Operation.Write;
         var slot = SlotOf(key);
         slot.Intent |= intent;
+        _effect.Written += IsOver(expiresAtMs) ? default : WriteTally.One(value.Size, isNew: slot.IsMissing);
         Change(slot, ChangeKind.Put, value, expiresAtMs);
     }
 

@@ -3,6 +3,7 @@ using Holdfast.Proxy.Relaying;
 using Holdfast.Redis;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
+using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Proxy;
 
@@ -10,13 +11,17 @@ namespace Holdfast.Proxy;
 /// <param name="Address">For the operator.</param>
 /// <param name="HasClosed">Whether the client has closed its side.</param>
 /// <param name="Abort">Ends the connection. Any thread may call it.</param>
-internal sealed record ClientWire(Stream Stream, Func<string> Address, Func<bool> HasClosed, Action Abort);
+internal sealed record ClientWire(Stream Stream, Func<string> Address, Func<bool> HasClosed, Action Abort)
+{
+    public Writer Writer { get; init; }
+}
 
 /// <summary>Moves the bytes of one client: commands to its <see cref="Relay"/>, and replies back. Its limits are those of an instance.</summary>
 internal sealed class ProxyConnection : IDisposable
 {
     private readonly ProxyServices _services;
     private readonly Stream _stream;
+    private readonly Writer _writer;
     private readonly InputBuffer _received = new();
     private readonly RespReader _reader;
     private readonly ConnectionGuard _guard;
@@ -25,7 +30,7 @@ internal sealed class ProxyConnection : IDisposable
 
     private ProxyConnection(ProxyServices services, ClientWire client)
     {
-        (_services, _stream) = (services, client.Stream);
+        (_services, _stream, _writer) = (services, client.Stream, client.Writer);
         _reader = new RespReader(services.Limits.CommandValueBytes.Most);
         _guard = new ConnectionGuard(services.Limits, services.Time, client.Abort, IsLoggedIn);
         _output = new ClientOutput(_stream, _guard);
@@ -131,11 +136,26 @@ internal sealed class ProxyConnection : IDisposable
             if (result == RespResult.Command)
             {
                 _guard.EndInput();
-                burst.Add(new Request(arguments, start[..^unread.Length]));
+                Request request = new(arguments, start[..^unread.Length]);
+                burst.Add(request);
+                CountWrites(request);
             }
         }
 
         return result;
+    }
+
+    /// <summary>The proxy does not see what a command does. So it counts each that may store a value, with the size of the command.</summary>
+    private void CountWrites(Request request)
+    {
+        if (
+            request is { Name.Length: > 0, MayWrite: true, Command: { } command }
+            && (command.Has(Traits.RunsScript) || (command.Operation & Operation.Write) != 0)
+        )
+        {
+            var writes = command.Keys.Equals(Keys.Pairs) ? Math.Max(1, command.Keys.CountIn(request.Arguments)) : 1;
+            _services.Writers.Count(_writer, new(writes, request.Bytes.Length, NewKeys: 0, UnknownKeys: writes));
+        }
     }
 
     /// <summary>Keeps or drops an incomplete command, and answers one that was skipped or is malformed. Returns what it has come to.</summary>

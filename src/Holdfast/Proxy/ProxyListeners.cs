@@ -5,6 +5,7 @@ using Holdfast.Hosting;
 using Holdfast.Operations;
 using Holdfast.Redis;
 using Holdfast.Systems;
+using Holdfast.Telemetry.Writers;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -109,7 +110,10 @@ internal sealed class ProxyListeners : IListeners
                 () => Refusals.NameOf(address),
                 () => ClientSockets.HasClosed(socket),
                 connection.Abort
-            );
+            )
+            {
+                Writer = new(Caller: null, Via.Redis, address, ClientSockets.UserOf(socket)),
+            };
             await ProxyConnection.ServeAsync(services, client, stopping, endingReceive);
         }
         catch (Exception gone) when (gone is SocketException or ObjectDisposedException or OperationCanceledException)

@@ -8,6 +8,7 @@ using Holdfast.Proxy.Links;
 using Holdfast.Proxy.Relaying;
 using Holdfast.Redis.Commands;
 using Holdfast.Telemetry;
+using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Proxy;
 
@@ -29,6 +30,7 @@ internal sealed class ProxyServices
         (_inDoubtLine, _overtakenLine, _unavailableLine) = (new(time), new(time), new(time));
         Limits = new(options.Limits, options.Redis, meters);
         Refusals = new(meters, time, logger);
+        Writers = new(time);
         Pool = new(new InstanceNames(options.Proxy.Instances, network, time, logger), network, Limits, time, logger);
         Abandoned = new(Pool, Scripts, time, logger);
         Metrics = new(meters, this);
@@ -42,6 +44,9 @@ internal sealed class ProxyServices
     public Limits Limits { get; }
 
     public Refusals Refusals { get; }
+
+    /// <summary>The instances see only the address of the proxy, so it counts its clients itself.</summary>
+    public RecentWriters Writers { get; }
 
     public InstancePool Pool { get; }
 

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Proxy.Instances;
+using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Proxy;
 
@@ -21,6 +22,9 @@ internal sealed record ProxyStatus(
 )
 {
     public const string Path = "/proxy/status";
+
+    /// <summary>A proxy of an older version sends none.</summary>
+    public WriterReport? Writers { get; init; }
 
     public static ProxyStatus Read(ProxyServices proxy, IReadOnlyList<string> addresses, DateTimeOffset started)
     {
@@ -47,7 +51,10 @@ internal sealed record ProxyStatus(
             new(proxy.Clients, proxy.WaitingClients, metrics.Commands, metrics.Repeats, metrics.Unavailable, metrics.InDoubt),
             [.. unresolved, .. instances.Select(one => one.Warning).OfType<string>()],
             RefusalView.ReadRecent(proxy.Refusals, proxy.Time)
-        );
+        )
+        {
+            Writers = proxy.Writers.Read(),
+        };
     }
 }
 

@@ -19,6 +19,19 @@ internal static class ClientSockets
         }
     }
 
+    /// <summary>The user of the client's process. Null for TCP, and if the system does not tell.</summary>
+    public static uint? UserOf(Socket? socket)
+    {
+        try
+        {
+            return socket?.AddressFamily == AddressFamily.Unix ? Platform.Current.ReadPeerUser(socket) : null;
+        }
+        catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Whether the client has closed its side, or the connection has ended.</summary>
     public static bool HasClosed(Socket socket)
     {

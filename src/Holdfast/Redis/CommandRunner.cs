@@ -4,6 +4,7 @@ using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 using Holdfast.Telemetry;
+using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Redis;
 
@@ -50,6 +51,11 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
             metrics.CountLookups(command.Effect, operation);
         }
 
+        if (command.Effect.Written.Writes > 0)
+        {
+            server.Sessions.Writers.Count(WriterOf(client), command.Effect.Written);
+        }
+
         if (client.Pending.Queued is not null && command.IsAdmitted && call.Command!.Has(Traits.EndsTransaction))
         {
             client.Pending.Clear();
@@ -80,6 +86,12 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
 
     /// <summary>Answers bytes that are no command.</summary>
     public Reply RefuseMalformed(Client client, string problem) => Fail(client, Errors.Malformed(problem)).Reply;
+
+    private static Writer WriterOf(Client client)
+    {
+        client.Login.TryFindCaller(out var caller);
+        return new(caller?.Name, client.Link is null ? Via.Redis : Via.Proxy, client.Remote?.Address, client.UnixUser);
+    }
 
     /// <summary>Tells a hit from a miss, and a write from one whose condition did not hold.</summary>
     private static Outcome OutcomeOf(PendingCommand command)

@@ -50,6 +50,7 @@ internal sealed class RedisConnection : IDisposable
         _pending = new PendingReplies(_client, _stream);
         _pipeline = new Pipeline(runner, _client, _pending, _output);
         _guard = new ConnectionGuard(limits, time, connection.Abort, () => _client.Login.IsComplete);
+        _client.UnixUser = ClientSockets.UserOf(_socket);
     }
 
     public long Id => _client.Id;

@@ -215,6 +215,6 @@ internal sealed class Batch : IKeyWriter, IDisposable
         command.Fail(failure);
         command.IsInDoubt = Transaction.HasSentCommit;
         command.IsHopeless = Wait.HasFailedForGood || failure is not OperationException { Outcome: Outcome.Unavailable };
-        (command.Effect, command.HasWaited) = (new(Transaction.Done), Wait.HasBegun);
+        (command.Effect, command.HasWaited) = (new(Transaction.Done, Written: command.Effect.Written), Wait.HasBegun);
     }
 }

@@ -20,6 +20,9 @@ internal sealed class Client(ClientCounts counts, IPEndPoint? remote, Login logi
     /// <summary>For the log.</summary>
     public string Address => field ??= Refusals.NameOf(remote?.Address);
 
+    /// <summary>The user of its process, if it is on the Unix socket and the system tells.</summary>
+    public uint? UnixUser { get; set; }
+
     public TimeSpan Age => sessions.Time.GetElapsedTime(_connected);
 
     public Login Login => login;
