@@ -1,3 +1,4 @@
+using Holdfast.Access;
 using Holdfast.Simulation.Tests.Proxying.World;
 using Xunit;
 
@@ -39,4 +40,34 @@ public sealed class PasswordTests
             Assert.InRange((site.Now - began).TotalSeconds, 5, 6);
             Assert.Equal(("serving serving", 0), (proxy.States, proxy.Services.Metrics.Repeats));
         });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_pipeline_of_guesses_does_not_hold_up_the_stop_of_an_instance(bool isThroughProxy) =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            var instance = site.AddInstance();
+            instance.Options.Redis.Password = "secret";
+            var proxy = await site.StartAsync();
+            var guesser = isThroughProxy ? proxy.Connect() : ConnectTo(instance);
+            var guesses = Enumerable.Range(0, 500).Select(guess => RedisSocket.Encode("AUTH", $"guess-{guess}"));
+            await guesser.SendAsync(string.Concat(guesses) + RedisSocket.Encode("QUIT"));
+            var firstReply = guesser.ReadReplyAsync();
+            await site.PassAsync(1);
+            var (began, connections) = (site.Now, instance.Connections);
+
+            await instance.StopAsync(drain: TimeSpan.Zero);
+
+            Assert.InRange(connections, 2, int.MaxValue); // the probe of the proxy, and the guesser
+            Assert.InRange(site.Now - began, TimeSpan.Zero, Guesses.LongestWait);
+            Assert.StartsWith("-WRONGPASS", await firstReply, StringComparison.Ordinal);
+        });
+
+    private static RedisSocket ConnectTo(SimulatedInstance instance)
+    {
+        var (client, served) = SimulatedStream.Connect(instance.Network);
+        instance.Accept(served);
+        return new(client);
+    }
 }
