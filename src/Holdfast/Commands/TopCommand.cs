@@ -22,7 +22,8 @@ internal static class TopCommand
         };
         Option<bool> json = new("--json")
         {
-            Description = "Prints the counters since the start of the server and the writers of the last minute as JSON, and exits.",
+            Description =
+                "Prints the counters since the start of the server and the writers of the last minute as JSON, and exits.",
         };
         Command top = new("top", "Shows requests by method and status, and who writes most.") { once, json };
         return AdminListener.Attach(terminal, top, changes: false, async (listener, parsed, cancellation) =>

@@ -25,7 +25,7 @@ public sealed class TopCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Top_shows_the_requests_and_no_key()
+    public async Task Top_shows_the_requests_and_their_writer_and_no_key()
     {
         _folder.Write("one.yaml", Yaml);
         await using var server = HoldfastProcess.Start(_folder.Path, ["serve", "--config", "one.yaml"]);
@@ -47,6 +47,7 @@ public sealed class TopCommandTests : IDisposable
 
         Assert.Equal((0, ""), (exitCode, error));
         Assert.Matches(Busy, output);
+        Assert.Matches(@"(?m)^ +127\.0\.0\.1 +http +[1-9][\d,]* +100 % +[\d.]+ [KM]iB +\? *$", output);
         Assert.DoesNotContain('\x1b', output);
         Assert.DoesNotContain("busy", output, StringComparison.Ordinal);
     }

@@ -14,6 +14,10 @@ public sealed class StatusPageLayoutTests
           const answers = {
             'admin/history': Array(120).fill({ at, requests: 4321000, errors: 0, p99: 12345.6, hosts: {} }),
             'admin/events': [{ at, level: 'Warning', text: '<b>an event</b>', count: 1 }],
+            'admin/requests': { writers: { seconds: 55, hints: ['<b>a hint</b>'], top: [
+              { caller: '<b>shop</b>', client: '192.0.2.1', via: 'proxy', writes: 3000, bytes: 3 * 2 ** 20, newKeys: 7, unknownKeys: 1 },
+              { writes: 1000, bytes: 1000, newKeys: 0, unknownKeys: 1000 },
+            ] } },
             'admin/status': {
               health: 'healthy', summary: 'Well.', warnings: [], refusals: [], hosts: [], sessions: { summary: '3 sessions' },
               instance: { machine: 'app1', address: 'http://app1/', version: '1', started: at, isInUse: true },
@@ -45,6 +49,10 @@ public sealed class StatusPageLayoutTests
         Assert.Contains("data-zeros-at-bottom=\"true\"", page, StringComparison.Ordinal);
         Assert.Matches("""Move</h2><p[^>]*>&lt;b&gt;copying&lt;/b&gt;</p><progress[^>]* max="100" value="25""", page);
         Assert.Matches("Instances</h2>.*&lt;b&gt;app2", page);
+        Assert.Matches(
+            @"last 55 s</h2>.*>&lt;b&gt;shop.*>3,000<.*>75 %<.*>3\.0 MiB<.*>7\+<.*>others<.*>\?<.*&lt;b&gt;a hint",
+            page
+        );
         Assert.Contains("&lt;b&gt;an event&lt;/b&gt;", page, StringComparison.Ordinal);
         Assert.Contains("<title>healthy – Holdfast on app1</title>", page, StringComparison.Ordinal);
     }

@@ -6,6 +6,7 @@ using Holdfast.Health;
 using Holdfast.Hosting;
 using Holdfast.Redis;
 using Holdfast.Simulation.Tests.Client;
+using Holdfast.Telemetry.Writers;
 using Holdfast.Tests.Health;
 using Holdfast.Values;
 using Microsoft.AspNetCore.Connections;
@@ -46,6 +47,8 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
     public StorageRoute Route => _running!.Route;
 
     public ServiceHealth Health => _running!.Health;
+
+    public WriterReport Writers => _running!.Doors.Sessions.Writers.Read();
 
     public bool IsListening => _running is { Closing.IsCancellationRequested: false, Process.IsDead: false };
 

@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Configuration;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Links;
+using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
 
@@ -34,15 +35,20 @@ internal sealed class SimulatedProxy : INetwork
 
     public RedisSocket Connect() => new(Open());
 
+    public RedisSocket ConnectFrom(string address) => new(Open(IPAddress.Parse(address)));
+
     /// <summary>Returns the client's end of a new connection.</summary>
-    public SimulatedStream Open()
+    public SimulatedStream Open() => Open(from: null);
+
+    /// <inheritdoc cref="Open()"/>
+    public SimulatedStream Open(IPAddress? from)
     {
         var (client, served) = SimulatedStream.Connect(_loopback);
         Process.Start(async () =>
         {
             await ProxyConnection.ServeAsync(
                 Services,
-                new(served, () => "client", () => served.HasPeerClosed, served.Dispose),
+                new(served, () => "client", () => served.HasPeerClosed, served.Dispose) { Writer = new(null, Via.Redis, from) },
                 default,
                 default
             );

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
 using Holdfast.Configuration;
 using Holdfast.Cql.Tests.Transport;
 using Holdfast.Proxy;
@@ -37,6 +38,25 @@ public sealed class ProxyServerTests : IDisposable
         Assert.Equal("$1\r\n1\r\n", await onSocket.AskAsync("GET", "a"));
         Assert.True(
             OperatingSystem.IsWindows() || File.GetUnixFileMode(path) == (UnixFileMode.UserRead | UnixFileMode.UserWrite)
+        );
+    }
+
+    [Fact]
+    public async Task Its_status_names_a_client_that_writes_with_a_script()
+    {
+        await using var instance = await EmbeddedServer.StartAsync();
+        await using var proxy = await StartAsync(instance, "");
+        await using var client = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+        using HttpClient admin = new();
+
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                await client.AskAsync("EVAL", "redis.call('incr', 'n')", "0");
+                var json = await admin.GetStringAsync(new Uri(proxy.AdminAddress!, ProxyStatus.Path));
+                return JsonSerializer.Deserialize(json, ProxyJson.Default.ProxyStatus)!.Writers!.Top is [{ Client: "127.0.0.1" }];
+            },
+            "the writer"
         );
     }
 
