@@ -21,6 +21,7 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
         "CLIENT",
         "CLUSTER",
         "LATENCY",
+        "MEMORY",
         "MODULE",
         "SENTINEL",
         "UNSUBSCRIBE",

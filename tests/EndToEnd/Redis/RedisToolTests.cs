@@ -44,6 +44,7 @@ public sealed class RedisToolTests : IAsyncLifetime
         Assert.Contains("errors: 0, replies: 301", await RunAsync($"{cli} --pipe --pipe-timeout 0 < commands"));
         Assert.Equal(300, Regex.Count(await RunAsync($"{cli} --scan --pattern 'sess:*'"), @"sess:\d+"));
         Assert.Matches("Biggest +list found .*ring.* has 3 items", await RunAsync($"{cli} --bigkeys"));
+        Assert.Matches("Biggest +list found .*ring.* has 23 bytes", await RunAsync($"{cli} --memkeys"));
 
         // redis-cli writes at once, and asks for the descriptions of the commands, only on a terminal.
         using (var stat = OnTerminal($"{cli} --stat"))

@@ -22,7 +22,7 @@ internal static class CommandTable
         ("transactions", TransactionCommands.Rows),
         ("scripts", ScriptCommands.Rows),
         ("connection", ConnectionCommands.Rows),
-        ("server", ServerCommands.Rows),
+        ("server", [.. ServerCommands.Rows, .. MemoryCommands.Rows]),
         ("moves", ExportCommands.Rows),
         ("the proxy", ProxyCommands.Rows),
     ];

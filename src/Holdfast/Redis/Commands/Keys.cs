@@ -16,6 +16,9 @@ internal readonly record struct Keys(int From, int To, int Step = 1, bool IsCoun
 
     public static Keys FirstTwo => new(1, 2);
 
+    /// <summary>One key after a subcommand. A subcommand without arguments, such as HELP, has none.</summary>
+    public static Keys AfterSubcommand => new(2, 2);
+
     public static Keys All => new(1, -1);
 
     /// <summary>Keys and values in turn.</summary>
@@ -31,7 +34,7 @@ internal readonly record struct Keys(int From, int To, int Step = 1, bool IsCoun
     /// <summary>The arguments must fit the arity.</summary>
     public int CountIn(Arguments arguments)
     {
-        var most = From == 0 ? 0 : (((To < 0 ? arguments.Count + To : To) - From) / Step) + 1;
+        var most = From == 0 ? 0 : (((To < 0 ? arguments.Count + To : Math.Min(To, arguments.Count - 1)) - From) / Step) + 1;
         var count = IsCounted ? (int)Math.Clamp(Integers.Parse(arguments[From - 1].Span) ?? 0, 0, most) : most;
         return HasDestination ? count + 1 : count;
     }

@@ -28,7 +28,7 @@ internal static class UnknownCommands
         ("blocking commands", "BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN"),
         (Replication, "FAILOVER PSYNC REPLCONF REPLICAOF SLAVEOF SYNC WAIT"),
         ("functions", "FCALL FCALL_RO FUNCTION"),
-        (Management, "ACL BGREWRITEAOF BGSAVE DEBUG LASTSAVE MEMORY MONITOR OBJECT SAVE SHUTDOWN"),
+        (Management, "ACL BGREWRITEAOF BGSAVE DEBUG LASTSAVE MONITOR OBJECT SAVE SHUTDOWN"),
         ("commands that sessions do not need", "DUMP LCS LOLWUT MIGRATE MOVE RANDOMKEY RESTORE SORT SORT_RO SWAPDB"),
     ];
 
@@ -57,11 +57,12 @@ internal static class UnknownCommands
             );
         }
 
+        var advice = OperatorAdvice.InsteadOf(name);
         return new(
-            $"{start}: Holdfast has no {family}",
+            advice is null ? $"{start}: Holdfast has no {family}" : $"{start}: Holdfast has no {name}. {advice}",
             refusal: Probes.Include(arguments)
                 ? null
-                : new(RefusalKind.UnknownCommand, $"Holdfast has no {family}, such as {name}", Elsewhere)
+                : new(RefusalKind.UnknownCommand, $"Holdfast has no {family}, such as {name}", advice ?? Elsewhere)
         );
     }
 

@@ -124,6 +124,7 @@ internal static class CommandShapes
             ("CONFIG", "GET,DATABASES"),
             ("SLOWLOG", "LEN|RESET|GET|GET,count"),
             ("LATENCY", "LATEST|RESET"),
+            ("MEMORY", "USAGE key SAMPLES,count* SAMPLES?"),
             ("MODULE", "LIST"),
             ("CLUSTER", "NODES"),
         }
