@@ -43,6 +43,11 @@ internal static class CassandraLimits
             + "'nodetool tablestats' shows the space of the table."
     );
 
+    private static readonly Limitation s_messages = new(
+        $"Cassandra cannot serve {Limitation.Asked}, because it has no cheap way to pass messages between instances in one order",
+        "Use PostgreSQL, or give the part of the application that needs messages a Redis of its own."
+    );
+
     /// <summary>Kask's table has a text column for the keys of database 0, and Holdfast's own.</summary>
     public static bool FitsKasksTable(SessionKey key) =>
         Databases.IsPlainName(key.Utf8.Span) || Databases.DatabaseOf(key.Utf8.Span) is null;
@@ -60,5 +65,6 @@ internal static class CassandraLimits
             Need.Receipts or Need.Fences => null,
             Need.AllDatabases => s_allDatabases,
             Need.SessionCount => s_sessionCount,
+            Need.Messages => s_messages,
         };
 }

@@ -22,6 +22,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     private readonly SnapshotReader _snapshots;
     private readonly KeyListing _listing;
     private readonly FreeSpace _freeSpace;
+    private readonly ExpiredEntries _expired;
     private readonly WriteQueue _queue;
     private readonly DiskSpaceMonitor _space;
     private readonly CommitThread _commitThread;
@@ -59,7 +60,9 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         }
 
         bool sync = options.Durability == Durability.Sync;
-        CommitBatch batch = new(_current, cache, renewals, _listing.CanList ? new IdSeal(options.ListingSecret) : null, folder.Format.RaiseTo);
+        IdSeal? ids = _listing.CanList ? new IdSeal(options.ListingSecret) : null;
+        _expired = new ExpiredEntries(this, _current, renewals, folder.Clock, ids);
+        CommitBatch batch = new(_current, cache, renewals, ids, folder.Format.RaiseTo);
         _commitThread = new CommitThread(
             _current, recovery, batch, renewals, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
         {
@@ -143,7 +146,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
     /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()
-        where TFeature : class => _listing as TFeature ?? _freeSpace as TFeature;
+        where TFeature : class => _listing as TFeature ?? _freeSpace as TFeature ?? _expired as TFeature;
 
     /// <inheritdoc/>
     public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
@@ -189,6 +192,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         await _commitThread.StopAsync();
         _syncer?.Dispose();
         _commitThread.Dispose();
+        _expired.Dispose();
         using (RocksDatabase? database = _current.TryAcquire())
         {
             try

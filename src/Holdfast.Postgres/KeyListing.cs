@@ -14,6 +14,12 @@ namespace Holdfast.Postgres;
 /// <param name="nowMs">The time by which entries end.</param>
 internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs) : IKeyListing, ISealedExport
 {
+    /// <summary>The header has at most 12 bytes and the sealed id, whose length is in the last two of them.</summary>
+    public const string HeaderSql = """
+        substring(entry FOR 12 + CASE get_byte(substring(entry FOR 12), 0) WHEN 1 THEN 0
+          ELSE get_byte(substring(entry FOR 12), 10) + 256 * get_byte(substring(entry FOR 12), 11) END)
+        """;
+
     /// <summary>So many rows are read beyond a page, to find where its last position ends.</summary>
     private const int SpareRows = 8;
 
@@ -27,12 +33,7 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
         FROM (SELECT key, ends_at_ms, octet_length(key) + octet_length(entry) AS bytes {LiveRows}) live
         """;
 
-    /// <summary>The header has at most 12 bytes and the sealed id, whose length is in the last two of them.</summary>
-    private const string ListSql = $"""
-        SELECT key, substring(entry FOR 12 + CASE get_byte(substring(entry FOR 12), 0) WHEN 1 THEN 0
-          ELSE get_byte(substring(entry FOR 12), 10) + 256 * get_byte(substring(entry FOR 12), 11) END)
-        {LiveRows}
-        """;
+    private const string ListSql = $"SELECT key, {HeaderSql} {LiveRows}";
 
     private const string ExportSql = $"SELECT key, ends_at_ms, entry {LiveRows}";
 

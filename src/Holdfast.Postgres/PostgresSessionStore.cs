@@ -26,6 +26,8 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private readonly Chores _chores;
     private readonly Opening _opening;
     private readonly KeyListing _listing;
+    private readonly ExpiredEntries? _expired;
+    private readonly Messages? _messages;
     private readonly WriteHealth _writeHealth;
     private readonly Gatherer<Read, Snapshot> _reads;
     private readonly Gatherer<Commit, WriteResult> _commits;
@@ -58,6 +60,8 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
         _opening = new Opening(Hosts, _chores, options.Timeout, time, logger);
         _listing = new KeyListing(_opening, _chores, _ids, () => NowMs);
+        _expired = _ids is null ? null : new ExpiredEntries(ReadWithExpiredAsync, _chores, _ids, () => NowMs);
+        _messages = _ids is null ? null : new Messages(options.ListingSecret);
         _writeHealth = new WriteHealth(Hosts);
         _links =
         [
@@ -142,7 +146,9 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
 
     /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()
-        where TFeature : class => _listing as TFeature ?? this as TFeature;
+        where TFeature : class => _listing as TFeature ?? _expired as TFeature ?? _messages as TFeature ?? this as TFeature;
+
+    Limitation? IEntryStore.WhyUnsupported(SessionKey key, Need need) => Messages.WhyUnsupported(need, hasSecret: _ids is not null);
 
     /// <inheritdoc/>
     public override async ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
@@ -198,6 +204,13 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
 
         return select(await read.Task.ConfigureAwait(false));
     }
+
+    private ValueTask<Snapshot> ReadWithExpiredAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken) =>
+        SendAsync(
+            new Read(keys, static (_, _) => false, WaitingFor(_options.Timeout)) { WantsExpired = true },
+            static read => read,
+            cancellationToken
+        );
 
     private ValueTask<WriteResult> CommitAsync(RowChange[] rows, CancellationToken cancellationToken)
     {

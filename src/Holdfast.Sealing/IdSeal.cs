@@ -23,6 +23,15 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
             ),
     ];
 
+    /// <summary>Another secret from the same file, whatever its line ends are.</summary>
+    public static byte[] Derive(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> purpose) =>
+        HKDF.DeriveKey(
+            HashAlgorithmName.SHA256,
+            Encoding.Latin1.GetBytes(UnixSpelling(Bare(Encoding.Latin1.GetString(secret)))),
+            32,
+            info: purpose.ToArray()
+        );
+
     /// <summary>Returns 0 for an id that is too long for the header.</summary>
     public static ushort SealedBytes(int idBytes) =>
         idBytes + TagBytes <= ushort.MaxValue ? (ushort)(idBytes + TagBytes) : (ushort)0;
@@ -56,13 +65,17 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
     /// <param name="file">A character is a byte.</param>
     private static string[] Spellings(string file)
     {
-        const string ByteOrderMark = "\u00EF\u00BB\u00BF";
-        string bare = (file.StartsWith(ByteOrderMark, StringComparison.Ordinal) ? file[ByteOrderMark.Length..] : file).TrimEnd(
-            '\r',
-            '\n'
-        );
-        string unix = bare.Replace("\r\n", "\n", StringComparison.Ordinal);
+        string bare = Bare(file);
+        string unix = UnixSpelling(bare);
         string windows = unix.Replace("\n", "\r\n", StringComparison.Ordinal);
         return [file, bare, $"{bare}\n", $"{bare}\r\n", unix, $"{unix}\n", windows, $"{windows}\r\n"];
     }
+
+    private static string Bare(string file)
+    {
+        const string ByteOrderMark = "\u00EF\u00BB\u00BF";
+        return (file.StartsWith(ByteOrderMark, StringComparison.Ordinal) ? file[ByteOrderMark.Length..] : file).TrimEnd('\r', '\n');
+    }
+
+    private static string UnixSpelling(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal);
 }

@@ -35,4 +35,7 @@ internal enum Need
 
     /// <summary>Counting all sessions is cheap enough for the status and the metrics. Not about one key.</summary>
     SessionCount,
+
+    /// <summary>Messages and key events reach the subscribers of all instances. Not about one key.</summary>
+    Messages,
 }

@@ -47,7 +47,7 @@ internal sealed class RedisSocket : IAsyncDisposable
     public async Task<string> ReadReplyAsync()
     {
         var line = await ReadAsync(text => text.Length > 2 && text[^1] == '\n');
-        var length = line[0] is '$' or '=' or '*' or '%' or '~' ? int.Parse(line.AsSpan(1), NumberStyles.AllowLeadingSign | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture) : -1;
+        var length = line[0] is '$' or '=' or '*' or '%' or '~' or '>' ? int.Parse(line.AsSpan(1), NumberStyles.AllowLeadingSign | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture) : -1;
         if (line[0] is '$' or '=' && length >= 0)
         {
             return line + await ReadAsync(text => text.Length == length + 2);

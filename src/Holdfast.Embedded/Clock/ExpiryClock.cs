@@ -14,6 +14,9 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     /// <summary>The file that carries the confirmed time over a restart.</summary>
     public string Path { get; } = System.IO.Path.Combine(folder, "CLOCK");
 
+    /// <summary>For so long, an expired entry is not removed. Thread-safe.</summary>
+    public TimeSpan Retention { get; set; }
+
     /// <summary>Starts the clock of a new store.</summary>
     public void Trust() => _last = new ClockRecord(ConfirmedTime.Trusting(time.GetUtcNow()), _boot, time.GetTimestamp());
 
@@ -57,7 +60,7 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     public long CertainMs()
     {
         ClockRecord last = _last;
-        return last.Time.CertainMs(time.GetElapsedTime(last.Timestamp), time.GetUtcNow());
+        return last.Time.CertainMs(time.GetElapsedTime(last.Timestamp), time.GetUtcNow() - Retention);
     }
 
     private ClockRecord? Read()

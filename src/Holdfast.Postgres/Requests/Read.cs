@@ -27,6 +27,9 @@ internal sealed class Read : Request<Snapshot>
 
     public byte[][] RowKeys { get; }
 
+    /// <summary>True to get expired entries too, as long as their rows are there.</summary>
+    public bool WantsExpired { get; init; }
+
     /// <summary>Call this before each statement. The rows of one that has failed are those of another moment.</summary>
     public void Restart()
     {
@@ -40,7 +43,8 @@ internal sealed class Read : Request<Snapshot>
     /// <summary>Takes the row of a key. The last one completes the request, without a wait for the rest of the batch.</summary>
     public void Accept(int index, ReadOnlySpan<byte> entry, long endsAtMs, long version, long nowMs)
     {
-        if (Task.IsCompleted)
+        // Another read of the batch may have asked for expired rows.
+        if (Task.IsCompleted || (!WantsExpired && endsAtMs != 0 && endsAtMs <= nowMs))
         {
             return;
         }

@@ -45,7 +45,8 @@ internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> 
         }
 
         byte[][] keys = [.. places.Select(place => place.Read.RowKeys[place.Index])];
-        await using NpgsqlCommand command = connection.Command(ReadSql, Value(keys), Value(now), primary.TimeoutParameter());
+        long liveAt = batch.Exists(read => read.WantsExpired) ? 0 : now;
+        await using NpgsqlCommand command = connection.Command(ReadSql, Value(keys), Value(liveAt), primary.TimeoutParameter());
         if (primary.IsDirect)
         {
             await command.PrepareAsync().ConfigureAwait(false); // only the first call on a connection reaches the server

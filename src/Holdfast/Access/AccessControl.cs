@@ -125,6 +125,8 @@ internal sealed class AccessControl
         : !HasTokens ? s_anyCertificate
         : (token ?? certificate) is { } credential ? _list?.Find(credential) : null;
 
+    public bool HasCaller(string name) => _list?.HasCaller(name) is true;
+
     /// <summary>Logs who can use the sessions.</summary>
     /// <param name="access">Null if nobody is restricted.</param>
     public static void LogCallers(AccessControl? access, IEnumerable<EndPoint> listeners, ILogger logger)

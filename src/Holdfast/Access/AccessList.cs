@@ -153,6 +153,8 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
     /// <summary>Returns null if no line has the credential.</summary>
     public Caller? Find(string credential) => callers.GetValueOrDefault(credential);
 
+    public bool HasCaller(string name) => callers.Values.Any(caller => caller.Name == name);
+
     public static string CredentialOf(ReadOnlySpan<byte> token) => TokenMarker + Convert.ToHexStringLower(SHA256.HashData(token));
 
     /// <summary>Returns the credential of a client certificate by its common name, or null without a certificate.</summary>

@@ -65,7 +65,7 @@ internal static class MoveCheckCommand
                 () => time.GetUtcNow().ToUnixTimeMilliseconds(),
                 time
             );
-            var report = await new MoveCheck(old, intake, options, AccessControl.Create(options, time)).RunAsync();
+            var report = await new MoveCheck(old, intake, options, AccessControl.Create(options, time), time).RunAsync();
             Write(terminal.Output, report, engine.Name);
             WriteConfiguration(terminal.Output, ProposedSetting.AddTo(configuration, report.Settings));
             return report.Problems.Count == 0 ? ExitCode.Success : ExitCode.Failure;

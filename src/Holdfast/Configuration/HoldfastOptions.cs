@@ -188,6 +188,9 @@ internal sealed class RedisOptions
 
     public TimeSpan StorageWait = TimeSpan.FromSeconds(30);
 
+    /// <summary>The letters of <c>notify-keyspace-events</c>; null for none.</summary>
+    public string? NotifyKeyspaceEvents;
+
     /// <summary>Not a setting: <c>limits.max_value_bytes</c> if that is set.</summary>
     public int MaxValueBytes = 8 * 1024 * 1024;
 

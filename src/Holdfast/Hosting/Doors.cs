@@ -3,6 +3,7 @@ using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Http;
+using Holdfast.Messaging;
 using Holdfast.Operations;
 using Holdfast.Redis;
 using Holdfast.Redis.Commands;
@@ -35,7 +36,7 @@ internal sealed class Doors
             HasLeftPool = () => health.LeftPool is not null,
             NoteServedRead = health.NoteServedRead,
         };
-        Sessions = service;
+        (Sessions, Broker) = (service, service.Broker);
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
         RedisServer redis = new(service, health, report, new CommandMetrics(meters));
         CommandRunner commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
@@ -46,6 +47,8 @@ internal sealed class Doors
     public RequestMetrics Metrics { get; }
 
     public SessionService Sessions { get; }
+
+    public Broker Broker { get; }
 
     public SessionEndpoint Http { get; }
 

@@ -150,6 +150,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),
             ("connections", doors.RedisConnections.WatchAsync),
+            .. doors.Broker.Loops(),
             .. _peers?.Loops() ?? [],
             .. StoreChecks(_store, meters),
             .. BackupLoop(),

@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Messaging;
 using Holdfast.Operations;
 using Holdfast.Redis.Commands;
 using Holdfast.Sessions;
@@ -24,8 +25,6 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
         "MEMORY",
         "MODULE",
         "SENTINEL",
-        "UNSUBSCRIBE",
-        "PUNSUBSCRIBE",
     ];
 
     private static readonly Obstacle s_noListing = new(
@@ -56,7 +55,7 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
             (obstacle.IsNote ? report.Notes : report.Problems).Add($"{string.Join(", ", calls)}: {obstacle.Text}");
         }
 
-        if (report.Problems.Count > 0 && used.Exists(command => command.Name is "SUBSCRIBE" or "PUBLISH"))
+        if (used.Exists(command => command.Name is "SUBSCRIBE" or "PUBLISH" && FindObstacle(command.Name) is not null))
         {
             report.Notes.Add(
                 "Sentinel and StackExchange.Redis send SUBSCRIBE and PUBLISH by themselves, and sessions work without that."
@@ -79,10 +78,20 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
             return new($"Holdfast has no {family ?? "such command"}. That part of the application needs a Redis of its own.");
         }
 
+        if (name == "CONFIG SET")
+        {
+            return new($"Holdfast takes only {KeyEventClasses.Name}. As a rule only operators set anything else.", IsNote: true);
+        }
+
         // The statistics do not tell which keys a command has met. The empty name stands for any key of database 0.
         if (row.Need is { } need && intake.WhyUnsupported(Databases.KeyOf(0, default), need) is { } limitation)
         {
-            return hasKeysWithConditions && need != Need.AllDatabases
+            if (need == Need.Messages && intake.CanList)
+            {
+                return s_noListing;
+            }
+
+            return hasKeysWithConditions && need is not (Need.AllDatabases or Need.Messages)
                 ? new(
                     $"this works for some keys only, so check where it is sent. {limitation.Explain("this for the others")}",
                     IsNote: true

@@ -11,6 +11,9 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
     public static Intake Of(HoldfastOptions options, Func<SessionKey, Need, Limitation?> whyUnsupported) =>
         new(whyUnsupported, options.Limits.MaxKeyBytes, options.Redis.MaxValueBytes);
 
+    /// <summary>Whether <c>listing.key_file</c> has an effect on the store. One that lacks messages then gets them too.</summary>
+    public bool CanList => WhyUnsupported(Databases.KeyOf(0, default), Need.WholeDatabase) is null;
+
     /// <summary>Returns why no key of a database can be taken, or null.</summary>
     public string? FindObstacle(int database)
     {

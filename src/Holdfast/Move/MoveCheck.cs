@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Configuration;
+using Holdfast.Messaging;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 using Holdfast.Values;
@@ -9,7 +10,7 @@ namespace Holdfast.Move;
 
 /// <summary>Finds out what would not work after a move. It changes nothing. Each failure is a <see cref="StoreFailedException"/>.</summary>
 /// <param name="access">The logins that Holdfast will accept; null if it will need none.</param>
-internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions options, AccessControl? access)
+internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions options, AccessControl? access, TimeProvider time)
 {
     /// <summary>Keys drawn from each database.</summary>
     private const int MostDraws = 10_000;
@@ -26,8 +27,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         var commands = (await old.ReadInfoAsync("commandstats")).Commands;
         var server = await old.DescribeAsync();
         CheckReport report = new($"{server.Product} at {old.Url}");
-        var canList = intake.WhyUnsupported(Databases.KeyOf(0, default), Need.WholeDatabase) is null;
-        SettingsCheck settings = new(options, access, canList, report);
+        SettingsCheck settings = new(options, access, intake, report);
         OldHabits habits = new() { IsHoldfast = server.IsHoldfast, HasLogins = commands.Any(command => command.Name == "AUTH") };
         if (server.HasOnlyStrings)
         {
@@ -90,6 +90,8 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
                 Eviction = await ReadEvictionAsync(hasEvicted),
                 KeysWithoutTtl = counts.Sum(count => count.Keys - count.Expiring),
                 NeedsListing = commandCheck.NeedsListing,
+                HasSubscribers = commands.Any(command => command.Name is "SUBSCRIBE" or "PSUBSCRIBE"),
+                KeyEvents = await ReadKeyEventsAsync(),
             }
         );
         return report;
@@ -102,6 +104,21 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         var policy = memory["maxmemory_policy"];
         var isLimited = hasEvicted || memory["maxmemory"] != "0";
         return isLimited && policy?.StartsWith("allkeys-", StringComparison.Ordinal) is true ? policy : null;
+    }
+
+    /// <summary>Returns null if the store does not tell. Providers often forbid CONFIG.</summary>
+    private async Task<KeyEventClasses?> ReadKeyEventsAsync()
+    {
+        using CancellationTokenSource late = new(options.Move.Timeout, time);
+        try
+        {
+            using var link = await OldLink.OpenAsync((await old.ConnectAsync()).Server, old.Login, late.Token);
+            return KeyEventClasses.Parse(await link.ReadKeyEventsAsync(late.Token));
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        {
+            return null;
+        }
     }
 
     /// <summary>SCAN would show in the statistics, and a second check would take it for the site's.</summary>

@@ -42,6 +42,7 @@ internal sealed class Mover : IAsyncDisposable
             ? new(RedisUrl.Parse(url), options.Move, _intake.MostValueBytes, () => store.NowMs, time)
             : null;
         _moving = new(store, _old);
+        _moving.OldBus = _old is null ? null : new OldBus(_old, _moving.FindRouteAsync, options.Move.Timeout, time, logger);
         _record = new(store, Follow);
         _source = _old is null ? null : new(_old, _record, time, logger);
         _copier = _old is null ? null : new(_record, _old, store, _intake, time);

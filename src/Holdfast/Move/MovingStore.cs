@@ -1,3 +1,4 @@
+using Holdfast.Messaging;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
@@ -21,6 +22,9 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
             _hasRoute.TrySetResult();
         }
     }
+
+    /// <summary>Null without <c>move.from</c>.</summary>
+    public IOldBus? OldBus { get; set; }
 
     public long NowMs => store.NowMs;
 
@@ -54,12 +58,15 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
             ? store.ReadAsync(key, cancellationToken)
             : ReadOnRouteAsync(key, cancellationToken);
 
-    /// <remarks>Only for the keys of clients.</remarks>
+    /// <remarks>The keys are all of clients, or all the service's own.</remarks>
     public ValueTask<Snapshot> ReadManyAsync(
         IReadOnlyList<SessionKey> keys,
         WantsValue wantsValue,
         CancellationToken cancellationToken
-    ) => RunAsync(route => route.ReadManyAsync(keys, wantsValue, cancellationToken), Snapshot.Failed);
+    ) =>
+        Databases.DatabaseOf(keys[0].Utf8.Span) is null
+            ? store.ReadManyAsync(keys, wantsValue, cancellationToken)
+            : RunAsync(route => route.ReadManyAsync(keys, wantsValue, cancellationToken), Snapshot.Failed);
 
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
         _route is DirectRoute && old is null
@@ -85,7 +92,19 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
             return feature is null ? null : this as TFeature;
         }
 
-        return _route is DirectRoute ? feature : null;
+        if (typeof(TFeature) == typeof(IOldBus))
+        {
+            return OldBus as TFeature;
+        }
+
+        return _route is DirectRoute || typeof(TFeature) == typeof(IMessageSecret) ? feature : null;
+    }
+
+    /// <summary>Waits for the first route.</summary>
+    public async Task<IRoute> FindRouteAsync()
+    {
+        await _hasRoute.Task;
+        return _route!;
     }
 
     private ValueTask<EntryResult> ReadOnRouteAsync(SessionKey key, CancellationToken cancellationToken) =>

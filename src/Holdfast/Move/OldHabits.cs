@@ -1,3 +1,5 @@
+using Holdfast.Messaging;
+
 namespace Holdfast.Move;
 
 /// <summary>What a check has learnt of how a site uses its old store.</summary>
@@ -13,6 +15,12 @@ internal sealed record OldHabits
 
     public long KeysWithoutTtl { get; init; }
 
-    /// <summary>Whether clients have listed keys, and the new store needs <c>listing.key_file</c> for that.</summary>
+    /// <summary>Whether clients have listed keys or sent messages, and the new store needs <c>listing.key_file</c> for that.</summary>
     public bool NeedsListing { get; init; }
+
+    /// <summary>Whether any client has subscribed.</summary>
+    public bool HasSubscribers { get; init; }
+
+    /// <summary>The key events that the store sends; null if it does not tell.</summary>
+    public KeyEventClasses? KeyEvents { get; init; }
 }

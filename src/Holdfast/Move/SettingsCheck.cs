@@ -4,14 +4,14 @@ using System.Text;
 using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Configuration;
+using Holdfast.Messaging;
 using static System.FormattableString;
 
 namespace Holdfast.Move;
 
 /// <summary>Holds the habits of a site against a configuration, and proposes the settings that it lacks.</summary>
 /// <param name="access">The logins that Holdfast will accept; null if it will need none.</param>
-/// <param name="canList">Whether <c>listing.key_file</c> has an effect on the new store.</param>
-internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? access, bool canList, CheckReport report)
+internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? access, Intake intake, CheckReport report)
 {
     public const string ListingKeyFile = "/etc/holdfast/listing.key";
     public const string CreateListingKey = $"holdfast listing-key {ListingKeyFile}";
@@ -28,6 +28,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
         CheckPassword(habits);
         CheckEviction(habits);
         CheckListing(habits);
+        CheckKeyEvents(habits);
     }
 
     private void Propose(string path, string value, string comment) => report.Settings[path] = new(value, comment);
@@ -140,13 +141,40 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
         Propose("redis.default_ttl", "30d", "for strings that are written without a TTL: choose your own");
     }
 
+    /// <summary>Without subscribers, nobody misses them.</summary>
+    private void CheckKeyEvents(OldHabits habits)
+    {
+        const string Setting = "redis.notify_keyspace_events";
+        if (!habits.HasSubscribers || options.Redis.NotifyKeyspaceEvents is not null)
+        {
+            return;
+        }
+
+        if (habits.KeyEvents is not { } events)
+        {
+            report.Notes.Add($"The old store does not tell its {KeyEventClasses.Name}. If it sends key events, set {Setting}.");
+            return;
+        }
+
+        if (events.SendsDel || events.SendsExpired)
+        {
+            report.Problems.Add($"The old store sends key events ({events.Letters}), and Holdfast would send none. Set {Setting}.");
+            Propose(Setting, $"\"{events.Letters}\"", "as in the old store");
+        }
+
+        if (events.NamesMore)
+        {
+            report.Notes.Add("Of the old store's key events, Holdfast sends only 'del' and 'expired'. Check that no subscriber needs others.");
+        }
+    }
+
     private void CheckListing(OldHabits habits)
     {
         if (habits.NeedsListing)
         {
             Propose("listing.key_file", ListingKeyFile, $"'{CreateListingKey}' creates it");
         }
-        else if (canList && options.ListingKeyFile is null)
+        else if (intake.CanList && options.ListingKeyFile is null)
         {
             var withoutTtl =
                 habits.KeysWithoutTtl == 0 ? "" : " Some keys have no TTL, and TYPO3 removes such sessions with SCAN.";

@@ -18,4 +18,7 @@ internal enum Operation
 
     /// <summary>It removes all keys of a database.</summary>
     Flush = 32,
+
+    /// <summary>It sends a message, and touches no key.</summary>
+    Publish = 64,
 }

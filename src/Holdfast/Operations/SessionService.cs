@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Holdfast.Access;
 using Holdfast.Configuration;
+using Holdfast.Messaging;
 using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
@@ -67,12 +68,15 @@ internal sealed class SessionService(
 
     public Watches Watches { get; } = new();
 
+    /// <remarks>The start asks for it first, before any request can.</remarks>
+    public Broker Broker => field ??= new(options.Redis, store, new MessageBudget(Limits), meters, time, logger);
+
     /// <summary>The successful commits of both doors since the start.</summary>
     public long Commits => Interlocked.Read(ref _commits);
 
     public static Rights RightsFor(Operation operation) =>
         ((operation & Operation.Read) != 0 ? Rights.Read : Rights.None)
-        | ((operation & (Operation.Write | Operation.Renew)) != 0 ? Rights.Write : Rights.None)
+        | ((operation & (Operation.Write | Operation.Renew | Operation.Publish)) != 0 ? Rights.Write : Rights.None)
         | ((operation & Operation.Delete) != 0 ? Rights.Delete : Rights.None)
         | ((operation & Operation.List) != 0 ? Rights.List : Rights.None)
         | ((operation & Operation.Flush) != 0 ? Rights.Flush : Rights.None);
@@ -159,9 +163,9 @@ internal sealed class SessionService(
 
     /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if the condition does not hold.</returns>
     public ValueTask<Outcome> DeleteAsync(SessionKey key, Condition condition) =>
-        condition == Condition.Absent
-            ? ConfirmAbsenceAsync(key)
-            : CommitInOrderAsync(new Change(ChangeKind.Delete, key, condition), Intent.LogOut);
+        condition == Condition.Absent ? ConfirmAbsenceAsync(key)
+        : Broker.Events.Classes.SendsDel ? DeleteWithEventAsync(key, condition)
+        : CommitInOrderAsync(new Change(ChangeKind.Delete, key, condition), Intent.LogOut);
 
     /// <summary>
     /// Gives a new life to an entry that is being served, unless its value has been replaced since. There is no outcome: a failed renewal
@@ -244,6 +248,20 @@ internal sealed class SessionService(
         var following = Waits.Writes.WhenFirstAsync([key], (time.GetTimestamp(), long.MaxValue), timeout.Token);
         await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return following.IsCompletedSuccessfully;
+    }
+
+    /// <summary>Only a delete that demands an entry tells whether there was one. A missing key still needs its delete.</summary>
+    private async ValueTask<Outcome> DeleteWithEventAsync(SessionKey key, Condition condition)
+    {
+        var outcome = await CommitInOrderAsync(new Change(ChangeKind.Delete, key, Condition.Present), Intent.LogOut);
+        if (outcome == Outcome.Done)
+        {
+            Broker.Events.Send(KeyEvent.Del, [key]);
+        }
+
+        return outcome == Outcome.Missing && condition == Condition.Always
+            ? await CommitInOrderAsync(new Change(ChangeKind.Delete, key), Intent.LogOut)
+            : outcome;
     }
 
     private async ValueTask<Outcome> ConfirmAbsenceAsync(SessionKey key)

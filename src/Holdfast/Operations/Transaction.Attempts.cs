@@ -36,15 +36,18 @@ internal sealed partial class Transaction
         while (true)
         {
             (NowMs, _effect, _doneBefore) = (service.Store.NowMs, default, Operation.None);
+            var isDone = false;
             try
             {
                 if (!MustQueueUp())
                 {
                     await work(state);
-                    if (!MustFollowWrite() && !_isStale && await TryEndAsync())
+                    if (Broker.Events.Classes.SendsExpired)
                     {
-                        return RunResult.Done;
+                        await MeetExpiredAsync();
                     }
+
+                    isDone = !MustFollowWrite() && !_isStale && await TryEndAsync();
                 }
             }
             catch (OperationException failure) when (failure.Outcome == Outcome.Exists)
@@ -68,6 +71,12 @@ internal sealed partial class Transaction
 
                 Conflicts = 0;
                 continue;
+            }
+
+            if (isDone)
+            {
+                await (_messages is null && Subscriptions is null ? Task.CompletedTask : SendMessagesAsync());
+                return RunResult.Done;
             }
 
             // The delete of a missing key counts as a write, because the earlier write may create it.

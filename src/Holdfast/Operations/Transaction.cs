@@ -92,6 +92,10 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _effect.Done |= Operation.Renew;
         Change(slot, slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew, slot.Value, expiresAtMs);
         _needsCommit = neededCommit || !isOptional || IsOver(expiresAtMs);
+        if (IsOver(expiresAtMs))
+        {
+            NoteDelete(key);
+        }
     }
 
     /// <summary>Returns whether the key had an entry. A store without conditions is not asked, so that a logout needs no read. The answer is then true.</summary>
@@ -99,7 +103,8 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     /// A key that seems missing gets its delete too. It could come back: after a crash with the later expiry of a renewal, from a write
     /// that has failed, or by a failover that undoes an earlier delete.
     /// </remarks>
-    public async ValueTask<bool> DeleteAsync(SessionKey key)
+    /// <param name="isRenamed">True if the value goes to another key. That is no event <c>del</c>.</param>
+    public async ValueTask<bool> DeleteAsync(SessionKey key, bool isRenamed = false)
     {
         if (IsTooLong(key))
         {
@@ -116,6 +121,11 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         }
 
         Delete(SlotOf(key));
+        if (!isRenamed)
+        {
+            NoteDelete(key);
+        }
+
         return true;
     }
 
@@ -124,7 +134,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     /// A missing key gets its logout tombstone too, because the first write of a session can be the slow one. It gets its delete too, if its
     /// write can still be on the way from another data centre.
     /// </remarks>
-    public async ValueTask<bool> LogOutAsync(SessionKey key)
+    public async ValueTask<bool> LogOutAsync(SessionKey key, bool isRenamed = false)
     {
         if (IsTooLong(key))
         {
@@ -137,7 +147,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
             _needsCommit = true;
         }
 
-        var existed = await DeleteAsync(key);
+        var existed = await DeleteAsync(key, isRenamed);
         if (!existed && service.Store.MayLag)
         {
             Delete(SlotOf(key));
@@ -248,7 +258,8 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _slots = default;
         _expected?.Clear();
         (_flushed, _heldBytes, _writtenBytes, _replyBytes, _moments) = (0, 0, 0, 0, 0);
-        _isStale = _hasChange = _needsCommit = _hasDelete = false;
+        (_messages, _audience, Subscriptions) = (null, null, null);
+        _isStale = _hasChange = _needsCommit = _hasDelete = _hasPublished = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }
 }

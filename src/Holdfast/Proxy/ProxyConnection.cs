@@ -83,6 +83,11 @@ internal sealed class ProxyConnection : IDisposable
             roundsLeft -= stopping.IsCancellationRequested ? 1 : 0
         )
         {
+            if (_relay.IsSubscribed && !await TryListenAsync(endingReceive))
+            {
+                return;
+            }
+
             if (_received.Bytes.IsEmpty)
             {
                 // An idle client has no buffer. A read of no bytes ends when some have arrived.
@@ -123,6 +128,14 @@ internal sealed class ProxyConnection : IDisposable
 
             _received.Keep(unread.Length);
         }
+    }
+
+    /// <summary>Sends messages until the client has sent something. Returns false if the connection must end.</summary>
+    private async Task<bool> TryListenAsync(CancellationToken endingReceive)
+    {
+        await _relay.ListenAsync(_stream.ReadAsync(Memory<byte>.Empty, endingReceive).AsTask());
+        await _output.SendAsync();
+        return !_relay.HasQuit;
     }
 
     /// <summary>Reads commands until the burst is full, or something else comes. Returns the last result.</summary>

@@ -62,6 +62,12 @@ internal sealed class ProxyMetrics
             "Transactions that the proxy has ended without effect, as after a lost WATCH."
         );
         _ = meter.CreateObservableCounter(
+            "holdfast_proxy_resubscriptions_total",
+            () => Read(Counted.Resubscriptions),
+            null,
+            "Subscribers that the proxy has subscribed on a new link. They miss the messages in between."
+        );
+        _ = meter.CreateObservableCounter(
             "holdfast_proxy_ejections_total",
             () => proxy.Pool.Ejections,
             null,
@@ -77,6 +83,7 @@ internal sealed class ProxyMetrics
         Unavailable,
         InDoubt,
         LostTransactions,
+        Resubscriptions,
     }
 
     public long Commands => Read(Counted.Commands);
@@ -94,6 +101,8 @@ internal sealed class ProxyMetrics
     public void CountFailure(bool isInDoubt) => Count(isInDoubt ? Counted.InDoubt : Counted.Unavailable);
 
     public void CountLostTransaction() => Count(Counted.LostTransactions);
+
+    public void CountResubscription() => Count(Counted.Resubscriptions);
 
     private static IEnumerable<Measurement<int>> CountStates(InstancePool pool)
     {

@@ -23,6 +23,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
     public PendingCommand Begin(Call call)
     {
         PendingCommand command = new(call, time.GetTimestamp(), CommandTracing.Begin(call.Command));
+        call.Client.NoteCommand(call.Command?.Name, call.Command?.Subcommands?.NameIn(call.Arguments), command.Started);
         try
         {
             command.Operation = Admission.Check(call);

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
@@ -44,9 +43,9 @@ internal sealed class RedisConnection : IDisposable
         _stream = connection.Features.GetRequiredFeature<Stream>();
         _reader = new RespReader(limits.CommandValueBytes.Most);
         var certificate = AccessList.CredentialOf((_stream as SslStream)?.RemoteCertificate as X509Certificate2);
-        var remote = connection.RemoteEndPoint as IPEndPoint;
+        ClientConnection ends = new(connection.RemoteEndPoint, connection.LocalEndPoint, Close, connection.Abort);
         WaitingClient waiting = new(runner.Server.Sessions.Waits, limits, runner.Requests, HasClosed);
-        _client = new Client(runner.Server.Clients, remote, new Login(access, certificate), runner.Server.Sessions, waiting);
+        _client = new Client(runner.Server.Clients, ends, new Login(access, certificate), runner.Server.Sessions, waiting);
         _pending = new PendingReplies(_client, _stream);
         _pipeline = new Pipeline(runner, _client, _pending, _output);
         _guard = new ConnectionGuard(limits, time, connection.Abort, () => _client.Login.IsComplete);
@@ -65,6 +64,7 @@ internal sealed class RedisConnection : IDisposable
     {
         using RedisConnection served = new(runner, access, time, connection);
         open.Add(served);
+        runner.Server.Clients.Add(served._client);
         try
         {
             if (served._socket is { } socket)
@@ -131,7 +131,7 @@ internal sealed class RedisConnection : IDisposable
             int count;
             try
             {
-                count = await (early?.ReceiveAsync(_received.Room, endingReceive) ?? _stream.ReadAsync(_received.Room, endingReceive));
+                count = await (early?.ReceiveAsync(_received.Room, endingReceive) ?? ReceiveAsync(endingReceive));
                 early = null;
             }
             catch (OperationCanceledException) when (endingReceive.IsCancellationRequested)
@@ -200,6 +200,12 @@ internal sealed class RedisConnection : IDisposable
         }
     }
 
+    private ValueTask<int> ReceiveAsync(CancellationToken ending) =>
+        _client.Inbox.IsSubscribed ? ReceiveAsSubscriberAsync(ending) : _stream.ReadAsync(_received.Room, ending);
+
+    private ValueTask<int> ReceiveAsSubscriberAsync(CancellationToken ending) =>
+        new MessagePump(_client.Inbox, _output, SendAsync).ReceiveAsync(token => _stream.ReadAsync(_received.Room, token), ending);
+
     /// <summary>Answers all commands that have arrived.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     private async ValueTask RunPipelineAsync()
@@ -243,5 +249,6 @@ internal sealed class RedisConnection : IDisposable
         }
 
         _pipeline.ReleaseReplies();
+        _client.Inbox.Subscriber?.NoteSent();
     }
 }

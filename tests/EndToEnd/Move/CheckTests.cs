@@ -17,7 +17,7 @@ public sealed class CheckTests
             var (exitCode, output) = await CheckAsync(redis);
             Assert.True(exitCode == 0, output);
             Assert.Contains("hash 1, string 1, zset 1", output);
-            Assert.Contains("note: CONFIG SET (1 call): not offered", output);
+            Assert.Contains("note: CONFIG SET (1 call): Holdfast takes only notify-keyspace-events", output);
         }
 
         Assert.Contains("rdb_changes_since_last_save:3\r\n", await redis.Address.AskAsync("INFO persistence"));
@@ -29,7 +29,7 @@ public sealed class CheckTests
         using var redis = await RealRedis.StartAsync();
         await redis.Address.AskAsync(
             "XADD secret-queue * a 1",
-            "PUBLISH secret-news x",
+            "SETBIT secret-seen 1 1",
             "KEYS *",
             $"SET secret-large {new string('x', 2000)}"
         );
@@ -38,7 +38,7 @@ public sealed class CheckTests
 
         Assert.Equal(1, exitCode);
         Assert.Contains("would not work: XADD (1 call): Holdfast has no streams", output);
-        Assert.Contains("would not work: PUBLISH (1 call): Holdfast has no publish and subscribe", output);
+        Assert.Contains("would not work: SETBIT (1 call): Holdfast has no bitmaps", output);
         Assert.Contains("would not work: KEYS (1 call): this needs the setting listing.key_file", output);
         Assert.Contains("1 key of database 0: Holdfast lacks the type stream", output);
         Assert.Contains("1 key of database 0: the value is larger than limits.max_value_bytes (1000)", output);
@@ -75,6 +75,31 @@ public sealed class CheckTests
         );
         Assert.True(mended.ExitCode == 0, mended.Output);
         Assert.DoesNotContain("secret", output + mended.Output);
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task Messages_and_key_events_are_named_with_what_each_engine_needs_for_them()
+    {
+        using var redis = await RealRedis.StartAsync("--notify-keyspace-events", "Egx");
+        await redis.Address.AskAsync("PUBLISH logouts kim", "SUBSCRIBE logouts");
+        (string, string) events = ("HOLDFAST__REDIS__NOTIFY_KEYSPACE_EVENTS", "Egx");
+
+        var embedded = await CheckAsync(redis);
+        var postgres = await CheckAsync(
+            redis,
+            events,
+            ("HOLDFAST__STORAGE__ENGINE", "postgres"),
+            ("HOLDFAST__POSTGRES__URL", "postgres://holdfast@127.0.0.1/sessions")
+        );
+        var cassandra = await CheckAsync(redis, events, ("HOLDFAST__STORAGE__ENGINE", "cassandra"));
+
+        Assert.Contains("would not work: The old store sends key events (gxE)", embedded.Output);
+        Assert.Contains("\nredis.notify_keyspace_events: \"gxE\"", embedded.Output);
+        Assert.Equal(0, (await CheckAsync(redis, events)).ExitCode);
+        Assert.Contains("would not work: PUBLISH (1 call), SUBSCRIBE (1 call): this needs the setting listing.key_file", postgres.Output);
+        Assert.Contains("\nlisting.key_file: ", postgres.Output);
+        Assert.Matches("would not work: PUBLISH .*Cassandra", cassandra.Output);
     }
 
     [Fact]

@@ -16,6 +16,9 @@ internal sealed class OldInfo(string text)
     /// <summary>True for a Holdfast on Kask's table, and for version 0.2, which lacks the field. They have no scripts.</summary>
     public bool HasOnlyStrings => IsHoldfast && this["holdfast_plain_store"] != "0";
 
+    /// <summary>Whether its clients can publish and subscribe.</summary>
+    public bool HasMessages => !IsHoldfast || this["holdfast_messages"] == "1";
+
     /// <summary>Such as "Redis 7.0.15".</summary>
     public string Product
     {

@@ -51,6 +51,11 @@ internal sealed class OldPrimary : IAsyncDisposable
         }
     }
 
+    public OldLogin Login => _login;
+
+    /// <summary>Whether requests still take this connection.</summary>
+    public bool Is(OldConnection connection) => Volatile.Read(ref _attempt)?.Connection == connection;
+
     /// <summary>Callers share an attempt, and get the same result until it is dropped.</summary>
     public async ValueTask<CheckedPrimary> GetAsync()
     {

@@ -56,6 +56,14 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     public async Task<OldInfo> ReadInfoAsync(string section) =>
         await (await _primary.GetAsync()).Connection.ReadInfoAsync(section);
 
+    public OldLogin Login => _primary.Login;
+
+    /// <summary>The connection to the primary.</summary>
+    public async Task<OldConnection> ConnectAsync() => (await _primary.GetAsync()).Connection;
+
+    /// <inheritdoc cref="OldPrimary.Is"/>
+    public bool IsPrimary(OldConnection connection) => _primary.Is(connection);
+
     /// <summary>Returns the primary as it is now, and leaves one that has restarted or changed its role.</summary>
     public Task<CheckedPrimary> LookAsync() =>
         OnPrimaryAsync(async introduction =>

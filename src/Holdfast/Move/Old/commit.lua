@@ -58,17 +58,69 @@ local function surviving_expiries(change)
   return surviving
 end
 
+-- unpack takes only a few thousand values.
+local function write(change)
+  for first = change.first, change.last, 1000 do
+    redis.call(change.writer, change.key, unpack(ARGV, first, math.min(first + 999, change.last)))
+  end
+end
+
+local function succeeds(...)
+  local reply = redis.pcall(...)
+  return type(reply) ~= 'table' or not reply.err
+end
+
+-- A member has `width` items, and its name is the item at `offset` among those that are written.
+local collections = {
+  HSET = { kind = 'hash', remover = 'HDEL', width = 2, offset = 0 },
+  SADD = { kind = 'set', remover = 'SREM', width = 1, offset = 0 },
+  ZADD = { kind = 'zset', remover = 'ZREM', width = 2, offset = 1 },
+  RPUSH = { kind = 'list' },
+}
+
+-- DEL would send the key event "del" for each edit of a collection. So its first member stays until the new ones are written.
+-- Returns false if the key must be deleted and written anew: it has another type, or the user lacks a right.
+local function replace_in_place(change)
+  local key, collection = change.key, collections[change.writer]
+  if redis.call('TYPE', key).ok ~= collection.kind then
+    return false
+  elseif collection.kind == 'list' then
+    if not succeeds('LTRIM', key, 0, 0) then
+      return false
+    end
+    write(change)
+    return succeeds('LTRIM', key, 1, -1)
+  end
+  local items, names = items_of(key, collection.kind), {}
+  for at = 1, #items, collection.width do
+    names[#names + 1] = items[at]
+  end
+  for first = 2, #names, 1000 do
+    if not succeeds(collection.remover, key, unpack(names, first, math.min(first + 999, #names))) then
+      return false
+    end
+  end
+  write(change)
+  for at = change.first + collection.offset, change.last, collection.width do
+    if ARGV[at] == names[1] then
+      return true
+    end
+  end
+  return succeeds(collection.remover, key, names[1])
+end
+
 local function apply(change)
   use(change.database)
   local expiries = surviving_expiries(change)
   if change.kind == 'Flush' then
     redis.call('FLUSHDB')
-  elseif change.kind == 'Delete' or (change.kind == 'Put' and change.writer ~= 'SET') then
+  elseif change.kind == 'Delete' then
     redis.call('DEL', change.key)
-  end
-  -- unpack takes only a few thousand values.
-  for first = change.first, change.last, 1000 do
-    redis.call(change.writer, change.key, unpack(ARGV, first, math.min(first + 999, change.last)))
+  elseif not collections[change.writer] then
+    write(change)
+  elseif not replace_in_place(change) then
+    redis.call('DEL', change.key)
+    write(change)
   end
   for field, expiry in pairs(expiries) do
     redis.call('HPEXPIREAT', change.key, string.format('%.0f', expiry), 'FIELDS', 1, field)

@@ -16,6 +16,7 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
     private int _consumed;
     private int _ownReplies;
     private long _reserved;
+    private Task? _readable;
     private volatile bool _isAborted;
 
     /// <summary>The name of its fence.</summary>
@@ -34,6 +35,9 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
 
     /// <summary>Whether the other side has ended it. An instance that has done so is not frozen.</summary>
     public bool WasClosed => Problem is not null && !_isAborted && !HadNoRoom;
+
+    /// <summary>Gets each message that <see cref="TryRead"/> meets. Null until the link has a subscription.</summary>
+    public Action<ReadOnlyMemory<byte>>? OnMessage { get; set; }
 
     public int UnsentBytes => _unsent.Bytes.Length;
 
@@ -77,7 +81,27 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
     /// <summary>Whether a link without commands under way can take one.</summary>
     /// <param name="asksSocket">True to look for an end that has arrived since the last reply. That is a system call.</param>
     public bool IsOpen(bool asksSocket) =>
-        Problem is null && !_isAborted && _consumed == _received.Bytes.Length && !(asksSocket && wire.HasInput());
+        Problem is null
+        && !_isAborted
+        && (OnMessage is not null || (_consumed == _received.Bytes.Length && !(asksSocket && wire.HasInput())));
+
+    /// <summary>Completes when the next exchange has something to receive. It never fails.</summary>
+    public Task WhenReadableAsync()
+    {
+        return _readable ??= WaitAsync();
+
+        async Task WaitAsync()
+        {
+            try
+            {
+                _ = await wire.Stream.ReadAsync(Memory<byte>.Empty);
+            }
+            catch (Exception gone) when (gone is IOException or ObjectDisposedException or AuthenticationException)
+            {
+                // The exchange finds that out.
+            }
+        }
+    }
 
     /// <summary>Adds a command as its client has sent it.</summary>
     public void Add(ReadOnlySpan<byte> command)
@@ -110,6 +134,12 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
         }
 
         _unsent.Dispose();
+        if (_readable is not null && Problem is null)
+        {
+            await _readable;
+            _readable = null;
+        }
+
         try
         {
             var count = Problem is null ? await wire.Stream.ReadAsync(_received.Room) : 0;
@@ -133,6 +163,10 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
             {
                 Goodbye = Goodbye.Parse(reply.Span);
                 Problem = Goodbye is null ? null : "it has closed the connection";
+                if (Goodbye is null)
+                {
+                    OnMessage?.Invoke(reply);
+                }
             }
             else if (_ownReplies == 0)
             {

@@ -10,11 +10,11 @@ internal struct ReplyScanner
     /// <summary>The items that are still to come, beside the one at the position.</summary>
     private long _itemsLeft;
 
-    /// <summary>The items of a complete array; none for any other reply.</summary>
+    /// <summary>The items of a complete array or push message; none for any other reply.</summary>
     public static List<ReadOnlyMemory<byte>> ItemsOf(ReadOnlyMemory<byte> reply)
     {
         List<ReadOnlyMemory<byte>> items = [];
-        var rest = reply.Span[0] == '*' ? reply[(reply.Span.IndexOf((byte)'\n') + 1)..] : default;
+        var rest = reply.Span[0] is (byte)'*' or (byte)'>' ? reply[(reply.Span.IndexOf((byte)'\n') + 1)..] : default;
         for (ReplyScanner scanner = default; scanner.Scan(rest.Span) is > 0 and var length; rest = rest[length..])
         {
             items.Add(rest[..length]);

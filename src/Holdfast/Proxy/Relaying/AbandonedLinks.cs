@@ -80,7 +80,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
             {
                 link = await instance.TakeAsync(either.Token);
                 _ =
-                    await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, either.Token)
+                    await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, subscribed: null, either.Token)
                     && await Fencing.TryRaiseAsync(link, lost.Name, either.Token);
             }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Operations;
+using Holdfast.Proxy.Links;
 using Holdfast.Redis;
 using Holdfast.Redis.Protocol;
 
@@ -18,6 +19,35 @@ internal sealed class ClientOutput(Stream stream, ConnectionGuard guard) : IDisp
     {
         reply.CopyTo(_output.GetSpan(reply.Length));
         _output.Advance(reply.Length);
+    }
+
+    /// <summary>Adds the reply to a command, and unwraps its confirmations.</summary>
+    /// <param name="queued">The client's open transaction; null for none.</param>
+    public void Add(Request request, ReadOnlyMemory<byte> reply, IReadOnlyList<Request>? queued)
+    {
+        var (isWrapped, hasWrapped) = (
+            Subscribed.IsWrapped(request, reply.Span),
+            request.Name == "EXEC" && reply.Span[0] == '*' && queued?.Any(ClientState.MayChangeConnection) is true
+        );
+        var headerBytes = isWrapped || hasWrapped ? reply.Span.IndexOf((byte)'\n') + 1 : 0;
+        if (!hasWrapped)
+        {
+            Add(reply.Span[headerBytes..]);
+            return;
+        }
+
+        Add(reply.Span[..headerBytes]);
+        foreach (var (command, item) in queued!.Zip(ReplyScanner.ItemsOf(reply)))
+        {
+            Add(command, item, queued: null);
+        }
+    }
+
+    /// <summary>Adds a message for a subscriber. An instance sends each as a push message.</summary>
+    public void AddMessage(ReadOnlySpan<byte> push, bool isResp3)
+    {
+        Add(isResp3 ? ">"u8 : "*"u8);
+        Add(push[1..]);
     }
 
     public void Add(in Reply reply, bool isResp3) => new RespWriter(_output, isResp3).Write(reply);

@@ -20,6 +20,11 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
 
     public Handshake Handshake { get; private set; } = Handshake.None;
 
+    /// <summary>Null if the client has never sent a command about subscriptions.</summary>
+    public Subscribed? Subscribed { get; private set; }
+
+    public bool IsSubscribed => Subscribed is { IsEmpty: false };
+
     /// <summary>The commands since MULTI; null outside a transaction.</summary>
     public IReadOnlyList<Request>? Queued => _queued;
 
@@ -29,7 +34,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
     public bool IsInTransaction => _queued is not null || _isWatching;
 
     /// <summary>Whether a new link needs to be told nothing.</summary>
-    public bool IsInitial => ReferenceEquals(Handshake, Handshake.None) && _queued is null;
+    public bool IsInitial => ReferenceEquals(Handshake, Handshake.None) && _queued is null && !IsSubscribed;
 
     /// <summary>Whether the link may remember anything of this client.</summary>
     public bool HasLeftTraces { get; private set; }
@@ -90,6 +95,9 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
 
     public void Dispose() => EndTransaction();
 
+    public static bool MayChangeConnection(Request request) =>
+        Handshake.MayBeChangedBy(request) || request.Command?.Has(Traits.Subscribes) is true;
+
     private static long SizeOf(Request request) => request.Arguments.Size + RequestBytes;
 
     private bool TryQueue(Request request)
@@ -105,20 +113,33 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
         return true;
     }
 
+    private void NoteRun(Request request, ReadOnlyMemory<byte> reply)
+    {
+        Handshake = Handshake.After(request, reply.Span);
+        if (Subscribed.IsWrapped(request, reply.Span))
+        {
+            (Subscribed ??= new()).Note(request, reply);
+        }
+        else if (request.Name == "RESET" && reply.Span[0] != '-')
+        {
+            Subscribed = null;
+        }
+    }
+
     private void NoteControl(Request request, ReadOnlyMemory<byte> reply, bool isError)
     {
         HasLeftTraces |= request.Name is "MULTI" or "WATCH" || Handshake.MayBeChangedBy(request);
-        Handshake = Handshake.After(request, reply.Span);
+        NoteRun(request, reply);
         switch (request.Command!.Name)
         {
             case "EXEC" when _queued is not null || reply.Span.StartsWith("-EXECABORT"u8):
                 foreach (
-                    var (queued, item) in _queued?.Exists(Handshake.MayBeChangedBy) is true
+                    var (queued, item) in _queued?.Exists(MayChangeConnection) is true
                         ? _queued.Zip(ReplyScanner.ItemsOf(reply))
                         : []
                 )
                 {
-                    Handshake = Handshake.After(queued, item.Span);
+                    NoteRun(queued, item);
                 }
 
                 EndTransaction();

@@ -9,10 +9,14 @@ namespace Holdfast.Proxy.Relaying;
 internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposable
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_subscriberGrace = TimeSpan.FromSeconds(2);
     private static readonly Arguments s_reset = Arguments.Of("PROXY", "RESET");
 
     private readonly ProxyServices _services = context.Services;
     private Instance? _instance;
+
+    /// <summary>Since when another instance has had the storage, and that of a subscriber has not.</summary>
+    private long? _behindSince;
 
     /// <summary>Null between two links.</summary>
     public Link? Link { get; private set; }
@@ -28,12 +32,16 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
     /// <summary>Whether the fence of a lost link must be raised before this command is sent, or gets its error.</summary>
     public bool MustFenceBefore(Request request) => Fencing.IsDue && (request.MayWrite || request.Error is not null);
 
+    /// <summary>Whether there is a link, and the client should stay with it.</summary>
+    /// <inheritdoc cref="Link.IsOpen"/>
+    public bool IsFit(bool asksSocket) => Link is not null && Instance.IsCurrent(Link) && Link.IsOpen(asksSocket) && IsStillChosen(Instance.State);
+
     /// <summary>Returns true if a link is ready without a wait, as it nearly always is.</summary>
     public bool TryKeepLink()
     {
         // A command that cannot be repeated must not go to a link that has ended while it was idle.
         var asksSocket = context.Burst.Repeat == Repeat.Never;
-        if (Link is not null && !(Instance.IsCurrent(Link) && Link.IsOpen(asksSocket) && IsStillChosen(Instance.State)))
+        if (Link is not null && !IsFit(asksSocket))
         {
             Release(isReusable: false);
         }
@@ -128,7 +136,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
 
         // RESET of 0.3.0 keeps the name of the library, so such a link is closed.
         var hasTraces = context.State.HasLeftTraces;
-        isReusable &= (!hasTraces || link.Process.Length > 0) && !Fencing.HasLeftTraces;
+        isReusable &= (!hasTraces || link.Process.Length > 0) && !Fencing.HasLeftTraces && link.OnMessage is null;
         if (isReusable && hasTraces)
         {
             link.AddOwn(s_reset);
@@ -157,9 +165,20 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         Release(isReusable: false);
     }
 
-    /// <summary>A transaction stays while its instance can serve, because it would lose its watches.</summary>
-    private bool IsStillChosen(InstanceState state) =>
-        state <= _services.Pool.Best || (state.CanServe() && context.State.IsInTransaction);
+    /// <summary>A transaction stays while its instance can serve, because it would lose its watches. A subscriber would lose messages.</summary>
+    private bool IsStillChosen(InstanceState state)
+    {
+        if (state <= _services.Pool.Best || (state.CanServe() && (context.State.IsInTransaction || context.State.IsSubscribed)))
+        {
+            _behindSince = null;
+            return true;
+        }
+
+        // After an outage, the instances return one by one, and the messages that have waited are sent just then.
+        return state == InstanceState.NoStorage
+            && context.State.IsSubscribed
+            && _services.Time.GetElapsedTime(_behindSince ??= _services.Time.GetTimestamp()) < s_subscriberGrace;
+    }
 
     private async Task<bool> TryPrepareAsync(Instance instance)
     {
@@ -172,7 +191,13 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
             {
                 (_instance, Link) = (instance, await instance.TakeAsync(abandoned.Token));
                 var state = context.State;
-                HasLostLogin = !await Link.TryRestoreAsync(state.Handshake, state.Queued, _services.Scripts, abandoned.Token);
+                if (state.IsSubscribed)
+                {
+                    context.Listen(Link);
+                    _services.Metrics.CountResubscription();
+                }
+
+                HasLostLogin = !await Link.TryRestoreAsync(state.Handshake, state.Queued, _services.Scripts, state.Subscribed, abandoned.Token);
             }
 
             mayRepeat =

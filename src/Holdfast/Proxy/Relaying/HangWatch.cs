@@ -156,7 +156,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
             ClientHasClosed = context.HasClosed(),
         };
         var remedy = hang.Decide();
-        if (remedy == Remedy.Hedge && context.State.Queued is null)
+        if (remedy == Remedy.Hedge && context.State is { Queued: null, IsSubscribed: false })
         {
             return _hedge?.Instance.State.CanServe() is true ? null : CreateHedge(untried!);
         }

@@ -25,7 +25,7 @@ internal sealed class Hedge(Instance instance, Handshake handshake, Request read
         try
         {
             Link = await instance.TakeAsync(_lost.Token);
-            if (await Link.TryRestoreAsync(handshake, queued: null, scripts, _lost.Token))
+            if (await Link.TryRestoreAsync(handshake, queued: null, scripts, subscribed: null, _lost.Token))
             {
                 Reply = await Link.AskAsync(scripts.Expand(read, Link) ?? read.Arguments, _lost.Token);
                 hasWon = !ProxyErrors.IsOldOutage(Reply.Span) && tryWin(this);

@@ -67,7 +67,11 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
             "SELECT" => State.Queued is null && Integers.Parse(request.Arguments[1].Span) is >= 0 and < Databases.Count,
             _ => false,
         };
-        if (needsNoInstance && !failover.HasLostLogin)
+        if (request.IsOfProxy)
+        {
+            HasQuit = true; // its library subscribes again, and so learns of the gap
+        }
+        else if (needsNoInstance && !failover.HasLostLogin)
         {
             State.TryNote(request, s_ok);
             Write(Reply.Ok);
@@ -102,7 +106,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
         if (request.Name == "EXEC" && State.Queued is { } queued)
         {
             // Nobody knows which database or login the connection has now.
-            HasQuit |= error == ProxyErrors.InDoubt && queued.Any(Handshake.MayBeChangedBy);
+            HasQuit |= error == ProxyErrors.InDoubt && queued.Any(ClientState.MayChangeConnection);
             EndTransaction();
         }
         else if (request.Name == "WATCH" && State.Queued is null)

@@ -14,6 +14,12 @@ internal sealed class Relay : IDisposable
     /// <summary>More could fill the buffers of the sockets, while the instance waits for its replies to be read.</summary>
     private const int MaxPipelineBytes = 32 * 1024;
 
+    /// <summary>So often, an idle subscriber looks whether its instance can still serve.</summary>
+    private static readonly TimeSpan s_checkInterval = TimeSpan.FromMilliseconds(250);
+
+    private static readonly Arguments s_ping = Arguments.Of("PING");
+    private static readonly byte[] s_pingBytes = "PING\r\n"u8.ToArray();
+
     private readonly RelayContext _context;
     private readonly Burst _burst;
     private readonly HangWatch _watch;
@@ -41,6 +47,8 @@ internal sealed class Relay : IDisposable
     public bool HasQuit => _own.HasQuit;
 
     public bool HasToken => _context.State.Handshake.Token is not null;
+
+    public bool IsSubscribed => _context.State.IsSubscribed;
 
     /// <inheritdoc cref="HangWatch.Tick"/>
     public bool Tick() => _watch.Tick();
@@ -82,6 +90,7 @@ internal sealed class Relay : IDisposable
             }
             else
             {
+                await (_context.Output.IsLarge ? _context.Output.SendAsync() : default); // messages
                 _watch.Begin(_failover.Instance, _failover.Link, _underWay);
                 await _failover.Link.ExchangeAsync();
                 _watch.End(out var winner);
@@ -90,6 +99,42 @@ internal sealed class Relay : IDisposable
         }
 
         EndBurst();
+    }
+
+    /// <summary>Sends a subscriber its messages until it has a command, or quits. After a failure of its link, another one subscribes.</summary>
+    /// <param name="command">Completes when the client has sent something.</param>
+    /// <exception cref="IOException">The client is gone.</exception>
+    public async Task ListenAsync(Task command)
+    {
+        Task check = Task.CompletedTask;
+        while (!command.IsCompleted && !HasQuit)
+        {
+            // No reply is due, so this only hands on the messages.
+            var hasStrayReply = _failover.Link?.TryRead(out _) is true;
+            await _context.Output.SendAsync();
+            if (hasStrayReply || _failover.Link?.Goodbye is { Reason: GoodbyeReason.Dropped })
+            {
+                _own.HasQuit = true;
+            }
+            else if (!_failover.IsFit(asksSocket: false) && _context.State.Queued is not null)
+            {
+                _own.HasQuit = true; // the instance would queue the command below
+            }
+            else if (!_failover.IsFit(asksSocket: false))
+            {
+                _burst.ArrivedAt = _context.Services.Time.GetTimestamp();
+                _burst.Add(new Request(s_ping, s_pingBytes) { IsOfProxy = true });
+                await RunAsync();
+            }
+            else
+            {
+                _failover.Link!.Rest();
+                check = check.IsCompleted ? Task.Delay(s_checkInterval, _context.Services.Time) : check;
+                var readable = _failover.Link.WhenReadableAsync();
+                await Task.WhenAny(command, readable, check);
+                await (readable.IsCompleted ? _failover.Link.ExchangeAsync() : default);
+            }
+        }
     }
 
     public void Dispose()
@@ -190,13 +235,23 @@ internal sealed class Relay : IDisposable
 
         _own.HasQuit |= _context.State.Queued is null && UnreadErrors.MustClose(request.Arguments, reply.Span);
         services.Scripts.Note(request, reply.Span, _failover.Link);
-        if (_context.State.TryNote(request, reply))
+        var queued = _context.State.Queued;
+        if (request.IsOfProxy)
         {
-            _context.Output.Add(reply.Span);
+            _own.HasQuit |= reply.Span[0] == '-';
+        }
+        else if (_context.State.TryNote(request, reply))
+        {
+            _context.Output.Add(request, reply, queued);
         }
         else
         {
             RefuseForMemory();
+        }
+
+        if (_context.State.IsSubscribed)
+        {
+            _context.Listen(_failover.Link);
         }
 
         _underWay--;
@@ -206,6 +261,7 @@ internal sealed class Relay : IDisposable
     private void Lose(Goodbye? goodbye)
     {
         var hadNoRoom = _failover.Link!.HadNoRoom;
+        _own.HasQuit |= goodbye?.Reason == GoodbyeReason.Dropped;
         _failover.Lose(_underWay, goodbye);
         _underWay = 0;
         if (hadNoRoom && _burst.First.Error is null)

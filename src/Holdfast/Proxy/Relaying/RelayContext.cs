@@ -43,6 +43,9 @@ internal sealed class RelayContext : IDisposable
     public static bool HasFence(Link link, Instance instance) =>
         link.Process.Length > 0 && (!instance.IsCurrent(link) || instance.Report!.HasFences);
 
+    /// <summary>Lets the messages of a link go to the client.</summary>
+    public void Listen(Link link) => link.OnMessage ??= push => Output.AddMessage(push.Span, State.Handshake.IsResp3);
+
     public void Dispose()
     {
         Order.Dispose();

@@ -30,6 +30,9 @@ internal sealed class Request
     /// <summary>What holds for it outside a transaction. <see cref="RepeatRule"/> also looks at the commands around it.</summary>
     public Repeat Repeat { get; }
 
+    /// <summary>True for a command that only gets a subscriber a new link. The client gets no reply.</summary>
+    public bool IsOfProxy { get; init; }
+
     public bool MayWrite => Repeat != Repeat.Freely;
 
     public bool MayLogIn => Name is "AUTH" or "HELLO";

@@ -17,14 +17,20 @@ internal static class Restoration
         Handshake handshake,
         IReadOnlyList<Request>? queued,
         KnownScripts scripts,
+        Subscribed? subscribed,
         CancellationToken cancellationToken
     )
     {
-        List<Arguments> commands = [.. handshake.ToCommands(), .. queued is null ? [] : new[] { s_multi }];
-        commands.ForEach(link.Add);
-        if (!await AreAcceptedAsync(link, commands.Count, cancellationToken))
+        // Each command that subscribes is a part of its own, because it is large.
+        List<Arguments[]> parts = [[.. handshake.ToCommands()], .. subscribed?.ToCommands().Chunk(1) ?? []];
+        parts[^1] = queued is null ? parts[^1] : [.. parts[^1], s_multi];
+        foreach (var part in parts)
         {
-            return false;
+            Array.ForEach(part, link.Add);
+            if (!await AreAcceptedAsync(link, part.Length, cancellationToken))
+            {
+                return false;
+            }
         }
 
         // In parts, because the instance reads no more commands while its replies are not read.

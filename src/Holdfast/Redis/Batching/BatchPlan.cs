@@ -4,6 +4,17 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Batching;
 
+/// <summary>Only commands of one kind run together.</summary>
+internal enum BatchKind
+{
+    Alone,
+
+    /// <summary>It works only on the keys that it names, and leaves its connection as it is.</summary>
+    Keys,
+    Messages,
+    Subscriptions,
+}
+
 /// <summary>Decides which commands may share one transaction. docs/internals/decisions/transactions.md has the reasons.</summary>
 internal sealed class BatchPlan(SessionService sessions)
 {
@@ -17,14 +28,25 @@ internal sealed class BatchPlan(SessionService sessions)
     private int _readKeys;
     private (bool Reads, bool WritesValue)? _sort;
 
-    /// <summary>Whether a command works only on the keys that it names, and leaves its connection as it is.</summary>
-    public static bool MayBeBatched(Call call) =>
-        call.KeyCount > 0 && !call.Command!.Has(Traits.Alone | Traits.Slow) && call.Client.Pending.Queued is null;
+    public static BatchKind KindOf(Call call) =>
+        call.Command switch
+        {
+            null => BatchKind.Alone,
+            _ when call.Client.Pending.Queued is not null => BatchKind.Alone,
+            { Operation: Operation.Publish } => BatchKind.Messages,
+            var command when command.Has(Traits.Subscribes) => BatchKind.Subscriptions,
+            var command => call.KeyCount > 0 && !command.Has(Traits.Alone | Traits.Slow) ? BatchKind.Keys : BatchKind.Alone,
+        };
 
     /// <summary>The number of commands from the start of a pipeline that form its next batch.</summary>
     /// <remarks>A batch only reads, or it begins and ends with a write. So no other read fails or waits because writes do.</remarks>
     public static int CountNext(SessionService sessions, ReadOnlySpan<PendingCommand> commands)
     {
+        if (commands.Length > 1 && KindOf(commands[0].Call) != BatchKind.Keys)
+        {
+            return 1 + commands[1..].ToArray().TakeWhile(command => !command.IsFinished && !command.StartsBatch).Count();
+        }
+
         BatchPlan? plan = commands.Length > 1 ? new(sessions) : null;
         var (count, writes) = (1, commands[0].MayWrite);
         for (var index = 0; index < commands.Length && (writes || !commands[index].MayWrite); index++)
@@ -44,7 +66,7 @@ internal sealed class BatchPlan(SessionService sessions)
     public bool TryAdd(PendingCommand command)
     {
         var call = command.Call;
-        if (command.IsFinished || !MayBeBatched(call) || call.KeyCount > MaxKeys)
+        if (command.IsFinished || KindOf(call) != BatchKind.Keys || call.KeyCount > MaxKeys)
         {
             return false;
         }

@@ -31,7 +31,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     public long Reserved { get; private set; }
 
     /// <summary>Whether the commands so far must run before this one is added.</summary>
-    public bool MustRunBefore(Call call) => !IsIdle && !BatchPlan.MayBeBatched(call);
+    public bool MustRunBefore(Call call) => !IsIdle && BatchPlan.KindOf(call) != BatchPlan.KindOf(_commands[0].Call);
 
     public void Add(Call call)
     {
@@ -41,7 +41,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         }
 
         var command = _commands[_count++] = runner.Begin(call);
-        MustRun = _count == MaxCommands || command.IsFinished || !BatchPlan.MayBeBatched(call);
+        MustRun = _count == MaxCommands || command.IsFinished || BatchPlan.KindOf(call) == BatchKind.Alone;
     }
 
     /// <summary>Runs the next batch, and writes the replies that are then due. It throws nothing.</summary>
@@ -69,6 +69,11 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
 
             batch.End();
             await pushing;
+        }
+
+        if (client.Inbox.Subscriber is { QueuedBeforeChange: > 0 and var due })
+        {
+            client.Inbox.Write(output, due);
         }
 
         // The replies may use the memory of the batch.

@@ -6,30 +6,45 @@ using Holdfast.Redis.Protocol;
 namespace Holdfast.Redis.Clients;
 
 /// <summary>What a connection remembers from one command to the next. Only commands that run alone change it.</summary>
-/// <param name="counts">Counts the client until it is disposed.</param>
-internal sealed class Client(ClientCounts counts, IPEndPoint? remote, Login login, SessionService sessions, WaitingClient waiting)
+/// <param name="clients">The client leaves them when it is killed or disposed.</param>
+internal sealed class Client(ConnectedClients clients, ClientConnection connection, Login login, SessionService sessions, WaitingClient waiting)
     : IDisposable
 {
     private readonly long _connected = sessions.Time.GetTimestamp();
+    private long _active;
+    private volatile bool _isKilled;
 
     /// <summary>Different for each connection of the process.</summary>
-    public long Id { get; } = counts.Add();
+    public long Id { get; } = clients.NextId();
 
-    public IPEndPoint? Remote => remote;
+    public ClientConnection Connection => connection;
+
+    public IPEndPoint? Remote => connection.Remote as IPEndPoint;
 
     /// <summary>For the log.</summary>
-    public string Address => field ??= Refusals.NameOf(remote?.Address);
+    public string Address => field ??= Refusals.NameOf(Remote?.Address);
 
     /// <summary>The user of its process, if it is on the Unix socket and the system tells.</summary>
     public uint? UnixUser { get; set; }
 
     public TimeSpan Age => sessions.Time.GetElapsedTime(_connected);
 
+    /// <summary>Since the start of its last command.</summary>
+    public TimeSpan IdleTime => sessions.Time.GetElapsedTime(Math.Max(_connected, _active));
+
+    /// <summary>The names are from the table of commands, and null for one that it does not have.</summary>
+    public (string? Name, string? Subcommand) LastCommand { get; private set; }
+
     public Login Login => login;
 
     public PendingTransaction Pending { get; } = new(sessions);
 
     public WaitingClient Waiting => waiting;
+
+    public Inbox Inbox => field ?? Interlocked.CompareExchange(ref field, new(this, sessions), null) ?? field;
+
+    /// <summary>Whether it has subscriptions in version 2 of the protocol, and so may send only a few commands.</summary>
+    public bool IsOnlySubscriber => !HasAskedForResp3 && Inbox.IsSubscribed;
 
     /// <summary>Null unless the connection comes from a proxy.</summary>
     public ProxyLink? Link
@@ -56,12 +71,28 @@ internal sealed class Client(ClientCounts counts, IPEndPoint? remote, Login logi
     public bool SkipsPushes => Link is null && HasAskedForResp3 && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 
     /// <summary>The connection closes after the reply.</summary>
-    public bool HasQuit { get; set; }
+    public bool HasQuit
+    {
+        get => field || _isKilled;
+        set;
+    }
+
+    public void NoteCommand(string? name, string? subcommand, long timestamp) => (LastCommand, _active) = ((name, subcommand), timestamp);
+
+    /// <summary>Closes the connection before its next command. Any thread may call it. Returns false if the client was gone.</summary>
+    public bool Kill()
+    {
+        _isKilled = true;
+        var wasConnected = clients.Remove(this);
+        connection.Close();
+        return wasConnected;
+    }
 
     /// <summary>As RESET.</summary>
     public void Reset()
     {
         Pending.Clear();
+        Inbox.Dispose();
         login.LogOut();
         (Database, IsResp3, HasAskedForResp3, Name) = (0, false, false, null);
     }
@@ -69,6 +100,7 @@ internal sealed class Client(ClientCounts counts, IPEndPoint? remote, Login logi
     public void Dispose()
     {
         Pending.Clear();
-        counts.Remove();
+        Inbox.Dispose();
+        clients.Remove(this);
     }
 }

@@ -23,6 +23,9 @@ internal sealed class Login(AccessControl? access, string? certificate)
         return access is null || caller is not null;
     }
 
+    /// <summary>Whether the access file has a caller with this name.</summary>
+    public bool HasCaller(string name) => access?.HasCaller(name) is true;
+
     public void LogOut() => _token = null;
 
     /// <summary>After a wrong token, the earlier one stays in force.</summary>

@@ -33,6 +33,9 @@ internal sealed class ProxyLink(string name)
                 Error: Encoding.Latin1.GetString(error.Bytes.Span)
             );
 
+    /// <summary>Any thread may call it.</summary>
+    public void NoteDroppedSubscriber() => _goodbye = new(GoodbyeReason.Dropped);
+
     /// <summary>Sends the goodbye, and drops what still arrives. A close with unread bytes would reset the connection, and could lose it.</summary>
     /// <exception cref="IOException">The proxy is gone.</exception>
     public async Task SayGoodbyeAsync(Stream stream, TimeProvider time)

@@ -33,6 +33,11 @@ internal static class Admission
             CheckRights(call, caller, operation);
         }
 
+        if (call.Client.IsOnlySubscriber && !command.Has(Traits.WhileSubscribed))
+        {
+            throw Errors.WhileSubscribed(call);
+        }
+
         CheckNeeds(call, command);
         return operation;
     }
@@ -47,8 +52,7 @@ internal static class Admission
 
         if (missing != Rights.None)
         {
-            var error = Errors.Forbidden(caller, missing);
-            throw Probes.Include(call.Arguments) ? new CommandException(error.Message, error.Outcome) : error;
+            throw Probes.Quieten(Errors.Forbidden(caller, missing), call.Arguments);
         }
     }
 
@@ -58,6 +62,11 @@ internal static class Admission
         if (need is Need.WholeDatabase or Need.AllDatabases)
         {
             call.Require(Databases.KeyOf(call.Client.Database, default), need.Value, command.Name);
+        }
+
+        if (need is Need.Messages && call.Server.Sessions.Store.WhyUnsupported(default, Need.Messages) is { } reason)
+        {
+            throw Probes.Quieten(Errors.Unsupported(reason, command.Name), call.Arguments);
         }
 
         for (var index = 0; index < call.KeyCount; index++)

@@ -48,6 +48,9 @@ internal sealed class Call
             && (queue.Count > ShortWork || queue.Exists(queued => IsLongCommand(CommandTable.Find(queued[0].Span)!, queued)))
         );
 
+    /// <summary>As <see cref="Client.IsOnlySubscriber"/>, after the earlier commands of the transaction.</summary>
+    public bool IsFromSubscriber => Transaction.Subscriptions is { } plan ? !Client.HasAskedForResp3 && plan.HasAny : Client.IsOnlySubscriber;
+
     public int KeyCount { get; }
 
     /// <summary>The first key.</summary>

@@ -1,7 +1,6 @@
 using System.Text;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using static System.FormattableString;
 
 namespace Holdfast.Redis.Commands;
 
@@ -17,9 +16,11 @@ internal static class ClientSubcommands
                 new("GETNAME", 2, call => call.Client.Name is { } name ? Reply.String(name) : Reply.Null),
                 new("SETNAME", 3, SetName),
                 new("SETINFO", 4, SetInfo),
-                new("INFO", 2, Info),
+                new("INFO", 2, ClientListing.Info),
+                new("LIST", -2, ClientListing.List),
+                new("KILL", -3, ClientListing.Kill),
             ],
-            "CACHING GETREDIR KILL LIST NO-EVICT PAUSE REPLY TRACKING TRACKINGINFO UNBLOCK UNPAUSE",
+            "CACHING GETREDIR NO-EVICT PAUSE REPLY TRACKING TRACKINGINFO UNBLOCK UNPAUSE",
             "Turn that off in the client or the tool."
         );
 
@@ -63,19 +64,5 @@ internal static class ClientSubcommands
             default:
                 throw new CommandException($"ERR Unrecognized option '{UnknownCommands.Printable(call.Arguments[2].Span)}'");
         }
-    }
-
-    private static Reply Info(Call call)
-    {
-        var client = call.Client;
-        client.Login.TryFindCaller(out var caller);
-        string[] fields =
-        [
-            Invariant($"id={client.Id} addr={client.Remote} name={client.Name} age={(long)client.Age.TotalSeconds} idle=0"),
-            Invariant($"db={client.Database} sub=0 psub=0 ssub=0 multi={client.Pending.Queued?.Count ?? -1} cmd=client|info"),
-            Invariant($"user={caller?.Name ?? "default"} resp={(client.IsResp3 ? 3 : 2)}"),
-            $"lib-name={client.LibraryName} lib-ver={client.LibraryVersion}",
-        ];
-        return Reply.Verbatim($"{string.Join(' ', fields)}\n");
     }
 }

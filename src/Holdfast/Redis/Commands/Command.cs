@@ -55,6 +55,11 @@ internal sealed record Command(
     {
         get
         {
+            if (Has(Traits.NeedsMessages))
+            {
+                return Sessions.Need.Messages;
+            }
+
             if (Has(Traits.WholeDatabase))
             {
                 return Sessions.Need.WholeDatabase;

@@ -143,6 +143,7 @@ internal static class CommandDescriptions
         [
             ("write", (command.Operation & Changes) != 0),
             ("readonly", IsReadOnly(command)),
+            ("pubsub", IsAboutMessages(command)),
             ("noscript", command.Has(Traits.NotInScripts)),
             ("no_auth", command.Has(Traits.BeforeLogin)),
             ("movablekeys", command.Keys.IsCounted),
@@ -152,6 +153,11 @@ internal static class CommandDescriptions
 
     private static string[] CategoriesOf(Command command)
     {
+        if (IsAboutMessages(command))
+        {
+            return ["@pubsub"];
+        }
+
         if (command.Operation == Operation.None)
         {
             return [];
@@ -160,7 +166,9 @@ internal static class CommandDescriptions
         return IsReadOnly(command) ? ["@read"] : ["@write"];
     }
 
-    private static bool IsReadOnly(Command command) => command.Operation != Operation.None && (command.Operation & Changes) == 0;
+    private static bool IsAboutMessages(Command command) => command.Has(Traits.NeedsMessages | Traits.Subscribes);
+
+    private static bool IsReadOnly(Command command) => command.Operation != Operation.None && !IsAboutMessages(command) && (command.Operation & Changes) == 0;
 
     private static Reply NameOf(Command command) => Reply.String(command.Name.ToLowerInvariant());
 

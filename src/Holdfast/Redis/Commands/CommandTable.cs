@@ -21,6 +21,7 @@ internal static class CommandTable
         ("databases", DatabaseCommands.Rows),
         ("transactions", TransactionCommands.Rows),
         ("scripts", ScriptCommands.Rows),
+        ("publish and subscribe", MessageCommands.Rows),
         ("connection", ConnectionCommands.Rows),
         ("server", [.. ServerCommands.Rows, .. MemoryCommands.Rows]),
         ("moves", ExportCommands.Rows),

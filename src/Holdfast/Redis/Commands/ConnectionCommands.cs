@@ -17,11 +17,11 @@ internal static class ConnectionCommands
     [
         new("AUTH", -2, Keys.None, Operation.None, AuthAsync, Handshake),
         new("HELLO", -1, Keys.None, Operation.None, HelloAsync, Handshake),
-        new("QUIT", -1, Keys.None, Operation.None, Quit, Handshake | Traits.NeverQueued),
-        new("RESET", 1, Keys.None, Operation.None, Reset, Handshake | Traits.NeverQueued),
-        new("PING", -1, Keys.None, Operation.None, PingAsync),
+        new("QUIT", -1, Keys.None, Operation.None, Quit, Handshake | Traits.NeverQueued | Traits.WhileSubscribed),
+        new("RESET", 1, Keys.None, Operation.None, ResetAsync, Handshake | Traits.NeverQueued | Traits.WhileSubscribed),
+        new("PING", -1, Keys.None, Operation.None, PingAsync, Traits.WhileSubscribed),
         new("ECHO", 2, Keys.None, Operation.None, Echo),
-        new("CLIENT", ClientSubcommands.Table, Traits.NotInScripts),
+        new("CLIENT", ClientSubcommands.Table, Traits.NotInScripts) { OperationOf = ClientListing.OperationOf },
     ];
 
     private static readonly string s_version = BuildInfo.Version.Split('+')[0];
@@ -127,13 +127,24 @@ internal static class ConnectionCommands
             throw OperationException.StorageFailed(Outcome.Unavailable);
         }
 
+        if (call.IsFromSubscriber)
+        {
+            return Reply.Array(Reply.String("pong"), call.Arguments.Count == 1 ? Reply.String("") : Echo(call));
+        }
+
         return call.Arguments.Count == 1 ? s_pong : Echo(call);
     }
 
     private static Reply Echo(Call call) => Reply.String(call.Arguments[1]);
 
-    private static Reply Reset(Call call)
+    private static async ValueTask<Reply> ResetAsync(Call call)
     {
+        if (call.Client.Inbox.Subscriber is { Topics.Count: > 0 } subscriber)
+        {
+            // As after UNSUBSCRIBE, no instance counts the subscriber once it has the reply.
+            await call.Server.Sessions.Broker.ChangeAsync(subscriber, subscriber.Topics.Ending(), call.Client.Waiting.Stopped);
+        }
+
         call.Client.Reset();
         return Reply.Status("RESET");
     }

@@ -105,7 +105,7 @@ internal static class DatabaseCommands
         {
             throw Errors.NotOffered(
                 "Holdfast stores no keys, so it cannot list them",
-                "Set listing.key_file to a file with at least 32 secret bytes."
+                "Set listing.key_file. 'holdfast listing-key FILE' creates its file."
             );
         }
 

@@ -79,6 +79,31 @@ internal static class Errors
             Refusal.Forbidden(caller, missing)
         );
 
+    public static CommandException ForbiddenChannel(Caller caller, Rights missing) =>
+        new(
+            $"NOPERM this caller does not have the right to {AccessList.ToText(missing)} this channel",
+            Outcome.Forbidden,
+            new(
+                RefusalKind.Right,
+                $"the caller {caller.Name} may not {AccessList.ToText(missing)} this channel",
+                "The key prefixes in its line of the access file hold for channels too. Key events need the rights read and list."
+            )
+        );
+
+    public static CommandException WhileSubscribed(Call call)
+    {
+        var name = call.Command!.Subcommands is null || call.Arguments.Count == 1 ? call.Command.Name : $"{call.Command.Name}|{call.Arguments.WordAt(1)}";
+        return new(
+            $"ERR Can't execute '{name.ToLowerInvariant()}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
+        );
+    }
+
+    public static CommandException UnknownSubcommandOrArity(Call call) =>
+        new(
+            $"ERR unknown subcommand or wrong number of arguments for '{UnknownCommands.Printable(call.Arguments[1].Span)}'. "
+                + $"Try {call.Command!.Name} HELP."
+        );
+
     /// <summary>For what this engine or configuration cannot do.</summary>
     /// <param name="cause">Has nothing that a client sent.</param>
     public static CommandException NotOffered(string cause, string remedy) =>

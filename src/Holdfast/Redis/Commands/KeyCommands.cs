@@ -41,7 +41,7 @@ internal static class KeyCommands
             -2,
             Keys.All,
             Operation.Delete,
-            call => CountAsync(call, call.Transaction.LogOutAsync),
+            call => CountAsync(call, key => call.Transaction.LogOutAsync(key)),
             Traits.NeedsNoCondition | Traits.KeyByKey | Traits.Idempotent
         )
         {
@@ -82,7 +82,7 @@ internal static class KeyCommands
             throw Errors.LoggedOut();
         }
 
-        return await TryPutAsync(call, to, value, replaces, Intent.MoveTo) && await call.Transaction.LogOutAsync(from);
+        return await TryPutAsync(call, to, value, replaces, Intent.MoveTo) && await call.Transaction.LogOutAsync(from, isRenamed: true);
     }
 
     private static async ValueTask<Reply> CopyAsync(Call call)

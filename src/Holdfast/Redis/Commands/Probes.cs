@@ -9,9 +9,12 @@ internal static class Probes
     public static bool Include(Arguments arguments) =>
         arguments.WordAt(0) switch
         {
-            "UNSUBSCRIBE" or "PUNSUBSCRIBE" => true,
             "SUBSCRIBE" or "PUBLISH" => arguments.Is(1, "__Booksleeve_MasterChanged"u8),
             "GET" => arguments.Is(1, "__Booksleeve_TieBreak"u8),
             _ => false,
         };
+
+    /// <summary>The same error without its refusal, if the command is a probe.</summary>
+    public static CommandException Quieten(CommandException error, Arguments arguments) =>
+        Include(arguments) ? new(error.Message, error.Outcome) : error;
 }

@@ -26,7 +26,7 @@ internal static class ProxyCommands
 
     public static readonly Command[] Rows =
     [
-        new("PROXY", s_subcommands, Traits.BeforeLogin | Traits.NeverQueued | Traits.NotInScripts),
+        new("PROXY", s_subcommands, Traits.BeforeLogin | Traits.NeverQueued | Traits.NotInScripts | Traits.WhileSubscribed),
     ];
 
     /// <summary>

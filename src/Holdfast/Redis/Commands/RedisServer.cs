@@ -22,7 +22,7 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public CommandMetrics Metrics => metrics;
 
-    public ClientCounts Clients { get; } = new();
+    public ConnectedClients Clients { get; } = new();
 
     /// <inheritdoc cref="SessionService.Keyspace"/>
     public KeyspaceCounts? Keyspace => sessions.Keyspace;

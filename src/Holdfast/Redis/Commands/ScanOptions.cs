@@ -28,11 +28,11 @@ internal record struct ScanOptions(ReadOnlyMemory<byte>? Pattern, long Count, st
             : throw new CommandException("ERR invalid cursor");
     }
 
-    public static ReadOnlyMemory<byte> PatternAt(Call call, int index) =>
+    public static ReadOnlyMemory<byte> PatternAt(Call call, int index, string what = "pattern") =>
         call.Arguments[index].Length <= LongestPattern
             ? call.Arguments[index]
             : throw OperationException.Beyond(
-                $"a pattern may have at most {LongestPattern} bytes",
+                $"a {what} may have at most {LongestPattern} bytes",
                 "Use a shorter one in the application."
             );
 

@@ -71,7 +71,7 @@ internal sealed class ScriptHost(Call call, bool isReadOnly) : IScriptHost
             throw new CommandException("ERR This Redis command is not allowed from script");
         }
 
-        if ((operation & (Operation.Write | Operation.Delete | Operation.Renew | Operation.Flush)) == 0)
+        if ((operation & (Operation.Write | Operation.Delete | Operation.Renew | Operation.Flush | Operation.Publish)) == 0)
         {
             return;
         }

@@ -1,8 +1,6 @@
 using System.Globalization;
-using System.Text;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Commands;
 
@@ -12,12 +10,6 @@ internal static class ServerCommands
 {
     private const Traits Admin = Traits.NotInScripts;
     private const string SeeMetrics = "Holdfast's own metrics have the durations of requests.";
-
-    private static readonly Subcommands s_config = new(
-        [new("GET", -3, GetSettings)],
-        "SET RESETSTAT REWRITE",
-        "Its settings are in its configuration file. An application that turns on key events needs a Redis of its own."
-    );
 
     private static readonly Subcommands s_slowLog = new(
         [new("GET", -2, GetSlowLog), new("LEN", 2, _ => Reply.Integer(0)), new("RESET", 2, _ => Reply.Ok)],
@@ -46,7 +38,7 @@ internal static class ServerCommands
         },
         new("ROLE", 1, Keys.None, Operation.None, Role, Admin),
         new("TIME", 1, Keys.None, Operation.None, Time),
-        new("CONFIG", s_config, Admin | Traits.Slow),
+        new("CONFIG", ConfigCommands.Table, Admin | Traits.Slow),
         new("SLOWLOG", s_slowLog),
         new("LATENCY", s_latency, Admin),
         new("MODULE", s_modules, Admin),
@@ -68,8 +60,7 @@ internal static class ServerCommands
     {
         if (call.Arguments.Count > 3)
         {
-            var name = UnknownCommands.Printable(call.Arguments[1].Span);
-            throw new CommandException($"ERR unknown subcommand or wrong number of arguments for '{name}'. Try SLOWLOG HELP.");
+            throw Errors.UnknownSubcommandOrArity(call);
         }
 
         if (call.Arguments.Count == 3)
@@ -81,41 +72,6 @@ internal static class ServerCommands
     }
 
     private static Reply NoCluster(Call call) => throw Topologies.NoCluster(call);
-
-    /// <summary>Only the settings of Redis that have a true value here.</summary>
-    private static Reply GetSettings(Call call)
-    {
-        var limits = call.Server.Sessions.Limits;
-        Dictionary<string, string> settings = new()
-        {
-            ["cluster-enabled"] = "no",
-            ["databases"] = Text(
-                call.Server.Sessions.Store.Supports(Databases.KeyOf(1, default), Need.Key) ? Databases.Count : 1
-            ),
-            ["latency-monitor-threshold"] = "0",
-            ["latency-tracking"] = "no",
-            ["maxclients"] = Text(limits.Connections.Most),
-            ["maxmemory"] = "0",
-            ["maxmemory-policy"] = "noeviction",
-            ["notify-keyspace-events"] = "",
-            ["proto-max-bulk-len"] = Text(limits.CommandValueBytes.Most),
-            ["slowlog-log-slower-than"] = "-1",
-            ["timeout"] = "0",
-        };
-        var patterns = Enumerable.Range(2, call.Arguments.Count - 2).Select(index => NamePattern.At(call, index)).ToList();
-        var found = settings.Where(setting => patterns.Exists(pattern => pattern.Matches(setting.Key)));
-        return Reply.Map([
-            .. found.SelectMany(setting => new[] { SpelledAsAsked(call, setting.Key), Reply.String(setting.Value) }),
-        ]);
-    }
-
-    /// <summary>A client looks up the reply by the name that it has sent.</summary>
-    private static Reply SpelledAsAsked(Call call, string name) =>
-        call
-            .Arguments.From(2)
-            .Where(asked => Ascii.EqualsIgnoreCase(asked.Span, name))
-            .Select(Reply.String)
-            .FirstOrDefault(Reply.String(name));
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

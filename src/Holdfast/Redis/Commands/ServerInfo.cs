@@ -56,6 +56,7 @@ internal static class ServerInfo
             $"redis_version:{RedisVersion}",
             $"holdfast_version:{BuildInfo.Version.Split('+')[0]}",
             $"holdfast_plain_store:{(server.Sessions.Store.Supports(Need.MultiKeyCommits) ? 0 : 1)}",
+            $"holdfast_messages:{(server.Sessions.Store.Supports(Need.Messages) ? 1 : 0)}",
             "redis_mode:standalone",
             Invariant($"arch_bits:{nint.Size * 8}"),
             Invariant($"process_id:{Environment.ProcessId}"),
@@ -68,6 +69,7 @@ internal static class ServerInfo
             Invariant($"connected_clients:{server.Clients.Connected}"),
             Invariant($"maxclients:{server.Sessions.Limits.Connections.Most}"),
             "blocked_clients:0",
+            Invariant($"pubsub_clients:{server.Sessions.Broker.Subscriptions.Subscribers}"),
         ];
 
     /// <summary>The resident memory of the process, because the storage has memory outside .NET's heap.</summary>

@@ -22,12 +22,15 @@ internal sealed class Subcommands(Subcommand[] offered, string notOffered, strin
     /// <summary>Whether Redis 7.0 has this subcommand, and Holdfast does not.</summary>
     public bool Refuses(string name) => notOffered.Split(' ', StringSplitOptions.RemoveEmptyEntries).Contains(name);
 
+    /// <summary>Returns null unless the arguments name a subcommand that is offered.</summary>
+    public string? NameIn(Arguments arguments) => arguments.Count > 1 ? Offered(arguments.WordAt(1))?.Name : null;
+
     /// <exception cref="CommandException">There is no such subcommand, or it takes another number of arguments.</exception>
     public Subcommand Find(Call call)
     {
         var (command, count) = (call.Command!, call.Arguments.Count);
         var name = call.Arguments.WordAt(1);
-        if (Array.Find(offered, row => row.Name == name) is { } found)
+        if (Offered(name) is { } found)
         {
             var fits = found.Arity >= 0 ? count == found.Arity : count >= -found.Arity;
             return fits ? found : throw Errors.WrongArity(command, name.ToLowerInvariant());
@@ -49,4 +52,6 @@ internal sealed class Subcommands(Subcommand[] offered, string notOffered, strin
         // Libraries try the subcommands of later versions on each connection, and expect this error from Redis 7.0 too.
         throw new CommandException($"{start}. Try {command.Name} HELP.");
     }
+
+    private Subcommand? Offered(string name) => Array.Find(offered, row => row.Name == name);
 }

@@ -40,4 +40,13 @@ internal enum Traits
 
     /// <summary>A second run leaves the keys as the first one has. So a proxy may send it again after a lost reply.</summary>
     Idempotent = 4096,
+
+    /// <summary>It needs <see cref="Sessions.Need.Messages"/>.</summary>
+    NeedsMessages = 8192,
+
+    /// <summary>It subscribes or unsubscribes.</summary>
+    Subscribes = 16384,
+
+    /// <summary>A subscriber may send it in version 2 of the protocol, where a message looks like a reply.</summary>
+    WhileSubscribed = 32768,
 }

@@ -16,10 +16,6 @@ internal static class UnknownCommands
     public static IReadOnlyList<(string Family, string Names)> NotOffered { get; } =
     [
         (
-            "publish and subscribe",
-            "PUBLISH SUBSCRIBE UNSUBSCRIBE PSUBSCRIBE PUNSUBSCRIBE PUBSUB SPUBLISH SSUBSCRIBE SUNSUBSCRIBE"
-        ),
-        (
             "geographic commands",
             "GEOADD GEODIST GEOHASH GEOPOS GEORADIUS GEORADIUS_RO GEORADIUSBYMEMBER GEORADIUSBYMEMBER_RO GEOSEARCH GEOSEARCHSTORE"
         ),

@@ -17,6 +17,9 @@ internal enum GoodbyeReason
 
     /// <summary>A write has needed a later timestamp than its window allows.</summary>
     Late = 3,
+
+    /// <summary>The client is a subscriber that has missed messages, and must be disconnected.</summary>
+    Dropped = 4,
 }
 
 /// <summary>The last message of an instance to a proxy. It is a push message in both versions of the protocol, so no reply looks like it.</summary>
@@ -29,7 +32,8 @@ internal sealed record Goodbye(GoodbyeReason Reason, int InDoubt = 0, long Times
 
     /// <summary>Returns null for another push message.</summary>
     public static Goodbye? Parse(ReadOnlySpan<byte> push) =>
-        Encoding.Latin1.GetString(push) is var text
+        push.StartsWith(">5"u8)
+        && Encoding.Latin1.GetString(push) is var text
         && text.StartsWith(Start, StringComparison.Ordinal)
         && text[Start.Length..].Split("\r\n")
             is [[':', .. var reason], [':', .. var inDoubt], [':', .. var timestamp], ['+', .. var error], ""]

@@ -29,6 +29,12 @@ internal enum ReplyKind
 
     /// <summary>Three letters for the format, a colon, and the text. Version 2 of the protocol sends only the text.</summary>
     Verbatim,
+
+    /// <summary>What a subscriber gets. Version 2 of the protocol sends it as an array.</summary>
+    Push,
+
+    /// <summary>Several replies to one command, one after the other.</summary>
+    Sequence,
 }
 
 /// <summary>What a command answers, in no version of the protocol yet.</summary>
@@ -95,6 +101,10 @@ internal readonly struct Reply
 
     public static Reply Strings(IEnumerable<ReadOnlyMemory<byte>> strings, ReplyKind kind = ReplyKind.Array) =>
         new(kind, items: [.. strings.Select(String)]);
+
+    public static Reply Push(params Reply[] items) => new(ReplyKind.Push, items: items);
+
+    public static Reply Sequence(params Reply[] replies) => new(ReplyKind.Sequence, items: replies);
 
     public static Reply Map(params Reply[] namesAndValues) => new(ReplyKind.Map, items: namesAndValues);
 

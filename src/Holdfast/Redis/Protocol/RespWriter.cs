@@ -44,6 +44,12 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
             case ReplyKind.Set when isResp3:
                 WriteItems('~', reply.Items.Length, reply.Items);
                 break;
+            case ReplyKind.Push when isResp3:
+                WriteItems('>', reply.Items.Length, reply.Items);
+                break;
+            case ReplyKind.Sequence:
+                WriteAll(reply.Items);
+                break;
             default:
                 WriteItems('*', reply.Items.Length, reply.Items);
                 break;
@@ -62,6 +68,11 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
     private void WriteItems(char marker, int count, Reply[] items)
     {
         WriteNumber(marker, count);
+        WriteAll(items);
+    }
+
+    private void WriteAll(Reply[] items)
+    {
         foreach (var item in items)
         {
             Write(item);

@@ -22,9 +22,9 @@ internal static class CommandShapes
     private const string Aggregate = "AGGREGATE,SUM|AGGREGATE,MIN|AGGREGATE,MAX?";
     private const string AddUnscored = "; ZADD unscored 0 member 0 member 0 member";
 
-    /// <summary>All commands but those for moves and for the proxy, which Redis lacks.</summary>
+    /// <summary>All commands but those for moves and for the proxy, which Redis lacks. <see cref="MessageComparison"/> has those for messages.</summary>
     public static IReadOnlyList<string> Compared { get; } =
-    [.. CommandTable.All.Select(command => command.Name).Except(["EXPORTKEYS", "EXPORTSEALED", "PROXY"])];
+    [.. CommandTable.All.Select(command => command.Name).Except(["EXPORTKEYS", "EXPORTSEALED", "PROXY", .. MessageCommands.Rows.Select(row => row.Name)])];
 
     public static IReadOnlyDictionary<string, string> ByName { get; } =
         new (string Names, string Shape)[]
@@ -115,7 +115,7 @@ internal static class CommandShapes
             ("AUTH ECHO", "value"),
             ("PING", "value?"),
             ("HELLO", "2|3|3|4|3,SETNAME,member?"),
-            ("CLIENT", "SETNAME,member|GETNAME"),
+            ("CLIENT", "SETNAME,member|GETNAME|KILL,member|KILL,ID,0|KILL,ID,X|KILL,ID,999999,SKIPME,member|LIST,ID,X|KILL,TYPE,member|KILL,USER,member|LIST,TYPE,member|LIST,member"),
             ("INFO", "SERVER|CLIENTS"),
             (
                 "COMMAND",

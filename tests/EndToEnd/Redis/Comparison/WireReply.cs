@@ -31,7 +31,7 @@ internal sealed record WireReply(string Head, IReadOnlyList<WireReply> Items)
         }
 
         var head = bytes[start..position];
-        var count = line[0] is '*' or '~' or '%' ? NumberIn(line) * (line[0] == '%' ? 2 : 1) : 0;
+        var count = line[0] is '*' or '~' or '%' or '>' ? NumberIn(line) * (line[0] == '%' ? 2 : 1) : 0;
         List<WireReply> items = [];
         while (items.Count < count)
         {

@@ -53,8 +53,8 @@ public sealed class BoundaryTests
             file => IsIn(file, "Scripting"),
             $@"{Http}|\bHoldfast\.Redis\b|(?<![\w.])Redis\.[A-Z]"
         ),
-        ["Operations/ knows no door"] = new(
-            file => IsIn(file, "Operations"),
+        ["Operations/ and Messaging/ know no door"] = new(
+            file => IsIn(file, "Operations") || IsIn(file, "Messaging"),
             $@"{Http}|{StatusCode}|\bHoldfast\.Redis\b|(?<![\w.])Redis\.[A-Z]|\bAspNetCore\b"
         ),
     };

@@ -1,4 +1,5 @@
 using Holdfast.Access;
+using Holdfast.Messaging;
 using Holdfast.Move;
 using Holdfast.Tests.Access;
 using Holdfast.Tests.Configuration;
@@ -78,11 +79,30 @@ public sealed class SettingsCheckTests
         );
     }
 
+    [Theory]
+    [InlineData("Egx", true, true, null)]
+    [InlineData("KA", true, true, "sends only 'del' and 'expired'")]
+    [InlineData("Egx", false, false, null)]
+    [InlineData("", true, false, null)]
+    [InlineData(null, true, false, "does not tell its notify-keyspace-events")]
+    public void Key_events_that_a_subscriber_would_miss_are_a_problem(string? letters, bool hasSubscribers, bool isProblem, string? note)
+    {
+        var events = letters is null ? null : KeyEventClasses.Parse(letters);
+
+        var (report, file) = Check("redis://old", "", new() { HasSubscribers = hasSubscribers, KeyEvents = events });
+
+        Assert.Equal(isProblem, report.Problems.Count > 0);
+        Assert.Equal(isProblem ? events!.Letters : null, Reading.Load(file).Options.Redis.NotifyKeyspaceEvents);
+        Assert.Equal(note is null ? 0 : 1, report.Notes.Count);
+        Assert.All(report.Notes, text => Assert.Contains(note!, text, StringComparison.Ordinal));
+    }
+
     private static (CheckReport Report, string File) Check(string url, string yaml, OldHabits habits, bool canList = false)
     {
         var given = Reading.Load($"move.from: '{url}'\n{yaml}");
         CheckReport report = new("old");
-        new SettingsCheck(given.Options, AccessControl.Create(given.Options, TimeProvider.System), canList, report).Run(habits);
+        var intake = Intake.Of(given.Options, (_, _) => canList ? null : new("no list", "None."));
+        new SettingsCheck(given.Options, AccessControl.Create(given.Options, TimeProvider.System), intake, report).Run(habits);
         return (report, string.Join('\n', ProposedSetting.AddTo(given, report.Settings)));
     }
 }

@@ -7,7 +7,7 @@ namespace Holdfast.Tests.Redis;
 /// <summary>Reads the files in the folder Exchanges: what a program sends, with the replies of Redis 7.0.15. A char is a byte.</summary>
 /// <remarks>
 /// A step has <c>send</c> with a command or <c>raw</c> with bytes, the number of its connection, and <c>expect</c>. With <c>scan</c>, a SCAN is
-/// repeated to its end. <c>{id}</c> stands for a session's id, and <c>{now_ms+N}</c> for a time.
+/// repeated to its end. A step that sends nothing expects a message. <c>{id}</c> stands for a session's id, and <c>{now_ms+N}</c> for a time.
 /// </remarks>
 internal static partial class Exchange
 {
@@ -57,6 +57,11 @@ internal static partial class Exchange
 
     public static bool Holds(JsonNode? reply, JsonNode? expected)
     {
+        if ((reply, expected) is (JsonArray found, JsonArray wanted))
+        {
+            return found.Count == wanted.Count && found.Zip(wanted, Holds).All(holds => holds);
+        }
+
         if (expected is not JsonObject rule)
         {
             return JsonNode.DeepEquals(reply, expected);

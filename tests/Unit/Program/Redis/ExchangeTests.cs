@@ -37,6 +37,11 @@ public sealed class ExchangeTests
             return Parse(await client.ReadReplyAsync());
         }
 
+        if (step["send"] is null)
+        {
+            return Parse(await client.ReadReplyAsync());
+        }
+
         string[] command = [.. step["send"]!.AsArray().Select(Exchange.TextOf)];
         return step["scan"] is null ? Parse(await client.AskAsync(command)) : await ScanAsync(client, command);
     }

@@ -317,7 +317,7 @@ public sealed class StorageWaitTests
 
         for (var push = 0; push < 2; push++)
         {
-            Assert.Equal(">1\r\n$16\r\nholdfast-waiting\r\n", await python.ReadReplyAsync() + await python.ReadReplyAsync());
+            Assert.Equal(">1\r\n$16\r\nholdfast-waiting\r\n", await python.ReadReplyAsync());
         }
 
         server.Store.Intercept = null;

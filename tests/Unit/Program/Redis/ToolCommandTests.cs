@@ -60,7 +60,7 @@ public sealed class ToolCommandTests
         await AskAsync(client, "CLIENT SETINFO lib-name predis");
 
         Assert.Equal("$4 shop", await AskAsync(client, "CLIENT GETNAME"));
-        Assert.Matches(@"id=1 addr=127\.0\.0\.1:\d+ name=shop .* lib-name=predis ", await AskAsync(client, "CLIENT INFO"));
+        Assert.Matches(@"id=1 addr=127\.0\.0\.1:\d+ .*name=shop .* lib-name=predis ", await AskAsync(client, "CLIENT INFO"));
         Assert.StartsWith("-ERR the name of a client", await AskAsync(client, $"CLIENT SETNAME {new string('n', 1025)}"));
         Assert.StartsWith("-ERR Syntax error", await AskAsync(client, "HELLO 2 SETNAME wiki x"));
         Assert.Equal("$4 wiki", await AskAsync(client, "CLIENT GETNAME"));
@@ -120,14 +120,15 @@ public sealed class ToolCommandTests
     [InlineData("CLUSTER NODES", "-ERR This instance has cluster support disabled", 0)]
     [InlineData("SENTINEL MASTERS", "-ERR unknown command 'SENTINEL'", 0)]
     [InlineData("CLIENT MAINT_NOTIFICATIONS ON", "-ERR unknown subcommand 'MAINT_NOTIFICATIONS'. Try CLIENT HELP.", 0)]
-    [InlineData("SUBSCRIBE __Booksleeve_MasterChanged", "-ERR unknown command 'SUBSCRIBE'", 0)]
+    [InlineData("SUBSCRIBE __Booksleeve_MasterChanged", "-ERR Cassandra cannot serve SUBSCRIBE", 0)]
     [InlineData("GET __Booksleeve_TieBreak", "-NOPERM", 0)]
     [InlineData("SLOWLOG GET 1", "*0", 0)]
     [InlineData("LATENCY LATEST", "*0", 0)]
     [InlineData("MODULE LIST", "*0", 0)]
-    [InlineData("CONFIG SET notify-keyspace-events Egx", "-ERR unknown subcommand 'SET': Holdfast has no CONFIG SET", 1)]
+    [InlineData("CONFIG SET maxmemory 1", "-ERR CONFIG SET can change only notify-keyspace-events", 1)]
     [InlineData("CLIENT TRACKING ON", "-ERR unknown subcommand 'TRACKING'", 1)]
-    [InlineData("SUBSCRIBE news", "-ERR unknown command 'SUBSCRIBE'", 1)]
+    [InlineData("SUBSCRIBE wiki:news", "-ERR Cassandra cannot serve SUBSCRIBE, because", 1)]
+    [InlineData("XADD news * a b", "-ERR unknown command 'XADD'", 1)]
     [InlineData("GET shop:1", "-NOPERM", 1)]
     public async Task What_libraries_probe_is_no_refusal_but_what_an_application_needs_is(
         string command,

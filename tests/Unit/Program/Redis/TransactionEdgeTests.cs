@@ -23,7 +23,7 @@ public sealed class TransactionEdgeTests
     [Theory]
     [InlineData("EXEC now")]
     [InlineData("CLIENT SETNAME", "EXEC")]
-    [InlineData("CONFIG SET maxmemory 1", "EXEC")]
+    [InlineData("CONFIG REWRITE", "EXEC")]
     public async Task A_refused_command_discards_the_transaction(params string[] commands)
     {
         await using var server = await EmbeddedServer.StartAsync();

@@ -1,0 +1,132 @@
+using Holdfast.Embedded.Clock;
+using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Renewals;
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
+using Holdfast.Sessions;
+
+namespace Holdfast.Embedded.Expiry;
+
+/// <summary>Removes expired entries for their key events. There is no index by expiry, so a search walks over all headers.</summary>
+/// <param name="ids">Null if no ids are stored.</param>
+internal sealed class ExpiredEntries(
+    IEntryStore store,
+    CurrentDatabase current,
+    RenewalTable renewals,
+    ExpiryClock clock,
+    IdSeal? ids
+) : IExpiredEntries, IDisposable
+{
+    private const int EntriesPerStep = 20_000;
+    private const int KeysPerStep = 500;
+
+    private static readonly TimeSpan s_retention = TimeSpan.FromMinutes(5);
+
+    /// <summary>A commit does not tell whether it has removed an expired entry. So only one caller at a time looks and removes.</summary>
+    private readonly SemaphoreSlim _turn = new(1);
+
+    private (int Database, long Position) _search;
+
+    public void KeepExpired(bool keeps) => clock.Retention = keeps ? s_retention : TimeSpan.Zero;
+
+    public async ValueTask<ExpiredKeys> TakeAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
+    {
+        ExpiredKeys found = await ReadAsync(database => Find(database, keys), cancellationToken).ConfigureAwait(false);
+        return await RemoveAsync(found, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask<ExpiredKeys> TakeListedAsync(CancellationToken cancellationToken)
+    {
+        ExpiredKeys found = ids is null ? ExpiredKeys.None : await ReadAsync(Search, cancellationToken).ConfigureAwait(false);
+        return await RemoveAsync(found, cancellationToken).ConfigureAwait(false) with { HasMore = found.HasMore };
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    private async Task<ExpiredKeys> RemoveAsync(ExpiredKeys candidates, CancellationToken cancellationToken)
+    {
+        if (candidates.Keys.Count == 0)
+        {
+            return candidates;
+        }
+
+        await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            ExpiredKeys found = await ReadAsync(database => Find(database, candidates.Keys), cancellationToken)
+                .ConfigureAwait(false);
+
+            // A commit for each key, because a client may have written one of them again.
+            WriteResult[] results = await Task.WhenAll(found.Keys.Select(DeleteAsync)).ConfigureAwait(false);
+            return new(
+                results.FirstOrDefault(result => result.Status is not (StoreStatus.Ok or StoreStatus.Exists), found.Result),
+                [.. found.Keys.Where((_, index) => results[index].Status == StoreStatus.Ok)]
+            );
+        }
+        finally
+        {
+            _turn.Release();
+        }
+
+        Task<WriteResult> DeleteAsync(SessionKey key) =>
+            store.CommitAsync(new[] { new Change(ChangeKind.Delete, key, Condition.Absent) }, CancellationToken.None).AsTask();
+    }
+
+    /// <summary>Runs on the thread pool, because it may need the disk.</summary>
+    private Task<ExpiredKeys> ReadAsync(Func<RocksDatabase, ExpiredKeys> read, CancellationToken cancellationToken) =>
+        Task.Run(
+            () =>
+            {
+                using RocksDatabase? database = current.TryAcquire();
+                try
+                {
+                    return database is null ? new(WriteResult.Unavailable(CurrentDatabase.Reopening), []) : read(database);
+                }
+                catch (RocksDbException error)
+                {
+                    return new ExpiredKeys(error.ToResult(), []);
+                }
+            },
+            cancellationToken
+        );
+
+    private ExpiredKeys Find(RocksDatabase database, IReadOnlyList<SessionKey> keys)
+    {
+        return new(WriteResult.Ok, [.. keys.Distinct().Where(HasExpired)]);
+
+        bool HasExpired(SessionKey key)
+        {
+            using PinnedEntry entry = database.Get(new EntryKey(key.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]));
+            return !entry.Bytes.IsEmpty && !EntryState.Of(entry.Bytes, renewals).IsLive(store.NowMs);
+        }
+    }
+
+    private ExpiredKeys Search(RocksDatabase database)
+    {
+        (KeyRange range, long from, long nowMs) = (new(_search.Database), _search.Position, store.NowMs);
+        List<SessionKey> keys = [];
+        int visited = 0;
+
+        // Set first, so that a damaged entry does not hold up the other databases for ever.
+        _search = ((_search.Database + 1) % Databases.Count, 0);
+        database.ReadRange(range, from, KeyRange.Positions, Visit);
+        return new(WriteResult.Ok, keys, HasMore: _search != default);
+
+        bool Visit(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry)
+        {
+            if (++visited > EntriesPerStep || keys.Count == KeysPerStep)
+            {
+                _search = (range.Database!.Value, range.PositionOf(storedKey));
+                return false;
+            }
+
+            EntryState state = EntryState.Of(entry, renewals);
+            if (!state.IsLive(nowMs) && ids!.Open(storedKey[range.PrefixBytes..], entry[state.Header.SealedId]) is { } id)
+            {
+                keys.Add(new SessionKey(id));
+            }
+
+            return true;
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Requests;
+using Holdfast.Postgres.Tables;
+using Holdfast.Sealing;
+using Holdfast.Sessions;
+using Npgsql;
+using static Holdfast.Postgres.Connecting.Commands;
+
+namespace Holdfast.Postgres;
+
+/// <summary>Removes expired rows for their key events, before the <see cref="Sweeper"/> does. The instance that deletes a row has its key.</summary>
+/// <param name="readWithExpired">Reads rows whether or not they have expired, in a batch with the reads of sessions.</param>
+/// <param name="nowMs">The time by which entries end.</param>
+internal sealed class ExpiredEntries(
+    Func<IReadOnlyList<SessionKey>, CancellationToken, ValueTask<Snapshot>> readWithExpired,
+    Chores chores,
+    IdSeal ids,
+    Func<long> nowMs
+) : IExpiredEntries
+{
+    /// <summary>All sessions of a server share a few thousand locks.</summary>
+    private const int BatchRows = 200;
+
+    /// <summary>
+    /// Takes the locks of a commit, because one that has just found the entry alive must still find its row. It waits for none: the
+    /// transaction of that commit has looked for the expired entry itself.
+    /// </summary>
+    private const string RemoveSql = """
+        DELETE FROM holdfast_entries WHERE ends_at_ms BETWEEN 1 AND $1 AND key = ANY (ARRAY(
+          SELECT key FROM unnest($2, $3) AS asked (key, lock)
+          WHERE pg_try_advisory_xact_lock_shared('holdfast_entries'::regclass::integer, get_byte(key, 0))
+            AND pg_try_advisory_xact_lock(lock)))
+        RETURNING key
+        """;
+
+    /// <summary>The rows before <c>$2</c> and <c>$3</c> were seen by an earlier step.</summary>
+    private const string SearchSql = $"""
+        SELECT key, {KeyListing.HeaderSql}, due_at_ms FROM holdfast_entries
+        WHERE due_at_ms BETWEEN $2 AND $1 AND (due_at_ms, key) > ($2, $3) AND ends_at_ms BETWEEN 1 AND $1
+        ORDER BY due_at_ms, key LIMIT $4
+        """;
+
+    private (long DueAtMs, byte[] Key) _searched = (0, []);
+
+    /// <remarks>The sweeper always leaves a row for a minute.</remarks>
+    public void KeepExpired(bool keeps) { }
+
+    public async ValueTask<ExpiredKeys> TakeAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
+    {
+        Snapshot rows = await readWithExpired(keys, cancellationToken).ConfigureAwait(false);
+        if (rows.Result.Status != StoreStatus.Ok)
+        {
+            return new(rows.Result, []);
+        }
+
+        long now = nowMs();
+        IEnumerable<SessionKey> expired = keys.Where((_, index) => rows.Entries[index]?.EndsAtMs is > 0 and var end && end <= now);
+        return await RemoveAsync(expired, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask<ExpiredKeys> TakeListedAsync(CancellationToken cancellationToken)
+    {
+        List<(long DueAtMs, byte[] Key, byte[] Header)> rows = [];
+        WriteResult result = await chores.RunAsync(SearchAsync, cancellationToken).ConfigureAwait(false);
+        bool hasMore = result.Status == StoreStatus.Ok && rows.Count == BatchRows;
+        _searched = hasMore ? (rows[^1].DueAtMs, rows[^1].Key) : (0, []);
+        if (result.Status != StoreStatus.Ok)
+        {
+            return new(result, []);
+        }
+
+        IEnumerable<SessionKey> listed = rows.Select(row => IdOf(row.Key, row.Header)).OfType<byte[]>().Select(id => new SessionKey(id));
+        return await RemoveAsync(listed, cancellationToken).ConfigureAwait(false) with { HasMore = hasMore };
+
+        async Task SearchAsync(NpgsqlConnection connection, Primary primary)
+        {
+            await using NpgsqlBatch transaction = connection.Transaction(
+                primary.Guard(),
+                Statement(SearchSql, Value(nowMs()), Value(_searched.DueAtMs), Value(_searched.Key), Value(BatchRows))
+            );
+            await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync(CancellationToken.None).ConfigureAwait(false);
+            await primary.ConfirmAsync(row).ConfigureAwait(false);
+            rows.Clear(); // the statement may be repeated
+            while (await row.ReadAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                rows.Add((row.GetInt64(2), row.GetFieldValue<byte[]>(0), row.GetFieldValue<byte[]>(1)));
+            }
+        }
+    }
+
+    private static byte[] RowKeyOf(SessionKey key) => RowKeys.Of(Databases.DatabaseOf(key.Utf8.Span), SealedEntry.NameOf(key));
+
+    private byte[]? IdOf(byte[] rowKey, byte[] start) =>
+        EntryHeader.TryRead(start, out EntryHeader header) ? ids.Open(rowKey.AsSpan(1), start.AsSpan(header.SealedId)) : null;
+
+    private async Task<ExpiredKeys> RemoveAsync(IEnumerable<SessionKey> keys, CancellationToken cancellationToken)
+    {
+        List<SessionKey> removed = [];
+        foreach (SessionKey[] batch in keys.Distinct().Chunk(BatchRows))
+        {
+            byte[][] rowKeys = Array.ConvertAll(batch, RowKeyOf);
+            List<byte[]> deleted = [];
+            WriteResult result = await chores
+                .RunAsync(
+                    async (connection, primary) => deleted = await DeleteAsync(connection, primary, rowKeys).ConfigureAwait(false),
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
+            if (result.Status != StoreStatus.Ok)
+            {
+                return new(result, removed);
+            }
+
+            removed.AddRange(batch.Where((_, index) => deleted.Exists(rowKey => rowKey.SequenceEqual(rowKeys[index]))));
+        }
+
+        return new(WriteResult.Ok, removed);
+    }
+
+    private async Task<List<byte[]>> DeleteAsync(NpgsqlConnection connection, Primary primary, byte[][] rowKeys)
+    {
+        await using NpgsqlBatch transaction = connection.Transaction(
+            primary.Guard(),
+            Statement(RemoveSql, Value(nowMs()), Value(rowKeys), Value(Array.ConvertAll(rowKeys, key => RowKeys.LockOf(key))))
+        );
+        await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
+        await primary.ConfirmAsync(row).ConfigureAwait(false);
+        List<byte[]> deleted = [];
+        while (await row.ReadAsync().ConfigureAwait(false))
+        {
+            deleted.Add(row.GetFieldValue<byte[]>(0));
+        }
+
+        await row.NextResultAsync().ConfigureAwait(false); // the commit
+        return deleted;
+    }
+}

@@ -1,0 +1,18 @@
+using Holdfast.Sealing;
+using Holdfast.Sessions;
+
+namespace Holdfast.Postgres;
+
+/// <summary>What messages between instances need of this store: a secret that the database does not have.</summary>
+internal sealed class Messages(ReadOnlyMemory<byte> listingSecret) : IMessageSecret
+{
+    private static readonly Limitation s_noSecret = new(
+        $"PostgreSQL serves {Limitation.Asked} only with listing.key_file, because messages contain session ids and must be encrypted there",
+        "Give all instances the same listing.key_file."
+    );
+
+    public string MessageSecret { get; } = Convert.ToHexString(IdSeal.Derive(listingSecret.Span, "holdfast messages"u8));
+
+    /// <inheritdoc cref="IEntryStore.WhyUnsupported"/>
+    public static Limitation? WhyUnsupported(Need need, bool hasSecret) => need == Need.Messages && !hasSecret ? s_noSecret : null;
+}

@@ -1,0 +1,22 @@
+namespace Holdfast.Sessions;
+
+/// <summary>A feature of an <see cref="IEntryStore"/>: removes expired entries, and names their keys.</summary>
+/// <remarks>Each entry is returned by one call at most, among all instances.</remarks>
+internal interface IExpiredEntries
+{
+    /// <summary>True lets the store keep an expired entry for at least a minute before it frees the space by itself.</summary>
+    void KeepExpired(bool keeps);
+
+    /// <summary>Removes the entries of these keys that have expired. It writes nothing if there are none.</summary>
+    ValueTask<ExpiredKeys> TakeAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken);
+
+    /// <summary>Takes one step of a search for expired entries whose keys the store can list. One call at a time.</summary>
+    ValueTask<ExpiredKeys> TakeListedAsync(CancellationToken cancellationToken);
+}
+
+/// <param name="Keys">Those that were removed. There can be some after a failure too.</param>
+/// <param name="HasMore">Whether the search has further steps. Otherwise the next call begins a new one.</param>
+internal readonly record struct ExpiredKeys(WriteResult Result, IReadOnlyList<SessionKey> Keys, bool HasMore = false)
+{
+    public static ExpiredKeys None { get; } = new(WriteResult.Ok, []);
+}

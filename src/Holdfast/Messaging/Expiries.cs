@@ -1,0 +1,111 @@
+using System.Threading.Channels;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Messaging;
+
+/// <summary>Finds the keys for the event <c>expired</c>: those that commands meet, and those that the store can list. Thread-safe.</summary>
+/// <param name="isOn">Whether the event is on.</param>
+/// <param name="found">Gets each expired key once, among all instances.</param>
+internal sealed class Expiries(
+    IEntryStore store,
+    Func<bool> isOn,
+    Action<IReadOnlyList<SessionKey>> found,
+    TimeProvider time,
+    ILogger logger
+)
+{
+    private const int MaxMissedKeys = 16 * 1024;
+    private const int KeysPerLook = 128;
+
+    private static readonly TimeSpan s_searchInterval = TimeSpan.FromSeconds(20);
+
+    /// <summary>With the pause before it, a longer search breaks the promise of a minute.</summary>
+    private static readonly TimeSpan s_longestSearch = TimeSpan.FromMinutes(1) - s_searchInterval;
+
+    private readonly Channel<SessionKey> _missed = Channel.CreateBounded<SessionKey>(MaxMissedKeys);
+    private readonly OnceAMinute _warning = new(time);
+
+    /// <summary>Null during a move.</summary>
+    private IExpiredEntries? Entries => store.GetFeature<IExpiredEntries>();
+
+    /// <summary>Call this when the event is turned on or off.</summary>
+    public void NoteClasses() => Entries?.KeepExpired(isOn());
+
+    /// <summary>For keys that a commit is about to write or delete. Afterwards, nobody could tell that they had expired.</summary>
+    public async Task MeetAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
+    {
+        if (Entries is { } entries)
+        {
+            Report(await entries.TakeAsync(keys, cancellationToken));
+        }
+    }
+
+    /// <summary>For a key that a read has missed. The read does not wait.</summary>
+    public void MeetLater(SessionKey key)
+    {
+        if (!_missed.Writer.TryWrite(new(key.Utf8.ToArray())))
+        {
+            Warn("reads miss keys faster than the storage can be asked about them");
+        }
+    }
+
+    /// <summary>Runs until the service stops.</summary>
+    public Task RunAsync(CancellationToken stopping) => Task.WhenAll(MeetMissedAsync(stopping), SearchAsync(stopping));
+
+    private async Task MeetMissedAsync(CancellationToken stopping)
+    {
+        while (await _missed.Reader.WaitToReadAsync(stopping))
+        {
+            List<SessionKey> keys = [];
+            while (keys.Count < KeysPerLook && _missed.Reader.TryRead(out var key))
+            {
+                keys.Add(key);
+            }
+
+            await MeetAsync(keys, stopping);
+        }
+    }
+
+    private async Task SearchAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            NoteClasses(); // the end of a move brings the feature
+            await Task.Delay(s_searchInterval, time, stopping);
+            var began = time.GetTimestamp();
+            for (var hasMore = true; hasMore && isOn() && Entries is { } entries; )
+            {
+                var step = await entries.TakeListedAsync(stopping);
+                Report(step);
+                hasMore = step.HasMore;
+            }
+
+            if (time.GetElapsedTime(began) > s_longestSearch)
+            {
+                Warn("the search for expired keys takes longer than a minute. Keys that a command meets are not affected");
+            }
+        }
+    }
+
+    private void Report(ExpiredKeys taken)
+    {
+        if (taken.Keys.Count > 0)
+        {
+            found(taken.Keys);
+        }
+
+        if (taken.Result.Reason is { } reason)
+        {
+            Warn(reason);
+        }
+    }
+
+    private void Warn(string reason)
+    {
+        if (_warning.TryTake())
+        {
+            logger.ExpiredEventsLate(reason);
+        }
+    }
+}

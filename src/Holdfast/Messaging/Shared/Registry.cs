@@ -1,0 +1,110 @@
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Sessions;
+
+namespace Holdfast.Messaging.Shared;
+
+/// <summary>
+/// The subscriptions of all instances, as the storage has them: one entry with a row for each <see cref="Member"/>, and one for each of
+/// their buckets. Each failure is a <see cref="MessagingException"/>.
+/// </summary>
+/// <param name="secret">Is part of each key, so the storage cannot read the entries.</param>
+/// <param name="foundOtherSecret">Is called if an instance with another secret has subscribers.</param>
+internal sealed class Registry(OwnEntries entries, string secret, Action foundOtherSecret)
+{
+    private const long FingerprintTtlMs = 5 * Member.HeartbeatMs;
+
+    /// <summary>The only entry that instances with different secrets have in common.</summary>
+    private static readonly SessionKey s_fingerprint = OwnEntries.KeyOf("fingerprint");
+
+    private readonly long _id = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+    private readonly SessionKey _members = OwnEntries.KeyOf($"{secret}/members");
+    private readonly byte[] _fingerprint = SHA256.HashData(Encoding.ASCII.GetBytes(secret));
+
+    /// <summary>The result of some recent read. It spares the buckets that have not changed since.</summary>
+    private volatile IReadOnlyList<MemberTopics> _known = [];
+
+    /// <summary>Thread-safe.</summary>
+    public async Task<SharedAudience> ReadAsync(CancellationToken cancellationToken)
+    {
+        var members = Member.Parse((await ReadMembersAsync(cancellationToken)).Bytes);
+        List<MemberTopics> read = [];
+        foreach (var member in members.Where(member => !member.IsGone(entries.NowMs)))
+        {
+            read.Add(await ReadBucketsAsync(member, cancellationToken));
+        }
+
+        return new(_known = read, entries.NowMs);
+    }
+
+    /// <summary>Stores the subscriptions of this instance, or removes its row if it has none. One call at a time.</summary>
+    /// <returns>Whether it has a row now.</returns>
+    public async Task<bool> WriteAsync(Subscriptions subscriptions, CancellationToken cancellationToken)
+    {
+        List<Change> changes;
+        bool hasRow;
+        do
+        {
+            var entry = await ReadMembersAsync(cancellationToken);
+            var (members, nowMs) = (Member.Parse(entry.Bytes), entries.NowMs);
+
+            // The stored row says what the storage has, also after a failover that has lost writes.
+            var (revisions, changed) = subscriptions.Summarize(members.Find(member => member.Id == _id)?.Revisions);
+            changes = [.. changed.Select(bucket => Store(bucket.Key, bucket.Value))];
+            members.RemoveAll(member => member.Id == _id);
+            if (members.Find(member => member.IsGone(nowMs)) is { } gone)
+            {
+                members.Remove(gone);
+                changes.AddRange(gone.StoredBuckets.Select(index => new Change(ChangeKind.Delete, KeyOf(gone.Id, index))));
+            }
+
+            hasRow = revisions.AsSpan().ContainsAnyExcept(0);
+            if (hasRow)
+            {
+                members.Add(new(_id, nowMs, revisions));
+                changes.Add(OwnEntries.Put(s_fingerprint, _fingerprint, nowMs + FingerprintTtlMs));
+            }
+
+            changes.Add(entry.Replace(Member.ToBytes(members), endsAtMs: 0));
+        } while (!await entries.TryCommitAsync([.. changes], cancellationToken));
+
+        return hasRow;
+    }
+
+    private Change Store(int index, Bucket bucket) =>
+        bucket.Subscribers.Count == 0
+            ? new(ChangeKind.Delete, KeyOf(_id, index))
+            : OwnEntries.Put(KeyOf(_id, index), bucket.ToBytes(), endsAtMs: 0);
+
+    private async Task<OwnEntry> ReadMembersAsync(CancellationToken cancellationToken)
+    {
+        var read = await entries.ReadAsync([_members, s_fingerprint], cancellationToken);
+        if (read[1].Bytes?.SequenceEqual(_fingerprint) is false)
+        {
+            foundOtherSecret();
+        }
+
+        return read[0];
+    }
+
+    /// <summary>A bucket can be newer than the row. It is then read again with the next row.</summary>
+    private async Task<MemberTopics> ReadBucketsAsync(Member member, CancellationToken cancellationToken)
+    {
+        var known = _known.FirstOrDefault(topics => topics.Member.Id == member.Id);
+        Bucket[] buckets = [.. member.Revisions.Select((revision, index) => revision == 0 ? Bucket.Empty : known?.Buckets[index]!)];
+        int[] changed = [.. member.StoredBuckets.Where(index => member.Revisions[index] != known?.Member.Revisions[index])];
+        if (changed.Length > 0)
+        {
+            var read = await entries.ReadAsync(Array.ConvertAll(changed, index => KeyOf(member.Id, index)), cancellationToken);
+            foreach (var (index, entry) in changed.Zip(read))
+            {
+                buckets[index] = Bucket.Parse(entry.Bytes);
+            }
+        }
+
+        return new(member, buckets);
+    }
+
+    private SessionKey KeyOf(long member, int bucket) =>
+        OwnEntries.KeyOf(FormattableString.Invariant($"{secret}/topics/{member:x}/{bucket}"));
+}
