@@ -19,7 +19,7 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
     /// <summary>A contestant that starts again under the same name finds its data here.</summary>
     public string DataOf(string name) => Directory.CreateDirectory(Path.Combine(folder, name)).FullName;
 
-    public async Task<Contestant> HoldfastAsync(Build build, Dialect dialect, string? postgresUrl = null)
+    public async Task<Contestant> HoldfastAsync(Build build, Dialect dialect, string? postgresUrl = null, string moreSettings = "")
     {
         var storage = postgresUrl is null
             ? $"storage.embedded: {{path: '{Path.Combine(DataOf(build.Name), "data")}', durability: sync}}"
@@ -35,6 +35,7 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
             redis: {listen_port: {{redisPort}}}
             admin: {listen_address: 127.0.0.1, listen_port: {{ServerProcess.FreePort()}}}
             {{storage}}
+            {{moreSettings}}
             shutdown: {drain: 0s}
             """
         );

@@ -39,14 +39,7 @@ internal sealed class BlockingRedis : IDisposable
     /// <exception cref="IOException">The server closed the connection.</exception>
     public void Run(string expected, params IReadOnlyList<string[]> commands)
     {
-        StringBuilder text = new();
-        foreach (var command in commands)
-        {
-            text.Append(CultureInfo.InvariantCulture, $"*{command.Length}\r\n");
-            Array.ForEach(command, word => text.Append(CultureInfo.InvariantCulture, $"${word.Length}\r\n{word}\r\n"));
-        }
-
-        _stream.Write(Encoding.ASCII.GetBytes(text.ToString()));
+        Send(commands);
         foreach (var command in commands)
         {
             var line = ReadLine();
@@ -57,10 +50,40 @@ internal sealed class BlockingRedis : IDisposable
         }
     }
 
+    public void Subscribe(string channel)
+    {
+        Send([["SUBSCRIBE", channel]]);
+        ReadUntil(":1", lines: 6);
+    }
+
+    /// <summary>Waits for the next message, which must have this text.</summary>
+    public void Hear(string text) => ReadUntil(text, lines: 7);
+
     public void Dispose()
     {
         _replies.Dispose();
         _stream.Dispose();
+    }
+
+    private void Send(IReadOnlyList<string[]> commands)
+    {
+        StringBuilder text = new();
+        foreach (var command in commands)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"*{command.Length}\r\n");
+            Array.ForEach(command, word => text.Append(CultureInfo.InvariantCulture, $"${word.Length}\r\n{word}\r\n"));
+        }
+
+        _stream.Write(Encoding.ASCII.GetBytes(text.ToString()));
+    }
+
+    private void ReadUntil(string last, int lines)
+    {
+        string[] read = [.. Enumerable.Range(0, lines).Select(_ => ReadLine())];
+        if (read[^1] != last)
+        {
+            throw new InvalidOperationException($"a subscriber got {string.Join(' ', read)}");
+        }
     }
 
     private string ReadLine() => _replies.ReadLine() ?? throw new EndOfStreamException();
