@@ -55,7 +55,9 @@ internal sealed class ExpiredEntries(
         }
 
         long now = nowMs();
-        IEnumerable<SessionKey> expired = keys.Where((_, index) => rows.Entries[index]?.EndsAtMs is > 0 and var end && end <= now);
+        IEnumerable<SessionKey> expired = keys.Where(
+            (_, index) => rows.Entries[index]?.EndsAtMs is > 0 and var end && end <= now
+        );
         return await RemoveAsync(expired, cancellationToken).ConfigureAwait(false);
     }
 
@@ -70,7 +72,9 @@ internal sealed class ExpiredEntries(
             return new(result, []);
         }
 
-        IEnumerable<SessionKey> listed = rows.Select(row => IdOf(row.Key, row.Header)).OfType<byte[]>().Select(id => new SessionKey(id));
+        IEnumerable<SessionKey> listed = rows.Select(row => IdOf(row.Key, row.Header))
+            .OfType<byte[]>()
+            .Select(id => new SessionKey(id));
         return await RemoveAsync(listed, cancellationToken).ConfigureAwait(false) with { HasMore = hasMore };
 
         async Task SearchAsync(NpgsqlConnection connection, Primary primary)
@@ -103,7 +107,8 @@ internal sealed class ExpiredEntries(
             List<byte[]> deleted = [];
             WriteResult result = await chores
                 .RunAsync(
-                    async (connection, primary) => deleted = await DeleteAsync(connection, primary, rowKeys).ConfigureAwait(false),
+                    async (connection, primary) =>
+                        deleted = await DeleteAsync(connection, primary, rowKeys).ConfigureAwait(false),
                     cancellationToken
                 )
                 .ConfigureAwait(false);

@@ -14,5 +14,6 @@ internal sealed class Messages(ReadOnlyMemory<byte> listingSecret) : IMessageSec
     public string MessageSecret { get; } = Convert.ToHexString(IdSeal.Derive(listingSecret.Span, "holdfast messages"u8));
 
     /// <inheritdoc cref="IEntryStore.WhyUnsupported"/>
-    public static Limitation? WhyUnsupported(Need need, bool hasSecret) => need == Need.Messages && !hasSecret ? s_noSecret : null;
+    public static Limitation? WhyUnsupported(Need need, bool hasSecret) =>
+        need == Need.Messages && !hasSecret ? s_noSecret : null;
 }

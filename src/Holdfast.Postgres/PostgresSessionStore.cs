@@ -148,7 +148,8 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     public TFeature? GetFeature<TFeature>()
         where TFeature : class => _listing as TFeature ?? _expired as TFeature ?? _messages as TFeature ?? this as TFeature;
 
-    Limitation? IEntryStore.WhyUnsupported(SessionKey key, Need need) => Messages.WhyUnsupported(need, hasSecret: _ids is not null);
+    Limitation? IEntryStore.WhyUnsupported(SessionKey key, Need need) =>
+        Messages.WhyUnsupported(need, hasSecret: _ids is not null);
 
     /// <inheritdoc/>
     public override async ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)

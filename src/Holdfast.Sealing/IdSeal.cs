@@ -74,7 +74,10 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
     private static string Bare(string file)
     {
         const string ByteOrderMark = "\u00EF\u00BB\u00BF";
-        return (file.StartsWith(ByteOrderMark, StringComparison.Ordinal) ? file[ByteOrderMark.Length..] : file).TrimEnd('\r', '\n');
+        return (file.StartsWith(ByteOrderMark, StringComparison.Ordinal) ? file[ByteOrderMark.Length..] : file).TrimEnd(
+            '\r',
+            '\n'
+        );
     }
 
     private static string UnixSpelling(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal);

@@ -28,11 +28,22 @@ internal static class MessageDelays
         using (PostgresServer server = new(starter.DataOf("postgres")))
         {
             await using var one = await starter.HoldfastAsync(build with { Name = "one" }, Dialect.Redis, server.Url, listing);
-            await using var other = await starter.HoldfastAsync(build with { Name = "other" }, Dialect.Redis, server.Url, listing);
+            await using var other = await starter.HoldfastAsync(
+                build with
+                {
+                    Name = "other",
+                },
+                Dialect.Redis,
+                server.Url,
+                listing
+            );
             document.Table(
                 "From PUBLISH to a subscriber of another instance",
                 "site | median ms | p99 ms | longest ms | within 100 ms",
-                [Row("quiet", Measure(one, other)), Row("saturated with writes", await MeasureUnderLoadAsync(one, other, run.Sessions.Count))]
+                [
+                    Row("quiet", Measure(one, other)),
+                    Row("saturated with writes", await MeasureUnderLoadAsync(one, other, run.Sessions.Count)),
+                ]
             );
         }
 
@@ -59,7 +70,12 @@ internal static class MessageDelays
             // Otherwise each message would leave right after a poll.
             Thread.Sleep(RandomNumberGenerator.GetInt32(30));
             var (text, began) = (index.ToString(CultureInfo.InvariantCulture), Stopwatch.GetTimestamp());
-            publisher.Run(":1", [["PUBLISH", "logouts", text]]);
+            publisher.Run(
+                ":1",
+                [
+                    ["PUBLISH", "logouts", text],
+                ]
+            );
             subscriber.Hear(text);
             delays[index] = Stopwatch.GetElapsedTime(began).TotalMilliseconds;
         }
@@ -82,7 +98,12 @@ internal static class MessageDelays
     private static async Task<double> MeasureIdleAsync(Contestant instance, string events)
     {
         using BlockingRedis client = new(instance.Port);
-        client.Run("+OK", [["CONFIG", "SET", "notify-keyspace-events", events]]);
+        client.Run(
+            "+OK",
+            [
+                ["CONFIG", "SET", "notify-keyspace-events", events],
+            ]
+        );
         var before = instance.ProcessorTime;
         await Task.Delay(s_idle, TimeProvider.System);
         return (instance.ProcessorTime - before).TotalSeconds;

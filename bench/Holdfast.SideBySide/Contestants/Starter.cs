@@ -19,7 +19,12 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
     /// <summary>A contestant that starts again under the same name finds its data here.</summary>
     public string DataOf(string name) => Directory.CreateDirectory(Path.Combine(folder, name)).FullName;
 
-    public async Task<Contestant> HoldfastAsync(Build build, Dialect dialect, string? postgresUrl = null, string moreSettings = "")
+    public async Task<Contestant> HoldfastAsync(
+        Build build,
+        Dialect dialect,
+        string? postgresUrl = null,
+        string moreSettings = ""
+    )
     {
         var storage = postgresUrl is null
             ? $"storage.embedded: {{path: '{Path.Combine(DataOf(build.Name), "data")}', durability: sync}}"

@@ -52,7 +52,9 @@ internal sealed class BlockingRedis : IDisposable
 
     public void Subscribe(string channel)
     {
-        Send([["SUBSCRIBE", channel]]);
+        Send([
+            ["SUBSCRIBE", channel],
+        ]);
         ReadUntil(":1", lines: 6);
     }
 

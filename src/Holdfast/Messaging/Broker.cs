@@ -27,7 +27,14 @@ internal sealed class Broker
     private readonly ILogger _logger;
     private readonly OnceAMinute _lossWarning;
 
-    public Broker(RedisOptions options, IEntryStore store, IMessageBudget budget, IMeterFactory meters, TimeProvider time, ILogger logger)
+    public Broker(
+        RedisOptions options,
+        IEntryStore store,
+        IMessageBudget budget,
+        IMeterFactory meters,
+        TimeProvider time,
+        ILogger logger
+    )
     {
         (_storageWait, _time, _logger, _lossWarning) = (options.StorageWait, time, logger, new(time));
         _budget = budget;
@@ -40,7 +47,15 @@ internal sealed class Broker
 
         _old = store.GetFeature<IOldBus>();
         _sender = _shared is null && _old is null ? null : new(SendNowAsync, NoteLost, _budget);
-        Events = new(KeyEventClasses.Parse(options.NotifyKeyspaceEvents ?? "")!, store, entries, isShared: _shared is not null, this, time, logger);
+        Events = new(
+            KeyEventClasses.Parse(options.NotifyKeyspaceEvents ?? "")!,
+            store,
+            entries,
+            isShared: _shared is not null,
+            this,
+            time,
+            logger
+        );
     }
 
     public Subscriptions Subscriptions { get; } = new();
@@ -64,15 +79,11 @@ internal sealed class Broker
     }
 
     /// <inheritdoc cref="Subscriber(IMessageBudget, Action{DropReason})"/>
-    public Subscriber CreateSubscriber(Action<DropReason> dropped) =>
-        new(
-            _budget,
-            reason =>
-            {
-                _metrics.CountDrop(reason);
-                dropped(reason);
-            }
-        );
+    public Subscriber CreateSubscriber(Action<DropReason> dropped) => new(_budget, reason =>
+        {
+            _metrics.CountDrop(reason);
+            dropped(reason);
+        });
 
     /// <summary>The old store of a move if messages take its bus now; otherwise null.</summary>
     /// <exception cref="MessagingException">That is not known now.</exception>
@@ -109,7 +120,10 @@ internal sealed class Broker
         }
 
         // The old store must have stopped sending for a topic before the client hears that it has unsubscribed.
-        if (_old is not null && await RetryAsync(token => _old.MirrorAsync(subscriber, changes, token), stopped) is { Reason: { } reason })
+        if (
+            _old is not null
+            && await RetryAsync(token => _old.MirrorAsync(subscriber, changes, token), stopped) is { Reason: { } reason }
+        )
         {
             _logger.SubscriberCutOff(reason);
             subscriber.Drop(DropReason.Gap);

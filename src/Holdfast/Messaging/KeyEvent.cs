@@ -41,12 +41,18 @@ internal static class KeyEvent
         var (eventName, keyName) = (Encoding.ASCII.GetBytes(name), Databases.NameOf(key).ToArray());
         if (classes.Has('K'))
         {
-            yield return new(new(TopicKind.Channel, (byte[])[.. OfKey, .. database, .. keyName]), eventName) { IsKeyEvent = true };
+            yield return new(new(TopicKind.Channel, (byte[])[.. OfKey, .. database, .. keyName]), eventName)
+            {
+                IsKeyEvent = true,
+            };
         }
 
         if (classes.Has('E'))
         {
-            yield return new(new(TopicKind.Channel, (byte[])[.. OfEvent, .. database, .. eventName]), keyName) { IsKeyEvent = true };
+            yield return new(new(TopicKind.Channel, (byte[])[.. OfEvent, .. database, .. eventName]), keyName)
+            {
+                IsKeyEvent = true,
+            };
         }
     }
 

@@ -36,7 +36,15 @@ internal sealed class KeyEvents
         ILogger logger
     )
     {
-        (_configured, _store, _entries, _isShared, _broker, _time, _logger) = (configured, store, entries, isShared, broker, time, logger);
+        (_configured, _store, _entries, _isShared, _broker, _time, _logger) = (
+            configured,
+            store,
+            entries,
+            isShared,
+            broker,
+            time,
+            logger
+        );
         Expiries = new(store, () => Classes.SendsExpired, keys => Send(KeyEvent.Expired, keys), time, logger);
         if (store.WhyUnsupported(default, Need.Messages) is not { } limitation)
         {
@@ -65,9 +73,10 @@ internal sealed class KeyEvents
     {
         var sets = Volatile.Read(ref _sets);
         var stored = (await _entries.ReadAsync([s_key], cancellationToken))[0].Bytes;
-        var said = Encoding.ASCII.GetString(stored ?? []).Split(' ') is [var letters, var setting] && setting == _configured.Letters
-            ? KeyEventClasses.Parse(letters)
-            : null;
+        var said =
+            Encoding.ASCII.GetString(stored ?? []).Split(' ') is [var letters, var setting] && setting == _configured.Letters
+                ? KeyEventClasses.Parse(letters)
+                : null;
         lock (_lock)
         {
             if (sets == _sets) // otherwise the read may be older than a CONFIG SET of this instance

@@ -15,9 +15,21 @@ internal sealed class MessageMetrics
     {
         var meter = meters.Create(RequestMetrics.MeterName);
         meter.CreateObservableGauge("holdfast_redis_subscribers", subscribers, null, "Connections that have a subscription.");
-        _sent = meter.CreateCounter<long>("holdfast_redis_messages_total", null, "Messages and key events that this instance has taken to send.");
-        _lost = meter.CreateCounter<long>("holdfast_redis_lost_messages_total", null, "Those of them that the storage has not confirmed.");
-        _drops = meter.CreateCounter<long>("holdfast_redis_dropped_subscribers_total", null, "Subscribers that Holdfast has disconnected.");
+        _sent = meter.CreateCounter<long>(
+            "holdfast_redis_messages_total",
+            null,
+            "Messages and key events that this instance has taken to send."
+        );
+        _lost = meter.CreateCounter<long>(
+            "holdfast_redis_lost_messages_total",
+            null,
+            "Those of them that the storage has not confirmed."
+        );
+        _drops = meter.CreateCounter<long>(
+            "holdfast_redis_dropped_subscribers_total",
+            null,
+            "Subscribers that Holdfast has disconnected."
+        );
 
         // Alerts need series that exist.
         CountSent(0);

@@ -15,7 +15,9 @@ internal sealed class Sender(
     /// <summary>The last messages of a batch may exceed it.</summary>
     private const int BatchBytes = 256 * 1024;
 
-    private static readonly WriteResult s_full = WriteResult.Unavailable("limits.max_buffered_bytes has no room for more messages");
+    private static readonly WriteResult s_full = WriteResult.Unavailable(
+        "limits.max_buffered_bytes has no room for more messages"
+    );
 
     private readonly Channel<Parcel> _queue = Channel.CreateUnbounded<Parcel>(new() { SingleReader = true });
     private readonly Lock _lock = new();

@@ -16,7 +16,8 @@ internal sealed class SubscriptionPlan(Subscriber subscriber)
 
     public bool HasAny => _counts.Sum() > 0;
 
-    public bool Has(Topic topic) => _changes.TryGetValue(topic, out var isSubscribed) ? isSubscribed : subscriber.Topics.Contains(topic);
+    public bool Has(Topic topic) =>
+        _changes.TryGetValue(topic, out var isSubscribed) ? isSubscribed : subscriber.Topics.Contains(topic);
 
     public List<Topic> ListOf(TopicKind kind) =>
         [.. subscriber.Topics.All.Union(_changes.Keys).Where(topic => topic.Kind == kind && Has(topic))];

@@ -16,7 +16,9 @@ internal sealed class Subscriptions : IMessageBus, IAudience
     private readonly Lock _lock = new();
     private readonly HashSet<Subscriber> _subscribers = [];
     private readonly HashSet<Topic> _patterns = [];
-    private readonly Dictionary<Topic, HashSet<Subscriber>>?[] _buckets = new Dictionary<Topic, HashSet<Subscriber>>?[Bucket.Count];
+    private readonly Dictionary<Topic, HashSet<Subscriber>>?[] _buckets = new Dictionary<Topic, HashSet<Subscriber>>?[
+        Bucket.Count
+    ];
 
     /// <summary>For each bucket, the number of its last change; 0 while other instances need not know it.</summary>
     private readonly long[] _revisions = new long[Bucket.Count];
@@ -87,7 +89,11 @@ internal sealed class Subscriptions : IMessageBus, IAudience
         }
 
         Bucket Summarize(int index) =>
-            new((_buckets[index] ?? []).Where(topic => !topic.Key.IsProbe).ToDictionary(topic => topic.Key, topic => topic.Value.Count));
+            new(
+                (_buckets[index] ?? [])
+                    .Where(topic => !topic.Key.IsProbe)
+                    .ToDictionary(topic => topic.Key, topic => topic.Value.Count)
+            );
     }
 
     public ValueTask SendAsync(IReadOnlyList<Message> messages, CancellationToken cancellationToken)

@@ -16,16 +16,7 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
     private static readonly string[] s_own = ["RANDOMKEY", "EXPORTKEYS", "EXPORTSEALED", "HPEXPIRETIME"];
 
     /// <summary>Replicas, monitoring and operators send these, and client libraries that work without them.</summary>
-    private static readonly string[] s_ofTools =
-    [
-        "CONFIG",
-        "CLIENT",
-        "CLUSTER",
-        "LATENCY",
-        "MEMORY",
-        "MODULE",
-        "SENTINEL",
-    ];
+    private static readonly string[] s_ofTools = ["CONFIG", "CLIENT", "CLUSTER", "LATENCY", "MEMORY", "MODULE", "SENTINEL"];
 
     private static readonly Obstacle s_noListing = new(
         $"this needs the setting listing.key_file. '{SettingsCheck.CreateListingKey}' creates its file."

@@ -48,7 +48,12 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
             .. messages
                 .Where(message => !message.IsKeyEvent)
                 .SelectMany(message =>
-                    new RedisValue[] { message.Channel.Kind == TopicKind.Channel ? "PUBLISH" : "SPUBLISH", message.Channel.Name, message.Payload }
+                    new RedisValue[]
+                    {
+                        message.Channel.Kind == TopicKind.Channel ? "PUBLISH" : "SPUBLISH",
+                        message.Channel.Name,
+                        message.Payload,
+                    }
                 ),
         ];
         if (arguments.Length > 0)
@@ -57,7 +62,11 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
         }
     }
 
-    public async Task MirrorAsync(Subscriber subscriber, IReadOnlyDictionary<Topic, bool> changes, CancellationToken cancellationToken)
+    public async Task MirrorAsync(
+        Subscriber subscriber,
+        IReadOnlyDictionary<Topic, bool> changes,
+        CancellationToken cancellationToken
+    )
     {
         var wanted = changes.Where(change => !change.Key.IsProbe).ToList();
         if (wanted.Count == 0 || (!_mirrors.TryGetValue(subscriber, out var mirror) && !await IsInUseAsync(cancellationToken)))
@@ -128,10 +137,17 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
         {
             return await use(await OldLink.OpenAsync(primary.Server, old.Login, either.Token), primary, either.Token);
         }
-        catch (Exception failure) when (failure is IOException || (failure is OperationCanceledException && late.IsCancellationRequested))
+        catch (Exception failure)
+            when (failure is IOException || (failure is OperationCanceledException && late.IsCancellationRequested))
         {
-            var reason = $"the old store {old.Url} does not serve {command}: {(failure as IOException)?.Message ?? "it has not answered"}";
-            throw new MessagingException(WriteResult.Unavailable(reason) with { IsPermanent = failure is OldLink.RefusedException });
+            var reason =
+                $"the old store {old.Url} does not serve {command}: {(failure as IOException)?.Message ?? "it has not answered"}";
+            throw new MessagingException(
+                WriteResult.Unavailable(reason) with
+                {
+                    IsPermanent = failure is OldLink.RefusedException,
+                }
+            );
         }
     }
 
@@ -163,7 +179,8 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
         public async ValueTask<long> CountAsync(Topic channel) =>
             (long)(await AskAsync(channel.Kind, "NUMSUB", channel.Name.ToArray()))[1];
 
-        public async ValueTask<long?> CountReceiversAsync(Topic channel) => await CountAsync(channel) + own.CountByPatterns(channel);
+        public async ValueTask<long?> CountReceiversAsync(Topic channel) =>
+            await CountAsync(channel) + own.CountByPatterns(channel);
 
         public async ValueTask<long> CountPatternsAsync() => (long)await AskAsync(TopicKind.Channel, "NUMPAT");
 
@@ -171,6 +188,8 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
             [.. ((byte[][])(await AskAsync(kind, "CHANNELS"))!).Select(name => new Topic(kind, name))];
 
         private Task<RedisResult> AskAsync(TopicKind kind, string question, params object[] arguments) =>
-            RunAsync(() => connection.AskServerAsync("PUBSUB", [kind == TopicKind.Channel ? question : $"SHARD{question}", .. arguments]));
+            RunAsync(() =>
+                connection.AskServerAsync("PUBSUB", [kind == TopicKind.Channel ? question : $"SHARD{question}", .. arguments])
+            );
     }
 }

@@ -158,13 +158,17 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
 
         if (events.SendsDel || events.SendsExpired)
         {
-            report.Problems.Add($"The old store sends key events ({events.Letters}), and Holdfast would send none. Set {Setting}.");
+            report.Problems.Add(
+                $"The old store sends key events ({events.Letters}), and Holdfast would send none. Set {Setting}."
+            );
             Propose(Setting, $"\"{events.Letters}\"", "as in the old store");
         }
 
         if (events.NamesMore)
         {
-            report.Notes.Add("Of the old store's key events, Holdfast sends only 'del' and 'expired'. Check that no subscriber needs others.");
+            report.Notes.Add(
+                "Of the old store's key events, Holdfast sends only 'del' and 'expired'. Check that no subscriber needs others."
+            );
         }
     }
 

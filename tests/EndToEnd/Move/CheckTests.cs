@@ -97,7 +97,10 @@ public sealed class CheckTests
         Assert.Contains("would not work: The old store sends key events (gxE)", embedded.Output);
         Assert.Contains("\nredis.notify_keyspace_events: \"gxE\"", embedded.Output);
         Assert.Equal(0, (await CheckAsync(redis, events)).ExitCode);
-        Assert.Contains("would not work: PUBLISH (1 call), SUBSCRIBE (1 call): this needs the setting listing.key_file", postgres.Output);
+        Assert.Contains(
+            "would not work: PUBLISH (1 call), SUBSCRIBE (1 call): this needs the setting listing.key_file",
+            postgres.Output
+        );
         Assert.Contains("\nlisting.key_file: ", postgres.Output);
         Assert.Matches("would not work: PUBLISH .*Cassandra", cassandra.Output);
     }

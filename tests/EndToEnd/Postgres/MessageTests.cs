@@ -21,7 +21,9 @@ public sealed class MessageTests(SharedPostgres postgres) : IClassFixture<Shared
         await SpringIndexedSessions.ReplayAsync(web, listener, other, key => LetExpireAsync(web, key));
 
         var server = await postgres.ServerAsync();
-        var rows = await server.AskAsync($"SELECT string_agg(encode(key || entry, 'hex'), '') FROM {schema}.holdfast_entries WHERE get_byte(key, 0) = 16");
+        var rows = await server.AskAsync(
+            $"SELECT string_agg(encode(key || entry, 'hex'), '') FROM {schema}.holdfast_entries WHERE get_byte(key, 0) = 16"
+        );
         Assert.NotEmpty(rows!);
         Assert.DoesNotContain(Convert.ToHexStringLower(Encoding.ASCII.GetBytes("spring")), rows, StringComparison.Ordinal);
         Assert.DoesNotContain("spring", site.Output + server.Log, StringComparison.Ordinal);
@@ -50,7 +52,10 @@ public sealed class MessageTests(SharedPostgres postgres) : IClassFixture<Shared
         await using var one = await RedisSocket.ConnectAsync(site.One);
         await using var other = await RedisSocket.ConnectAsync(site.Other);
         await using var subscriber = await site.Other.SubscribeAsync("SUBSCRIBE __keyevent@0__:expired");
-        await Task.WhenAll(one.TellAsync("CONFIG SET notify-keyspace-events Ex"), other.TellAsync("CONFIG SET notify-keyspace-events Ex"));
+        await Task.WhenAll(
+            one.TellAsync("CONFIG SET notify-keyspace-events Ex"),
+            other.TellAsync("CONFIG SET notify-keyspace-events Ex")
+        );
         string[] keys = [.. Enumerable.Range(0, 900).Select(number => $"key{number}")];
         await one.PipelineAsync([.. keys.Select(key => $"SET {key} v PX 100")]);
         await LetExpireAsync(one, keys[^1]);

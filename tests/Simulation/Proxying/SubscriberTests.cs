@@ -30,7 +30,11 @@ public sealed class SubscriberTests : IDisposable
                 await site.UntilAllServeAsync(proxy);
                 await site.PassAsync(1);
 
-                await (await LogInAsync(proxy)).ExpectAsync("PUBLISH gone 0 -> :0", "PUBLISH news 1 -> :1", "PUBLISH logout:kim 2 -> :1");
+                await (await LogInAsync(proxy)).ExpectAsync(
+                    "PUBLISH gone 0 -> :0",
+                    "PUBLISH news 1 -> :1",
+                    "PUBLISH logout:kim 2 -> :1"
+                );
                 var (three, four) = protocol == "3" ? (">3 ", ">4 ") : ("", "");
                 await subscriber.AssertHearsAsync($"{three}message news 1", $"{four}pmessage logout:* logout:kim 2");
                 Assert.Equal($"{three}unsubscribe news :1", await subscriber.TellAsync("UNSUBSCRIBE"));
@@ -57,7 +61,9 @@ public sealed class SubscriberTests : IDisposable
             async (_, proxy) =>
             {
                 var subscriber = await (await LogInAsync(proxy)).SubscribeAsync("SUBSCRIBE news");
-                await subscriber.SubscribeAsync($"PSUBSCRIBE {string.Join(' ', Enumerable.Range(1, 60).Select(stars => new string('*', stars)))}");
+                await subscriber.SubscribeAsync(
+                    $"PSUBSCRIBE {string.Join(' ', Enumerable.Range(1, 60).Select(stars => new string('*', stars)))}"
+                );
 
                 // It is queued once for each pattern, which exceeds the half of the budget that messages may take.
                 await (await LogInAsync(proxy)).ExpectAsync($"PUBLISH news {new string('x', 10_000)} -> :61");
@@ -85,14 +91,9 @@ public sealed class SubscriberTests : IDisposable
         return redis;
     }
 
-    private void Run(Func<ProxySite, SimulatedProxy, Task> test) =>
-        ProxySite.Run(
-            StorageKind.Alone,
-            TestRun.Seed,
-            async site =>
-            {
-                _callers.ApplyTo(site.AddInstance().Options).Limits.MaxBufferedBytes = 1024 * 1024;
-                await test(site, await site.StartAsync());
-            }
-        );
+    private void Run(Func<ProxySite, SimulatedProxy, Task> test) => ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            _callers.ApplyTo(site.AddInstance().Options).Limits.MaxBufferedBytes = 1024 * 1024;
+            await test(site, await site.StartAsync());
+        });
 }

@@ -53,7 +53,8 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         return typeof(TFeature) == typeof(IHostStops) ? new StandbyStops(Store, time) as TFeature : this as TFeature;
     }
 
-    public Limitation? WhyUnsupported(SessionKey key, Need need) => Messages.WhyUnsupported(need, hasSecret: listingKeyFile is not null);
+    public Limitation? WhyUnsupported(SessionKey key, Need need) =>
+        Messages.WhyUnsupported(need, hasSecret: listingKeyFile is not null);
 
     public ValueTask CloseAsync() => Store.DisposeAsync();
 

@@ -28,13 +28,9 @@ internal sealed class Bucket(Dictionary<Topic, int> subscribers)
     public static Bucket Parse(byte[]? bytes) =>
         new(Records.Read(bytes, reader => KeyValuePair.Create(reader.ReadTopic(), reader.Read7BitEncodedInt())).ToDictionary());
 
-    public byte[] ToBytes() =>
-        Records.Write(
-            subscribers,
-            (writer, topic) =>
-            {
-                writer.Write(topic.Key);
-                writer.Write7BitEncodedInt(topic.Value);
-            }
-        );
+    public byte[] ToBytes() => Records.Write(subscribers, (writer, topic) =>
+        {
+            writer.Write(topic.Key);
+            writer.Write7BitEncodedInt(topic.Value);
+        });
 }

@@ -15,25 +15,18 @@ internal sealed record Member(long Id, long NotedMs, long[] Revisions)
     public IEnumerable<int> StoredBuckets => Enumerable.Range(0, Bucket.Count).Where(index => Revisions[index] != 0);
 
     public static List<Member> Parse(byte[]? bytes) =>
-        Records.Read(
-            bytes,
-            reader => new Member(
-                reader.ReadInt64(),
-                reader.ReadInt64(),
-                [.. Enumerable.Range(0, Bucket.Count).Select(_ => reader.Read7BitEncodedInt64())]
-            )
-        );
+        Records.Read(bytes, reader => new Member(
+            reader.ReadInt64(),
+            reader.ReadInt64(),
+            [.. Enumerable.Range(0, Bucket.Count).Select(_ => reader.Read7BitEncodedInt64())]
+        ));
 
-    public static byte[] ToBytes(IReadOnlyCollection<Member> members) =>
-        Records.Write(
-            members,
-            (writer, member) =>
-            {
-                writer.Write(member.Id);
-                writer.Write(member.NotedMs);
-                Array.ForEach(member.Revisions, writer.Write7BitEncodedInt64);
-            }
-        );
+    public static byte[] ToBytes(IReadOnlyCollection<Member> members) => Records.Write(members, (writer, member) =>
+        {
+            writer.Write(member.Id);
+            writer.Write(member.NotedMs);
+            Array.ForEach(member.Revisions, writer.Write7BitEncodedInt64);
+        });
 
     /// <summary>Its subscribers no longer count. They still get messages, because after an outage all instances look silent.</summary>
     public bool IsSilent(long nowMs) => nowMs - NotedMs > SilentAfterMs;

@@ -91,7 +91,10 @@ internal sealed class Registry(OwnEntries entries, string secret, Action foundOt
     private async Task<MemberTopics> ReadBucketsAsync(Member member, CancellationToken cancellationToken)
     {
         var known = _known.FirstOrDefault(topics => topics.Member.Id == member.Id);
-        Bucket[] buckets = [.. member.Revisions.Select((revision, index) => revision == 0 ? Bucket.Empty : known?.Buckets[index]!)];
+        Bucket[] buckets =
+        [
+            .. member.Revisions.Select((revision, index) => revision == 0 ? Bucket.Empty : known?.Buckets[index]!),
+        ];
         int[] changed = [.. member.StoredBuckets.Where(index => member.Revisions[index] != known?.Member.Revisions[index])];
         if (changed.Length > 0)
         {

@@ -90,7 +90,10 @@ internal sealed class SharedBus : IMessageBus
         if (_membership.Task.IsCompleted)
         {
             // After a stop, the subscribers have left. They would count until the row is silent.
-            await _announcing.RunAsync().WaitAsync(s_signOffTimeout, _time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _announcing
+                .RunAsync()
+                .WaitAsync(s_signOffTimeout, _time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await first;
@@ -118,7 +121,8 @@ internal sealed class SharedBus : IMessageBus
         }
     }
 
-    private Task ReadAsync() => _log.FollowAsync(() => _subscriptions.HasShared, _subscriptions.Deliver, NoteGap, CancellationToken.None);
+    private Task ReadAsync() =>
+        _log.FollowAsync(() => _subscriptions.HasShared, _subscriptions.Deliver, NoteGap, CancellationToken.None);
 
     private async Task WriteAsync()
     {

@@ -37,7 +37,12 @@ internal sealed class SharedLog(OwnEntries entries, string secret)
     /// <summary>Hands on the batches since the last call. The first call only finds the end of the log. One call at a time.</summary>
     /// <param name="isWanted">If this is false once the head is read, all batches up to it are skipped.</param>
     /// <param name="missed">Is called in the place of batches that the storage no longer has.</param>
-    public async Task FollowAsync(Func<bool> isWanted, Action<List<Message>> deliver, Action missed, CancellationToken cancellationToken)
+    public async Task FollowAsync(
+        Func<bool> isWanted,
+        Action<List<Message>> deliver,
+        Action missed,
+        CancellationToken cancellationToken
+    )
     {
         // A quiet site has at most one new batch, which comes with the head.
         var read = await entries.ReadAsync(_position is { } last ? [_head, KeyOf(last + 1)] : [_head], cancellationToken);
@@ -58,7 +63,10 @@ internal sealed class SharedLog(OwnEntries entries, string secret)
             }
 
             var next = _position!.Value + 1;
-            SessionKey[] keys = [.. Enumerable.Range(0, (int)Math.Min(head + 1 - next, BatchesPerRead)).Select(step => KeyOf(next + step))];
+            SessionKey[] keys =
+            [
+                .. Enumerable.Range(0, (int)Math.Min(head + 1 - next, BatchesPerRead)).Select(step => KeyOf(next + step)),
+            ];
             batches = keys.Length == 0 ? [] : await entries.ReadAsync(keys, cancellationToken);
         }
 

@@ -79,9 +79,10 @@ internal sealed class OldLink(Stream stream) : IDisposable
         {
             _received.Keep(_received.Bytes.Length - _consumed);
             _consumed = 0;
-            var count = _received.Bytes.Length < Subscriber.MaxQueuedBytes
-                ? await stream.ReadAsync(_received.Room, cancellationToken)
-                : throw new IOException("it has sent a message that is too large");
+            var count =
+                _received.Bytes.Length < Subscriber.MaxQueuedBytes
+                    ? await stream.ReadAsync(_received.Room, cancellationToken)
+                    : throw new IOException("it has sent a message that is too large");
             _received.Advance(count > 0 ? count : throw new IOException("it has closed the connection"));
         }
 
@@ -99,9 +100,10 @@ internal sealed class OldLink(Stream stream) : IDisposable
 
     private static async Task<Stream> ConnectAsync(EndPoint server, OldLogin login, CancellationToken cancellationToken)
     {
-        Socket socket = server is UnixDomainSocketEndPoint
-            ? new(AddressFamily.Unix, SocketType.Stream, default)
-            : new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket socket =
+            server is UnixDomainSocketEndPoint
+                ? new(AddressFamily.Unix, SocketType.Stream, default)
+                : new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
             if (server is not UnixDomainSocketEndPoint)

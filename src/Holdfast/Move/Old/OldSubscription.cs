@@ -34,7 +34,9 @@ internal sealed class OldSubscription(OldLink link, Subscriber subscriber, Func<
         {
             while (true)
             {
-                Accept(ReplyScanner.ItemsOf(await link.ReadAsync(ended)).ConvertAll(item => Link.StringIn(item)?.ToArray() ?? []));
+                Accept(
+                    ReplyScanner.ItemsOf(await link.ReadAsync(ended)).ConvertAll(item => Link.StringIn(item)?.ToArray() ?? [])
+                );
             }
         }
         catch (Exception end) when (end is IOException or OperationCanceledException or ObjectDisposedException)
@@ -59,8 +61,14 @@ internal sealed class OldSubscription(OldLink link, Subscriber subscriber, Func<
     {
         Delivery? delivery = items switch
         {
-            [var kind, var channel, var payload] when kind.SequenceEqual("message"u8) => Of(new(TopicKind.Channel, channel), payload),
-            [var kind, var channel, var payload] when kind.SequenceEqual("smessage"u8) => Of(new(TopicKind.ShardChannel, channel), payload),
+            [var kind, var channel, var payload] when kind.SequenceEqual("message"u8) => Of(
+                new(TopicKind.Channel, channel),
+                payload
+            ),
+            [var kind, var channel, var payload] when kind.SequenceEqual("smessage"u8) => Of(
+                new(TopicKind.ShardChannel, channel),
+                payload
+            ),
             [_, var pattern, var channel, var payload] => Of(new(TopicKind.Channel, channel), payload) with
             {
                 Topic = new(TopicKind.Pattern, pattern),

@@ -34,7 +34,8 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
 
     /// <summary>Whether there is a link, and the client should stay with it.</summary>
     /// <inheritdoc cref="Link.IsOpen"/>
-    public bool IsFit(bool asksSocket) => Link is not null && Instance.IsCurrent(Link) && Link.IsOpen(asksSocket) && IsStillChosen(Instance.State);
+    public bool IsFit(bool asksSocket) =>
+        Link is not null && Instance.IsCurrent(Link) && Link.IsOpen(asksSocket) && IsStillChosen(Instance.State);
 
     /// <summary>Returns true if a link is ready without a wait, as it nearly always is.</summary>
     public bool TryKeepLink()
@@ -197,7 +198,13 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
                     _services.Metrics.CountResubscription();
                 }
 
-                HasLostLogin = !await Link.TryRestoreAsync(state.Handshake, state.Queued, _services.Scripts, state.Subscribed, abandoned.Token);
+                HasLostLogin = !await Link.TryRestoreAsync(
+                    state.Handshake,
+                    state.Queued,
+                    _services.Scripts,
+                    state.Subscribed,
+                    abandoned.Token
+                );
             }
 
             mayRepeat =

@@ -22,7 +22,11 @@ internal static class Restoration
     )
     {
         // Each command that subscribes is a part of its own, because it is large.
-        List<Arguments[]> parts = [[.. handshake.ToCommands()], .. subscribed?.ToCommands().Chunk(1) ?? []];
+        List<Arguments[]> parts =
+        [
+            [.. handshake.ToCommands()],
+            .. subscribed?.ToCommands().Chunk(1) ?? [],
+        ];
         parts[^1] = queued is null ? parts[^1] : [.. parts[^1], s_multi];
         foreach (var part in parts)
         {

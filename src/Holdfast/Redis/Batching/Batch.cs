@@ -52,7 +52,9 @@ internal sealed class Batch : IKeyWriter, IDisposable
             MayWrite = first.MayWrite && first.Call.MayWrite,
             MayWait = !isShared,
             WritesNamedKeys =
-                first.MayWrite && BatchPlan.KindOf(first.Call) == BatchKind.Keys && sessions.Store.Supports(first.Call.Key, Need.Conditions),
+                first.MayWrite
+                && BatchPlan.KindOf(first.Call) == BatchKind.Keys
+                && sessions.Store.Supports(first.Call.Key, Need.Conditions),
         };
     }
 

@@ -7,8 +7,13 @@ namespace Holdfast.Redis.Clients;
 
 /// <summary>What a connection remembers from one command to the next. Only commands that run alone change it.</summary>
 /// <param name="clients">The client leaves them when it is killed or disposed.</param>
-internal sealed class Client(ConnectedClients clients, ClientConnection connection, Login login, SessionService sessions, WaitingClient waiting)
-    : IDisposable
+internal sealed class Client(
+    ConnectedClients clients,
+    ClientConnection connection,
+    Login login,
+    SessionService sessions,
+    WaitingClient waiting
+) : IDisposable
 {
     private readonly long _connected = sessions.Time.GetTimestamp();
     private long _active;
@@ -77,7 +82,8 @@ internal sealed class Client(ConnectedClients clients, ClientConnection connecti
         set;
     }
 
-    public void NoteCommand(string? name, string? subcommand, long timestamp) => (LastCommand, _active) = ((name, subcommand), timestamp);
+    public void NoteCommand(string? name, string? subcommand, long timestamp) =>
+        (LastCommand, _active) = ((name, subcommand), timestamp);
 
     /// <summary>Closes the connection before its next command. Any thread may call it. Returns false if the client was gone.</summary>
     public bool Kill()

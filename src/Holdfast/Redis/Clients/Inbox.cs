@@ -45,7 +45,12 @@ internal sealed class Inbox(Client client, SessionService sessions) : IDisposabl
             {
                 Reply[] pattern = topic.Kind == TopicKind.Pattern ? [Reply.String(topic.Name)] : [];
                 writer.Write(
-                    Reply.Push([s_kinds[(int)topic.Kind], .. pattern, Reply.String(message.Channel.Name), Reply.String(message.Payload)])
+                    Reply.Push([
+                        s_kinds[(int)topic.Kind],
+                        .. pattern,
+                        Reply.String(message.Channel.Name),
+                        Reply.String(message.Payload),
+                    ])
                 );
             }
         }

@@ -49,7 +49,8 @@ internal sealed class Call
         );
 
     /// <summary>As <see cref="Client.IsOnlySubscriber"/>, after the earlier commands of the transaction.</summary>
-    public bool IsFromSubscriber => Transaction.Subscriptions is { } plan ? !Client.HasAskedForResp3 && plan.HasAny : Client.IsOnlySubscriber;
+    public bool IsFromSubscriber =>
+        Transaction.Subscriptions is { } plan ? !Client.HasAskedForResp3 && plan.HasAny : Client.IsOnlySubscriber;
 
     public int KeyCount { get; }
 

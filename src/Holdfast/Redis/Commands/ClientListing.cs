@@ -36,7 +36,9 @@ internal static class ClientListing
         }
         else if (arguments.Count > 3 && arguments.Is(2, "ID"u8))
         {
-            var ids = Enumerable.Range(3, arguments.Count - 3).Select(index => call.IntegerAt(index, error: "ERR Invalid client ID"));
+            var ids = Enumerable
+                .Range(3, arguments.Count - 3)
+                .Select(index => call.IntegerAt(index, error: "ERR Invalid client ID"));
             clients = ids.Distinct().Join(clients, id => id, client => client.Id, (_, client) => client);
         }
         else if (arguments.Count != 2)
@@ -52,14 +54,17 @@ internal static class ClientListing
         if (call.Arguments.Count == 3)
         {
             var address = TextAt(call.Arguments, 2);
-            return Kill(call, [client => RemoteOf(client) == address]) > 0 ? Reply.Ok : throw new CommandException("ERR No such client");
+            return Kill(call, [client => RemoteOf(client) == address]) > 0
+                ? Reply.Ok
+                : throw new CommandException("ERR No such client");
         }
 
         // Of two filters with the same name, the later one holds.
         Dictionary<string, Func<Client, bool>> filters = new() { ["SKIPME"] = client => client != call.Client };
         for (var index = 2; index < call.Arguments.Count; index += 2)
         {
-            filters[call.Arguments.WordAt(index)] = index + 1 < call.Arguments.Count ? FilterAt(call, index) : throw Errors.Syntax();
+            filters[call.Arguments.WordAt(index)] =
+                index + 1 < call.Arguments.Count ? FilterAt(call, index) : throw Errors.Syntax();
         }
 
         return Reply.Integer(Kill(call, [.. filters.Values]));
@@ -116,7 +121,9 @@ internal static class ClientListing
         string[] fields =
         [
             Invariant($"id={client.Id} addr={RemoteOf(client)} laddr={TextOf(client.Connection.Local)} name={client.Name}"),
-            Invariant($"age={(long)client.Age.TotalSeconds} idle={(long)client.IdleTime.TotalSeconds} flags={(flags.Length == 0 ? "N" : flags)}"),
+            Invariant(
+                $"age={(long)client.Age.TotalSeconds} idle={(long)client.IdleTime.TotalSeconds} flags={(flags.Length == 0 ? "N" : flags)}"
+            ),
             Invariant($"db={client.Database} sub={Count(TopicKind.Channel)} psub={Count(TopicKind.Pattern)}"),
             Invariant($"ssub={Count(TopicKind.ShardChannel)} multi={queued?.Count ?? -1} cmd={CommandOf(client)}"),
             Invariant($"user={UserOf(client)} resp={(client.HasAskedForResp3 ? 3 : 2)}"),
@@ -135,7 +142,8 @@ internal static class ClientListing
             var (name, subcommand) => $"{name}|{subcommand}".ToLowerInvariant(),
         };
 
-    private static string UserOf(Client client) => client.Login.TryFindCaller(out var caller) ? caller?.Name ?? DefaultUser : DefaultUser;
+    private static string UserOf(Client client) =>
+        client.Login.TryFindCaller(out var caller) ? caller?.Name ?? DefaultUser : DefaultUser;
 
     /// <summary>The client of a Unix socket has no address of its own.</summary>
     private static string RemoteOf(Client client) =>
@@ -144,7 +152,8 @@ internal static class ClientListing
     private static string TextOf(EndPoint? address) =>
         address switch
         {
-            IPEndPoint { Address.IsIPv4MappedToIPv6: true } mapped => $"{new IPEndPoint(mapped.Address.MapToIPv4(), mapped.Port)}",
+            IPEndPoint { Address.IsIPv4MappedToIPv6: true } mapped =>
+                $"{new IPEndPoint(mapped.Address.MapToIPv4(), mapped.Port)}",
             UnixDomainSocketEndPoint => $"{address}:0",
             _ => $"{address}",
         };

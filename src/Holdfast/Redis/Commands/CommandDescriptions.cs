@@ -168,7 +168,8 @@ internal static class CommandDescriptions
 
     private static bool IsAboutMessages(Command command) => command.Has(Traits.NeedsMessages | Traits.Subscribes);
 
-    private static bool IsReadOnly(Command command) => command.Operation != Operation.None && !IsAboutMessages(command) && (command.Operation & Changes) == 0;
+    private static bool IsReadOnly(Command command) =>
+        command.Operation != Operation.None && !IsAboutMessages(command) && (command.Operation & Changes) == 0;
 
     private static Reply NameOf(Command command) => Reply.String(command.Name.ToLowerInvariant());
 

@@ -58,8 +58,7 @@ internal static class ConfigCommands
             throw Errors.ForbiddenChannel(caller, Rights.List);
         }
 
-        var classes =
-            KeyEventClasses.Parse(Encoding.Latin1.GetString(arguments[3].Span))
+        var classes = KeyEventClasses.Parse(Encoding.Latin1.GetString(arguments[3].Span))
             ?? throw new CommandException(
                 $"ERR CONFIG SET failed (possibly related to argument '{KeyEventClasses.Name}') - "
                     + "Invalid event class character. Use 'Ag$lshzxeKEtmdn'."

@@ -92,7 +92,10 @@ internal static class Errors
 
     public static CommandException WhileSubscribed(Call call)
     {
-        var name = call.Command!.Subcommands is null || call.Arguments.Count == 1 ? call.Command.Name : $"{call.Command.Name}|{call.Arguments.WordAt(1)}";
+        var name =
+            call.Command!.Subcommands is null || call.Arguments.Count == 1
+                ? call.Command.Name
+                : $"{call.Command.Name}|{call.Arguments.WordAt(1)}";
         return new(
             $"ERR Can't execute '{name.ToLowerInvariant()}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
         );

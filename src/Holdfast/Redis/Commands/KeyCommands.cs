@@ -82,7 +82,8 @@ internal static class KeyCommands
             throw Errors.LoggedOut();
         }
 
-        return await TryPutAsync(call, to, value, replaces, Intent.MoveTo) && await call.Transaction.LogOutAsync(from, isRenamed: true);
+        return await TryPutAsync(call, to, value, replaces, Intent.MoveTo)
+            && await call.Transaction.LogOutAsync(from, isRenamed: true);
     }
 
     private static async ValueTask<Reply> CopyAsync(Call call)

@@ -48,7 +48,8 @@ internal static class MessageCommands
             3,
             Keys.None,
             Operation.Publish,
-            async call => Reply.Integer(await call.Transaction.PublishAsync(TopicAt(call, 1, kind, Rights.Write), call.Arguments[2])),
+            async call =>
+                Reply.Integer(await call.Transaction.PublishAsync(TopicAt(call, 1, kind, Rights.Write), call.Arguments[2])),
             Traits.NeedsMessages
         );
 

@@ -15,7 +15,14 @@ internal static class SubscriptionCommands
         .. from kind in Enum.GetValues<TopicKind>()
         from row in new Command[]
         {
-            new(NameOf(kind, true), -2, Keys.None, Operation.Read, call => Subscribe(call, kind), Subscription | Traits.NeedsMessages),
+            new(
+                NameOf(kind, true),
+                -2,
+                Keys.None,
+                Operation.Read,
+                call => Subscribe(call, kind),
+                Subscription | Traits.NeedsMessages
+            ),
             new(NameOf(kind, false), -1, Keys.None, Operation.None, call => Unsubscribe(call, kind), Subscription),
         }
         select row,
@@ -38,7 +45,10 @@ internal static class SubscriptionCommands
 
     private static Reply Subscribe(Call call, TopicKind kind)
     {
-        var topics = Enumerable.Range(1, call.Arguments.Count - 1).Select(index => MessageCommands.TopicAt(call, index, kind, Rights.Read)).ToList();
+        var topics = Enumerable
+            .Range(1, call.Arguments.Count - 1)
+            .Select(index => MessageCommands.TopicAt(call, index, kind, Rights.Read))
+            .ToList();
         var plan = call.Transaction.SubscriptionsOf(call.Client.Inbox.Open());
         Reserve(call, plan, [.. topics.Distinct().Where(topic => !plan.Has(topic))]);
         call.Report(topics.Exists(KeyEvent.IsUnsent) ? s_unsentEvent : null);
@@ -48,7 +58,8 @@ internal static class SubscriptionCommands
     private static Reply Unsubscribe(Call call, TopicKind kind)
     {
         var plan = call.Transaction.SubscriptionsOf(call.Client.Inbox.Open());
-        var topics = call.Arguments.Count == 1 ? plan.ListOf(kind) : [.. call.Arguments.From(1).Select(name => new Topic(kind, name))];
+        var topics =
+            call.Arguments.Count == 1 ? plan.ListOf(kind) : [.. call.Arguments.From(1).Select(name => new Topic(kind, name))];
         return topics.Count == 0
             ? Sequence(call, [Confirm(call, Reply.Null, plan.CountLike(kind))])
             : Change(call, plan, topics, subscribes: false);
@@ -58,7 +69,8 @@ internal static class SubscriptionCommands
     {
         var subscriptions = call.Server.Sessions.Broker.Subscriptions;
         var bytes = plan.Growth.Bytes + added.Sum(Subscriptions.SizeOf);
-        var patterns = plan.Growth.Patterns + added.Count(topic => topic.Kind == TopicKind.Pattern && !subscriptions.HasPattern(topic));
+        var patterns =
+            plan.Growth.Patterns + added.Count(topic => topic.Kind == TopicKind.Pattern && !subscriptions.HasPattern(topic));
         plan.Growth = subscriptions.HasRoomFor(bytes, patterns)
             ? (bytes, patterns)
             : throw Errors.Of(

@@ -24,7 +24,11 @@ internal static class CommandShapes
 
     /// <summary>All commands but those for moves and for the proxy, which Redis lacks. <see cref="MessageComparison"/> has those for messages.</summary>
     public static IReadOnlyList<string> Compared { get; } =
-    [.. CommandTable.All.Select(command => command.Name).Except(["EXPORTKEYS", "EXPORTSEALED", "PROXY", .. MessageCommands.Rows.Select(row => row.Name)])];
+    [
+        .. CommandTable
+            .All.Select(command => command.Name)
+            .Except(["EXPORTKEYS", "EXPORTSEALED", "PROXY", .. MessageCommands.Rows.Select(row => row.Name)]),
+    ];
 
     public static IReadOnlyDictionary<string, string> ByName { get; } =
         new (string Names, string Shape)[]
@@ -115,7 +119,10 @@ internal static class CommandShapes
             ("AUTH ECHO", "value"),
             ("PING", "value?"),
             ("HELLO", "2|3|3|4|3,SETNAME,member?"),
-            ("CLIENT", "SETNAME,member|GETNAME|KILL,member|KILL,ID,0|KILL,ID,X|KILL,ID,999999,SKIPME,member|LIST,ID,X|KILL,TYPE,member|KILL,USER,member|LIST,TYPE,member|LIST,member"),
+            (
+                "CLIENT",
+                "SETNAME,member|GETNAME|KILL,member|KILL,ID,0|KILL,ID,X|KILL,ID,999999,SKIPME,member|LIST,ID,X|KILL,TYPE,NONE|KILL,TYPE,REPLICA|KILL,USER,NOBODY|LIST,TYPE,NONE|LIST,member"
+            ),
             ("INFO", "SERVER|CLIENTS"),
             (
                 "COMMAND",

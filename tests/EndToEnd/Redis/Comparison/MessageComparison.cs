@@ -8,7 +8,17 @@ internal sealed class MessageComparison(Uri[] holdfast, Uri redis, int seed)
 {
     private const string Barrier = "end-of-step";
 
-    private static readonly string[] s_channels = ["a", "b", "news.1", "news.2", "", "*", "__keyevent@0__:del", "__keyspace@0__:k"];
+    private static readonly string[] s_channels =
+    [
+        "a",
+        "b",
+        "news.1",
+        "news.2",
+        "",
+        "*",
+        "__keyevent@0__:del",
+        "__keyspace@0__:k",
+    ];
     private static readonly string[] s_patterns = ["*", "news.*", "?", "[ab]", "news.[^1]", "", "\\*", "__key*"];
 
     /// <summary>Each begins and ends without the key k. They make no other events of the class g, which Holdfast would not send.</summary>
@@ -32,7 +42,9 @@ internal sealed class MessageComparison(Uri[] holdfast, Uri redis, int seed)
     /// <summary>The first connection only publishes: Redis 7.0 puts a message to its own sender into the middle of a reply.</summary>
     public async Task RunAsync(int steps)
     {
-        var twins = await Task.WhenAll(Enumerable.Range(0, 4).Select(index => TwinConnection.OpenAsync(holdfast[index % holdfast.Length], redis)));
+        var twins = await Task.WhenAll(
+            Enumerable.Range(0, 4).Select(index => TwinConnection.OpenAsync(holdfast[index % holdfast.Length], redis))
+        );
         try
         {
             await CompareAsync(twins, 0, "CONFIG SET notify-keyspace-events KEg");
@@ -57,12 +69,22 @@ internal sealed class MessageComparison(Uri[] holdfast, Uri redis, int seed)
     private static string Normalize(List<string> replies, string commands)
     {
         // The reply to HELLO names the server.
-        var parsed = replies.ConvertAll(reply => WireReply.Parse(reply.Contains("proto", StringComparison.Ordinal) ? "+hello\r\n" : reply));
-        var isUnordered = commands.Contains("CHANNELS", StringComparison.Ordinal) || commands.Split("; ").Any(command => command.EndsWith("UNSUBSCRIBE", StringComparison.Ordinal));
+        var parsed = replies.ConvertAll(reply =>
+            WireReply.Parse(reply.Contains("proto", StringComparison.Ordinal) ? "+hello\r\n" : reply)
+        );
+        var isUnordered =
+            commands.Contains("CHANNELS", StringComparison.Ordinal)
+            || commands.Split("; ").Any(command => command.EndsWith("UNSUBSCRIBE", StringComparison.Ordinal));
         return isUnordered
-            ? string.Concat(parsed.Select(reply => reply.Head).Concat(parsed.SelectMany(reply => reply.Items).Select(item => $"{item}").Order(StringComparer.Ordinal)))
+            ? string.Concat(
+                parsed
+                    .Select(reply => reply.Head)
+                    .Concat(parsed.SelectMany(reply => reply.Items).Select(item => $"{item}").Order(StringComparer.Ordinal))
+            )
             : string.Concat(
-                parsed.Where(reply => !IsByPattern(reply)).Concat(parsed.Where(IsByPattern).OrderBy(reply => $"{reply.Items[1]}", StringComparer.Ordinal))
+                parsed
+                    .Where(reply => !IsByPattern(reply))
+                    .Concat(parsed.Where(IsByPattern).OrderBy(reply => $"{reply.Items[1]}", StringComparer.Ordinal))
             );
 
         static bool IsByPattern(WireReply reply) => reply.Items is [{ Head: "$8\r\npmessage\r\n" }, ..];
@@ -91,7 +113,10 @@ internal sealed class MessageComparison(Uri[] holdfast, Uri redis, int seed)
             }
 
             var (theirs, ours) = (Normalize(expected, commands), Normalize(actual, commands));
-            Assert.True(theirs == ours, $"Seed {seed}, connection {index}:\n{string.Join('\n', _history.TakeLast(15))}\nRedis: {theirs}\nHoldfast: {ours}");
+            Assert.True(
+                theirs == ours,
+                $"Seed {seed}, connection {index}:\n{string.Join('\n', _history.TakeLast(15))}\nRedis: {theirs}\nHoldfast: {ours}"
+            );
         }
     }
 
@@ -100,12 +125,18 @@ internal sealed class MessageComparison(Uri[] holdfast, Uri redis, int seed)
         {
             0 or 1 => $"PUBLISH {Draw(s_channels)} {_random.Next()}",
             2 => $"PUBLISH {Draw(s_channels)} 1; PUBLISH {Draw(s_channels)} ; SPUBLISH {Draw(s_channels)} 3; PUBLISH a",
-            3 => $"MULTI; PUBLISH {Draw(s_channels)} 1; PUBSUB NUMPAT; SPUBLISH {Draw(s_channels)} 2; {Draw(["EXEC", "DISCARD"])}",
-            4 => $"{Draw(["EVAL", "EVAL_RO"])} return(redis.pcall(unpack(ARGV))) 0 {Draw(["PUBLISH a 1", "SPUBLISH b 2", "PUBSUB NUMSUB a", "SUBSCRIBE a"])}",
+            3 =>
+                $"MULTI; PUBLISH {Draw(s_channels)} 1; PUBSUB NUMPAT; SPUBLISH {Draw(s_channels)} 2; {Draw(["EXEC", "DISCARD"])}",
+            4 =>
+                $"{Draw(["EVAL", "EVAL_RO"])} return(redis.pcall(unpack(ARGV))) 0 {Draw(["PUBLISH a 1", "SPUBLISH b 2", "PUBSUB NUMSUB a", "SUBSCRIBE a"])}",
             5 => $"PUBSUB {Draw(["NUMSUB", "SHARDNUMSUB"])}{DrawSome(s_channels, least: 0)}",
             6 => $"PUBSUB {Draw(["CHANNELS", "SHARDCHANNELS"])}{DrawSome(s_patterns, least: 0)}",
             7 => Draw(["PUBSUB NUMPAT", "PUBSUB NUMPAT x", "PUBSUB", "PUBSUB NOTHING", "CONFIG GET notify-keyspace-events"]),
-            8 => Draw(["CONFIG SET notify-keyspace-events gQ", "CONFIG SET notify-keyspace-events EgK", "CONFIG SET notify-keyspace-events g x"]),
+            8 => Draw([
+                "CONFIG SET notify-keyspace-events gQ",
+                "CONFIG SET notify-keyspace-events EgK",
+                "CONFIG SET notify-keyspace-events g x",
+            ]),
             _ => Draw(s_deletes),
         };
 

@@ -16,7 +16,9 @@ public sealed class MessageComparisonTests
         await using var holdfast = await Moves.StartEmbeddedAsync(folder, from: null);
         await using var proxy = await ProxyProcess.StartAsync([holdfast.Redis!], Waits.Longest);
 
-        await new MessageComparison([holdfast.Redis!, proxy.Redis], redis.Address, TestRun.Seed).RunAsync(TestRun.Count(500, whenLong: 10_000));
+        await new MessageComparison([holdfast.Redis!, proxy.Redis], redis.Address, TestRun.Seed).RunAsync(
+            TestRun.Count(500, whenLong: 10_000)
+        );
     }
 
     [Fact]

@@ -26,7 +26,12 @@ public sealed class SharedBusTests : IAsyncDisposable
 
     public SharedBusTests() =>
         _store = EmbeddedSessionStore.Open(
-            new() { Path = _folder.Combine("data"), MinFreeBytes = 0, Durability = Durability.Relaxed },
+            new()
+            {
+                Path = _folder.Combine("data"),
+                MinFreeBytes = 0,
+                Durability = Durability.Relaxed,
+            },
             _time,
             NullLogger<EmbeddedSessionStore>.Instance
         );
@@ -61,7 +66,11 @@ public sealed class SharedBusTests : IAsyncDisposable
         var subscribers = await Task.WhenAll(brokers.Select(broker => SubscribeAsync(broker, s_news)));
         Assert.Equal(3, await CountAsync(brokers[0]));
 
-        await Task.WhenAll(brokers.Select((broker, index) => SendAsync(broker, [.. Enumerable.Range(0, 40).Select(number => $"{index}:{number:00}")])));
+        await Task.WhenAll(
+            brokers.Select(
+                (broker, index) => SendAsync(broker, [.. Enumerable.Range(0, 40).Select(number => $"{index}:{number:00}")])
+            )
+        );
 
         var heard = await Task.WhenAll(brokers.Zip(subscribers, HearAsync));
         Assert.Equal(120, heard[0].Distinct().Count());
@@ -187,7 +196,14 @@ public sealed class SharedBusTests : IAsyncDisposable
     {
         HoldfastOptions options = new();
         SharedStore store = new(_store, secret);
-        Broker broker = new(options.Redis, store, new MessageBudget(new Limits(options.Limits, options.Redis, _meters)), _meters, _time, _log);
+        Broker broker = new(
+            options.Redis,
+            store,
+            new MessageBudget(new Limits(options.Limits, options.Redis, _meters)),
+            _meters,
+            _time,
+            _log
+        );
         _loops.Add(broker.Loops().Single(loop => loop.Name == "messages").RunAsync(_stopping.Token));
         return (broker, store);
     }
@@ -204,9 +220,14 @@ public sealed class SharedBusTests : IAsyncDisposable
 
         public bool LosesNextAnswer { get; set; }
 
-        public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
-        public ValueTask<Snapshot> ReadManyAsync(IReadOnlyList<SessionKey> keys, WantsValue wantsValue, CancellationToken cancellationToken)
+        public ValueTask<Snapshot> ReadManyAsync(
+            IReadOnlyList<SessionKey> keys,
+            WantsValue wantsValue,
+            CancellationToken cancellationToken
+        )
         {
             Reads++;
             return store.ReadManyAsync(keys, wantsValue, cancellationToken);

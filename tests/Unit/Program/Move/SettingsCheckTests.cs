@@ -85,7 +85,12 @@ public sealed class SettingsCheckTests
     [InlineData("Egx", false, false, null)]
     [InlineData("", true, false, null)]
     [InlineData(null, true, false, "does not tell its notify-keyspace-events")]
-    public void Key_events_that_a_subscriber_would_miss_are_a_problem(string? letters, bool hasSubscribers, bool isProblem, string? note)
+    public void Key_events_that_a_subscriber_would_miss_are_a_problem(
+        string? letters,
+        bool hasSubscribers,
+        bool isProblem,
+        string? note
+    )
     {
         var events = letters is null ? null : KeyEventClasses.Parse(letters);
 

@@ -19,16 +19,11 @@ public sealed class KeyEventTests
         await using var listener = await server.ConnectAsync();
         await using var other = await server.ConnectAsync();
 
-        await SpringIndexedSessions.ReplayAsync(
-            web,
-            listener,
-            other,
-            async key =>
-            {
-                await web.TellAsync($"PEXPIRE {key} 1000");
-                _time.Advance(TimeSpan.FromSeconds(1));
-            }
-        );
+        await SpringIndexedSessions.ReplayAsync(web, listener, other, async key =>
+        {
+            await web.TellAsync($"PEXPIRE {key} 1000");
+            _time.Advance(TimeSpan.FromSeconds(1));
+        });
     }
 
     [Theory]
@@ -60,7 +55,12 @@ public sealed class KeyEventTests
         await using var subscriber = await server.Server.RedisAddress!.SubscribeAsync(Events);
         await using var client = await server.ConnectAsync();
         string[] keys = [.. Enumerable.Range(0, 1200).Select(number => $"key{number}")];
-        await client.PipelineAsync(["SET renewed v PX 1000", "EXPIRE renewed 100", "SELECT 3", .. keys.Select(key => $"SET {key} v PX 1000")]);
+        await client.PipelineAsync([
+            "SET renewed v PX 1000",
+            "EXPIRE renewed 100",
+            "SELECT 3",
+            .. keys.Select(key => $"SET {key} v PX 1000"),
+        ]);
 
         _time.Advance(TimeSpan.FromSeconds(59));
 
@@ -101,7 +101,10 @@ public sealed class KeyEventTests
         await using (var second = await StartAsync(sameStore, letters: null))
         {
             await using var client = await second.ConnectAsync();
-            await Eventually.TrueAsync(async () => await client.TellAsync("CONFIG GET notify*") == "notify-keyspace-events gxE", "the events");
+            await Eventually.TrueAsync(
+                async () => await client.TellAsync("CONFIG GET notify*") == "notify-keyspace-events gxE",
+                "the events"
+            );
         }
 
         await using var third = await StartAsync(sameStore, letters: "Kg");

@@ -80,7 +80,10 @@ public sealed class MessageTests
 
         Assert.True(sent >= Subscriber.MaxQueuedBytes / large.Length, $"{sent}");
         Assert.InRange(await deaf.HearUntilClosedAsync(), 0, sent - 1);
-        await Eventually.TrueAsync(() => server.Log.Contains("a subscriber was disconnected", StringComparison.Ordinal), "the log line");
+        await Eventually.TrueAsync(
+            () => server.Log.Contains("a subscriber was disconnected", StringComparison.Ordinal),
+            "the log line"
+        );
         Assert.Matches("""dropped_subscribers_total\{.*reason="too_slow".*\} 1""", await server.AdminAsync("/metrics"));
         Assert.DoesNotContain("secret", server.Log, StringComparison.Ordinal);
     }
@@ -94,7 +97,11 @@ public sealed class MessageTests
 
         await using (await server.Server.RedisAddress!.SubscribeAsync($"PSUBSCRIBE {patterns}"))
         {
-            Assert.StartsWith("-ERR the subscriptions of an instance", await other.TellAsync("PSUBSCRIBE new*"), StringComparison.Ordinal);
+            Assert.StartsWith(
+                "-ERR the subscriptions of an instance",
+                await other.TellAsync("PSUBSCRIBE new*"),
+                StringComparison.Ordinal
+            );
         }
 
         await Eventually.TrueAsync(async () => await other.TellAsync("PUBSUB NUMPAT") == ":0", "no patterns");
@@ -130,7 +137,9 @@ public sealed class MessageTests
     public async Task A_caller_hears_only_of_its_own_keys_and_of_none_without_the_right_to_list()
     {
         using Callers callers = new(("wiki", "read,list", ["wiki:"]), ("all", "read,write,delete", []));
-        await using var server = await EmbeddedServer.StartAsync(options => callers.ApplyTo(options).Redis.NotifyKeyspaceEvents = "KEg");
+        await using var server = await EmbeddedServer.StartAsync(options =>
+            callers.ApplyTo(options).Redis.NotifyKeyspaceEvents = "KEg"
+        );
         await using var wiki = await LogInAsync(server, "wiki");
         await using var curious = await LogInAsync(server, "all");
         await using var writer = await LogInAsync(server, "all");
