@@ -22,15 +22,16 @@ internal sealed class RealTimeDriver : IAsyncDisposable
     private List<Action> taken = [];
     private bool stopping;
 
-    public RealTimeDriver(Scheduler scheduler, TimeProvider clock, double speed = 1)
+    /// <param name="catchesUp">True to go on from the time on the wall. Otherwise a stall before the start leaves the lab behind for good.</param>
+    public RealTimeDriver(Scheduler scheduler, TimeProvider clock, double speed = 1, bool catchesUp = false)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(speed);
         this.scheduler = scheduler;
         this.clock = clock;
         this.speed = speed;
         startedAt = clock.GetTimestamp();
-        startedNow = scheduler.Now;
         startedWall = clock.GetUtcNow();
+        startedNow = scheduler.Now + (catchesUp && startedWall > scheduler.UtcNow ? startedWall - scheduler.UtcNow : TimeSpan.Zero);
         scheduler.Clock = () => VirtualNow;
         thread = new Thread(Loop) { IsBackground = true, Name = "lab" };
         thread.Start();

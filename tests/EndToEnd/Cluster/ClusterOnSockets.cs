@@ -56,7 +56,7 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
             scheduler.RunFor(behind);
         }
 
-        _driver = new RealTimeDriver(scheduler, TimeProvider.System);
+        _driver = new RealTimeDriver(scheduler, TimeProvider.System, catchesUp: true);
         _transport = new SocketTransport(_cluster, _driver, new TransportOptions { HoldUp = client => HoldUp(client) }, TimeProvider.System, NullLogger.Instance);
     }
 
