@@ -21,7 +21,8 @@ public sealed class CommandTableTests
             await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!); // some refusals close it
             await client.AskAsync("AUTH", "wiki-token");
             Assert.NotEqual(Operation.None, command.Operation);
-            var reply = await client.AskAsync([command.Name, .. Enumerable.Repeat("1", Math.Abs(command.Arity) - 1)]);
+            var arguments = command.Name == "MEMORY" ? ["USAGE", "1"] : Enumerable.Repeat("1", Math.Abs(command.Arity) - 1);
+            var reply = await client.AskAsync([command.Name, .. arguments]);
             Assert.Equal((command.Name, "-NOPERM"), (command.Name, reply.Split(' ')[0]));
         }
     }
