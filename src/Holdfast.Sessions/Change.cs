@@ -66,6 +66,9 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for the delete of a key that seemed missing. To its clients, it changes nothing.</summary>
     internal bool IsPrecaution { get; init; }
 
+    /// <summary>True for the delete of a key that is renamed, and for the put of its new name.</summary>
+    internal bool IsOfRename { get; init; }
+
     /// <summary>True for a renewal to a time that the client has named. It must not end later, even after a crash.</summary>
     internal bool IsAbsolute { get; init; }
 

@@ -151,7 +151,7 @@ internal static class AdminClient
         {
             return new(
                 admin.IsProxy
-                    ? $"no proxy answers at {places}. Is it running? Give its --config, or its admin port with --admin."
+                    ? $"no proxy answers at {places}. Is it running? Give its --config, or the URL of its admin port with --admin."
                     : $"no Holdfast answers at {places}. Is it running? Give the --port, --data or --config that it was started with."
             )
             {

@@ -44,6 +44,9 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
     /// <summary>The Unix socket ignores host and port.</summary>
     public Uri Url => Port ?? new Uri("http://localhost");
 
+    /// <summary>Whether the user has named a file that sets the admin port. A proxy's file can lack the rest, which options then give.</summary>
+    private bool IsPortFromFile { get; init; }
+
     /// <summary>The data folder, while it is the only lead to the server.</summary>
     private IDataFolder? OnlyData => Port is null && Sockets.Count == 0 ? Data : null;
 
@@ -72,7 +75,7 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
 
     /// <summary>The admin port of a proxy. Unless the user has named one, that is its default port.</summary>
     public AdminListener OfProxy() =>
-        new(Sockets.Count == 0 && Port is not null ? Port : new UriBuilder(Url) { Port = ProxyOptions.DefaultAdminPort }.Uri) { IsProxy = true };
+        new((Sockets.Count == 0 || IsPortFromFile) && Port is not null ? Port : new UriBuilder(Url) { Port = ProxyOptions.DefaultAdminPort }.Uri) { IsProxy = true };
 
     public override string ToString() => OnlyData?.Folder ?? FindSocket() ?? Url.ToString();
 
@@ -141,10 +144,11 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
         }
 
         var sockets = AdminSocket.Paths(options);
+        var isPortFromFile = ConfigCommand.FileOf(parsed) is not null && configuration.SourceOf("admin.listen_port").IsExplicit;
         var port = changes || options.Admin.ListenPort == 0 ? null : UrlOf(options.Admin);
         return port is null && sockets.Count == 0
             ? throw new AdminRequestException("listen_port is 0, any free port: set admin.socket, so that commands find the server.")
-            : named with { Port = port, Sockets = sockets };
+            : named with { Port = port, Sockets = sockets, IsPortFromFile = isPortFromFile };
     }
 
     /// <summary>A server that listens on all addresses is asked on loopback.</summary>

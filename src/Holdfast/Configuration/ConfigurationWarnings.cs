@@ -111,6 +111,16 @@ internal static class ConfigurationWarnings
             unused.Add(("listing.key_file", "Holdfast cannot list the keys of Kask's table on Cassandra: remove it"));
         }
 
+        if (engine == StorageEngine.Cassandra)
+        {
+            unused.Add(("redis.notify_keyspace_events", "Holdfast sends no key events on Cassandra: remove it"));
+        }
+
+        if (engine == StorageEngine.Postgres && options.ListingKeyFile is null)
+        {
+            unused.Add(("redis.notify_keyspace_events", "key events on PostgreSQL need listing.key_file: set that"));
+        }
+
         if (options.Backup.Path is null)
         {
             unused.Add(("backup", "backup.path is not set: set it to get backups on a schedule"));
@@ -196,7 +206,8 @@ internal static class ConfigurationWarnings
         {
             var host = service.ListenAddress is "" ? "::" : service.ListenAddress.Trim('[', ']');
             yield return $"{address.Source.Place}: listen_address: is only for HTTP, so Redis clients are served on loopback alone: "
-                + $"give --redis {(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}, or set redis.listen_address";
+                + $"give --redis {(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}, or set redis.listen_address"
+                + (redis.Password is null && options.AccessFile is null ? ", and protect the port with redis.password_file" : "");
         }
 
         if (service.ListenPort == RedisOptions.UsualPort && !redis.HasListener && Find("listen_port") is { } http)

@@ -34,6 +34,13 @@ internal static class KeyEvent
         return channel.Span.StartsWith(OfEvent) ? message.Payload : (ReadOnlyMemory<byte>?)null;
     }
 
+    /// <summary>Whether a key event is one that Holdfast sends too.</summary>
+    public static bool IsOffered(Message keyEvent)
+    {
+        var name = keyEvent.Channel.Name.Span.StartsWith(OfKey) ? keyEvent.Payload : AfterDatabase(keyEvent.Channel.Name);
+        return Ascii.Equals(name.Span, Del) || Ascii.Equals(name.Span, Expired);
+    }
+
     /// <param name="name"><see cref="Del"/> or <see cref="Expired"/>.</param>
     public static IEnumerable<Message> MessagesFor(KeyEventClasses classes, string name, SessionKey key)
     {

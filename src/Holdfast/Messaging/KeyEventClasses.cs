@@ -42,5 +42,10 @@ internal sealed record KeyEventClasses
         return new(string.Concat(hasAll ? "A" : "", string.Concat((hasAll ? "KEm" : $"{All}nKEm").Where(text.Contains))));
     }
 
+    /// <summary>Whether these classes send each message that the others do.</summary>
+    public bool Includes(KeyEventClasses others) =>
+        !(others.SendsDel || others.SendsExpired)
+        || ((SendsDel || !others.SendsDel) && (SendsExpired || !others.SendsExpired) && "KE".All(channel => Has(channel) || !others.Has(channel)));
+
     public bool Has(char letter) => Letters.Contains(letter);
 }

@@ -6,8 +6,8 @@ namespace Holdfast.Messaging;
 
 /// <summary>Knows which key events are on, in all instances, and sends them. Thread-safe.</summary>
 /// <remarks>
-/// The storage keeps what <c>CONFIG SET</c> has said, because a program such as Spring says it only at its own start. That holds for as
-/// long as the setting stays what it was then.
+/// The storage keeps the value from <c>CONFIG SET</c>, because Spring sends that command only when Spring starts. The value holds until
+/// the setting changes.
 /// </remarks>
 internal sealed class KeyEvents
 {
@@ -87,8 +87,9 @@ internal sealed class KeyEvents
     }
 
     /// <summary>Completes when all instances that can read the storage have the new classes.</summary>
+    /// <param name="client">Its address, for the log.</param>
     /// <exception cref="MessagingException">The storage or the old store of a move has failed.</exception>
-    public async Task SetAsync(KeyEventClasses classes, CancellationToken cancellationToken)
+    public async Task SetAsync(KeyEventClasses classes, string client, CancellationToken cancellationToken)
     {
         if (await _broker.FindOldBusAsync(cancellationToken) is { } old)
         {
@@ -106,7 +107,7 @@ internal sealed class KeyEvents
         lock (_lock)
         {
             _sets++;
-            Use(classes, "CONFIG SET");
+            Use(classes, $"CONFIG SET from {client}");
         }
 
         await Task.Delay(_isShared ? 1.25 * s_pollInterval : TimeSpan.Zero, _time, cancellationToken);

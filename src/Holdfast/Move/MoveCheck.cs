@@ -1,6 +1,5 @@
 using Holdfast.Access;
 using Holdfast.Configuration;
-using Holdfast.Messaging;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 using Holdfast.Values;
@@ -84,6 +83,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         report.Notes.Add($"The copy needs about {SpaceCheck.Describe(_neededBytes)} of disk space.");
         CommandCheck commandCheck = new(intake, _hasKeysWithConditions, hasListing: options.ListingKeyFile is not null);
         commandCheck.AddTo(report, commands);
+        using CancellationTokenSource late = new(options.Move.Timeout, time);
         settings.Run(
             habits with
             {
@@ -91,7 +91,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
                 KeysWithoutTtl = counts.Sum(count => count.Keys - count.Expiring),
                 NeedsListing = commandCheck.NeedsListing,
                 HasSubscribers = commands.Any(command => command.Name is "SUBSCRIBE" or "PSUBSCRIBE"),
-                KeyEvents = await ReadKeyEventsAsync(),
+                Setup = await OldSetup.ReadAsync(old, late.Token),
             }
         );
         return report;
@@ -104,21 +104,6 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         var policy = memory["maxmemory_policy"];
         var isLimited = hasEvicted || memory["maxmemory"] != "0";
         return isLimited && policy?.StartsWith("allkeys-", StringComparison.Ordinal) is true ? policy : null;
-    }
-
-    /// <summary>Returns null if the store does not tell. Providers often forbid CONFIG.</summary>
-    private async Task<KeyEventClasses?> ReadKeyEventsAsync()
-    {
-        using CancellationTokenSource late = new(options.Move.Timeout, time);
-        try
-        {
-            using var link = await OldLink.OpenAsync((await old.ConnectAsync()).Server, old.Login, late.Token);
-            return KeyEventClasses.Parse(await link.ReadKeyEventsAsync(late.Token));
-        }
-        catch (Exception failure) when (failure is IOException or OperationCanceledException)
-        {
-            return null;
-        }
     }
 
     /// <summary>SCAN would show in the statistics, and a second check would take it for the site's.</summary>

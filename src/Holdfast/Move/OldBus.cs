@@ -92,7 +92,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
             {
                 using (link)
                 {
-                    var before = await link.ReadKeyEventsAsync(token);
+                    var before = await link.ReadSettingAsync(KeyEventClasses.Name, token);
                     return await link.AskAsync(["CONFIG", "SET", KeyEventClasses.Name, before + letters], token);
                 }
             },

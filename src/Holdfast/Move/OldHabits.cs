@@ -1,4 +1,4 @@
-using Holdfast.Messaging;
+using Holdfast.Move.Old;
 
 namespace Holdfast.Move;
 
@@ -21,6 +21,5 @@ internal sealed record OldHabits
     /// <summary>Whether any client has subscribed.</summary>
     public bool HasSubscribers { get; init; }
 
-    /// <summary>The key events that the store sends; null if it does not tell.</summary>
-    public KeyEventClasses? KeyEvents { get; init; }
+    public OldSetup Setup { get; init; } = new();
 }

@@ -5,6 +5,7 @@ using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Messaging;
+using Holdfast.Move.Old;
 using static System.FormattableString;
 
 namespace Holdfast.Move;
@@ -23,31 +24,44 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
 
     public void Run(OldHabits habits)
     {
-        ProposeListeners();
+        ProposeListeners(habits.Setup);
         ProposeSource();
         CheckPassword(habits);
         CheckEviction(habits);
-        CheckListing(habits);
         CheckKeyEvents(habits);
+        CheckListing(habits);
     }
 
     private void Propose(string path, string value, string comment) => report.Settings[path] = new(value, comment);
 
-    private void ProposeListeners()
+    private void ProposeListeners(OldSetup old)
     {
-        if (!options.Redis.HasListener && _url.Servers is [UnixDomainSocketEndPoint])
-        {
-            Propose("redis.socket", "/run/holdfast/redis.sock", "let the application open it with redis.socket_group");
-        }
-        else if (!options.Redis.HasListener)
+        var isOverSocket = _url.Servers is [UnixDomainSocketEndPoint];
+        if (!options.Redis.HasListener && (!isOverSocket || old.HasPort))
         {
             Propose("redis.listen_port", FreePort(RedisOptions.UsualPort), "on loopback, unless you set redis.listen_address");
         }
 
-        if (_url.SentinelName is { } name && options.Redis.SentinelPort is null)
+        if (!options.Redis.HasListener && (isOverSocket || old.HasSocket))
+        {
+            Propose("redis.socket", "/run/holdfast/redis.sock", "let the application open it with redis.socket_group");
+        }
+        else if (old.HasSocket && options.Redis.Socket is null)
+        {
+            report.Notes.Add("The old store also listens on a Unix socket. If clients use that, set redis.socket.");
+        }
+
+        if (options.Redis.SentinelPort is null && (_url.SentinelName is not null || old.HasSentinels))
         {
             Propose("redis.sentinel_port", FreePort(SentinelPort), "for clients that ask a Sentinel");
-            Propose("redis.sentinel_name", $"\"{JsonEncodedText.Encode(name)}\"", "as in their settings");
+            if (_url.SentinelName is { } name)
+            {
+                Propose("redis.sentinel_name", $"\"{JsonEncodedText.Encode(name)}\"", "as in their settings");
+            }
+            else
+            {
+                report.Notes.Add("Sentinels watch the old store. If they do not call it 'mymaster', set redis.sentinel_name to their name for it.");
+            }
         }
     }
 
@@ -145,40 +159,45 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
     private void CheckKeyEvents(OldHabits habits)
     {
         const string Setting = "redis.notify_keyspace_events";
-        if (!habits.HasSubscribers || options.Redis.NotifyKeyspaceEvents is not null)
+        var given = options.Redis.NotifyKeyspaceEvents;
+        if (!habits.HasSubscribers)
         {
             return;
         }
 
-        if (habits.KeyEvents is not { } events)
+        if ((given is null ? habits.Setup.KeyEvents : KeyEventClasses.Parse(given)) is not { } events)
         {
             report.Notes.Add($"The old store does not tell its {KeyEventClasses.Name}. If it sends key events, set {Setting}.");
             return;
         }
 
-        if (events.SendsDel || events.SendsExpired)
+        if (given is null && (events.SendsDel || events.SendsExpired))
         {
-            report.Problems.Add(
-                $"The old store sends key events ({events.Letters}), and Holdfast would send none. Set {Setting}."
-            );
+            report.Problems.Add($"The old store sends key events ({events.Letters}), and Holdfast would send none. Set {Setting}.");
             Propose(Setting, $"\"{events.Letters}\"", "as in the old store");
         }
 
-        if (events.NamesMore)
+        if (events.SendsExpired && intake.CanList && options.ListingKeyFile is null)
         {
-            report.Notes.Add(
-                "Of the old store's key events, Holdfast sends only 'del' and 'expired'. Check that no subscriber needs others."
-            );
+            report.Problems.Add("After the move, the event 'expired' would come only when a command meets its key. Set listing.key_file.");
+            ProposeListingKey();
+        }
+
+        if (events.SendsDel || events.NamesMore)
+        {
+            report.Notes.Add("Of all key events, Holdfast sends only 'del' and 'expired'. Check that no subscriber needs others.");
         }
     }
+
+    private void ProposeListingKey() => Propose("listing.key_file", ListingKeyFile, $"'{CreateListingKey}' creates it");
 
     private void CheckListing(OldHabits habits)
     {
         if (habits.NeedsListing)
         {
-            Propose("listing.key_file", ListingKeyFile, $"'{CreateListingKey}' creates it");
+            ProposeListingKey();
         }
-        else if (intake.CanList && options.ListingKeyFile is null)
+        else if (intake.CanList && options.ListingKeyFile is null && !report.Settings.ContainsKey("listing.key_file"))
         {
             var withoutTtl =
                 habits.KeysWithoutTtl == 0 ? "" : " Some keys have no TTL, and TYPO3 removes such sessions with SCAN.";

@@ -43,6 +43,9 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether a command has deleted the key, although it seemed missing.</summary>
     public bool StaysMissing { get; set; }
 
+    /// <summary>Whether its last delete has moved the value to another key.</summary>
+    public bool IsRenamed { get; set; }
+
     /// <summary>All that the commands so far have asked.</summary>
     public Intent Intent { get; set; }
 
@@ -104,6 +107,7 @@ internal sealed class KeySlot(SessionKey key)
         return new(isPrecaution ? ChangeKind.Delete : Change, key, hasConditions ? Condition : Condition.Always)
         {
             IsPrecaution = isPrecaution,
+            IsOfRename = Change == ChangeKind.Put ? (Intent & Intent.MoveTo) != 0 : Change == ChangeKind.Delete && IsRenamed,
             IsAbsolute = IsExpiryAbsolute,
             Basis = Basis ?? default,
             EntryKind = Value?.Kind ?? default,

@@ -120,7 +120,9 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
             return false;
         }
 
-        Delete(SlotOf(key));
+        var slot = SlotOf(key);
+        Delete(slot);
+        slot.IsRenamed = isRenamed;
         if (!isRenamed)
         {
             NoteDelete(key);

@@ -96,13 +96,26 @@ public sealed class CheckTests
 
         Assert.Contains("would not work: The old store sends key events (gxE)", embedded.Output);
         Assert.Contains("\nredis.notify_keyspace_events: \"gxE\"", embedded.Output);
-        Assert.Equal(0, (await CheckAsync(redis, events)).ExitCode);
+        Assert.Equal(0, (await CheckAsync(redis, events, ("HOLDFAST__LISTING__KEY_FILE", "/etc/holdfast/listing.key"))).ExitCode);
         Assert.Contains(
             "would not work: PUBLISH (1 call), SUBSCRIBE (1 call): this needs the setting listing.key_file",
             postgres.Output
         );
         Assert.Contains("\nlisting.key_file: ", postgres.Output);
         Assert.Matches("would not work: PUBLISH .*Cassandra", cassandra.Output);
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_socket_and_a_Sentinel_of_the_old_store_are_in_the_configuration()
+    {
+        using TemporaryFolder folder = new();
+        using var redis = await RealRedis.StartAsync("--unixsocket", Path.Combine(folder.Path, "redis.sock"));
+        await using var sentinel = await redis.Address.SubscribeAsync("SUBSCRIBE __sentinel__:hello");
+
+        var (_, output) = await CheckAsync(redis);
+
+        Assert.All(["listen_port", "socket", "sentinel_port"], setting => Assert.Contains($"\nredis.{setting}: ", output));
     }
 
     [Fact]

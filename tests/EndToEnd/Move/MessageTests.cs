@@ -31,13 +31,19 @@ public sealed class MessageTests
             Assert.Equal(":2", await side.TellAsync($"PUBLISH news {name}"));
             Assert.Equal("news :2", await side.TellAsync("PUBSUB NUMSUB news"));
 
-            // An edit of a collection is no delete.
+            // Neither a rename nor an edit of a collection is a delete.
+            await side.PipelineAsync("HSET before a 1", "RENAME before h");
             await side.PipelineAsync($"PUBLISH logout:kim {name}", "HSET h a 1 b 2", "HDEL h a", "SADD s a b", "SREM s a");
             await side.PipelineAsync("RPUSH l a b", "LPOP l", $"SET {name} v", $"DEL {name} h s l");
             string[] deleted = [.. $"{name} h s l".Split(' ').Select(key => $"message __keyevent@0__:del {key}")];
             await oldListener.AssertHearsAsync([$"message news {name}", $"pmessage logout:* logout:kim {name}", .. deleted]);
             await newListener.AssertHearsAsync([$"message news {name}", $"pmessage logout:* logout:kim {name}", .. deleted]);
         }
+
+        // Only the events that remain after the move come through.
+        await newListener.SubscribeAsync("SUBSCRIBE __keyevent@0__:expire");
+        await oldSide.PipelineAsync("SET lasting v EX 5000", "PUBLISH news only");
+        await newListener.AssertHearsAsync("message news only");
 
         await holdfast.FinishAsync();
 

@@ -50,12 +50,12 @@ internal sealed class OldLink(Stream stream) : IDisposable
         return await ReadAsync(cancellationToken);
     }
 
-    /// <summary>The value of <c>notify-keyspace-events</c>.</summary>
+    /// <summary>Returns null if the store does not have the setting.</summary>
     /// <inheritdoc cref="ReadAsync"/>
-    public async Task<string> ReadKeyEventsAsync(CancellationToken cancellationToken) =>
-        ReplyScanner.ItemsOf(await AskAsync(["CONFIG", "GET", KeyEventClasses.Name], cancellationToken)) is [_, var value]
-            ? Encoding.ASCII.GetString(Link.StringIn(value).GetValueOrDefault().Span)
-            : "";
+    public async Task<string?> ReadSettingAsync(string name, CancellationToken cancellationToken) =>
+        ReplyScanner.ItemsOf(await AskAsync(["CONFIG", "GET", name], cancellationToken)) is [_, var value]
+            ? Encoding.UTF8.GetString(Link.StringIn(value).GetValueOrDefault().Span)
+            : null;
 
     /// <exception cref="IOException">The link has ended.</exception>
     public async Task WriteAsync(IEnumerable<Arguments> commands, CancellationToken cancellationToken)

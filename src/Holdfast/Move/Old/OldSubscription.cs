@@ -79,8 +79,9 @@ internal sealed class OldSubscription(OldLink link, Subscriber subscriber, Func<
         {
             Confirm();
         }
-        else if (KeyEvent.KeyIn(found.Message) is null || wantsKeyEvents())
+        else if (KeyEvent.KeyIn(found.Message) is null || (wantsKeyEvents() && KeyEvent.IsOffered(found.Message)))
         {
+            // A program that needs other events finds out while its servers can still go back.
             subscriber.Add(found);
         }
 

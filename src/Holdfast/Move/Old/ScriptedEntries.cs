@@ -35,12 +35,17 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
     {
         List<RedisKey> keys = [fence];
         List<RedisValue> arguments = [.. _settings];
+        var newNames = changes.Where(change => change is { Kind: ChangeKind.Put, IsOfRename: true }).Select(change => change.Key).ToList();
         foreach (var change in changes)
         {
             // The library may still hold a command after its timeout, so it gets copies of the borrowed bytes.
             keys.Add(change.Kind == ChangeKind.Flush ? fence : Databases.NameOf(change.Key).ToArray());
-            var (command, items) =
-                change.Kind == ChangeKind.Put ? new OldContent(change.EntryKind, change.Value.ToArray()).ToCommand() : ("", []);
+            var (command, items) = change switch
+            {
+                { Kind: ChangeKind.Put } => new OldContent(change.EntryKind, change.Value.ToArray()).ToCommand(),
+                { IsOfRename: true } when TakeNewName(newNames, change.Key) is { } name => ("RENAME", [name]),
+                _ => ("", []),
+            };
             arguments.AddRange(
                 Databases.DatabaseOf(change.Key.Utf8.Span)!.Value,
                 change.Kind.ToString(),
@@ -67,6 +72,20 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
 
     public async Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence) =>
         (string[])(await EvaluateAsync(s_rights, [fence, $"{fence}:rights"], _settings))!;
+
+    /// <summary>Any of the new names in the key's database will do, because its put replaces the value afterwards.</summary>
+    private static byte[]? TakeNewName(List<SessionKey> newNames, SessionKey renamed)
+    {
+        var index = newNames.FindIndex(key => Databases.DatabaseOf(key.Utf8.Span) == Databases.DatabaseOf(renamed.Utf8.Span));
+        if (index < 0)
+        {
+            return null;
+        }
+
+        var name = Databases.NameOf(newNames[index]).ToArray();
+        newNames.RemoveAt(index);
+        return name;
+    }
 
     private async Task<RedisResult> EvaluateAsync(string script, RedisKey[] keys, RedisValue[] arguments)
     {

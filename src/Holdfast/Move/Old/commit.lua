@@ -140,6 +140,13 @@ for _, change in ipairs(changes) do
     return obstacle
   end
 end
+-- A subscriber would take the key event "del" of a renamed key for a logout. If RENAME fails, the delete still removes the key.
+for _, change in ipairs(changes) do
+  if change.writer == 'RENAME' then
+    use(change.database)
+    succeeds('RENAME', change.key, ARGV[change.first])
+  end
+end
 for _, change in ipairs(changes) do
   apply(change)
 end

@@ -52,7 +52,8 @@ internal static class Admission
 
         if (missing != Rights.None)
         {
-            throw Probes.Quieten(Errors.Forbidden(caller, missing), call.Arguments);
+            var error = call.Command!.Need is Need.Messages ? Errors.ForbiddenChannel(caller, missing) : Errors.Forbidden(caller, missing);
+            throw Probes.Quieten(error, call.Arguments);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Messaging;
+using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 
@@ -51,24 +52,38 @@ internal static class ConfigCommands
             throw Errors.NotOffered($"CONFIG SET can change only {KeyEventClasses.Name} in Holdfast", UseFile);
         }
 
-        // The events show keys, and they are on or off for all callers.
-        call.Client.Login.TryFindCaller(out var caller);
-        if (caller?.Rights.HasFlag(Rights.List) is false)
-        {
-            throw Errors.ForbiddenChannel(caller, Rights.List);
-        }
-
         var classes = KeyEventClasses.Parse(Encoding.Latin1.GetString(arguments[3].Span))
             ?? throw new CommandException(
                 $"ERR CONFIG SET failed (possibly related to argument '{KeyEventClasses.Name}') - "
                     + "Invalid event class character. Use 'Ag$lshzxeKEtmdn'."
             );
+        CheckRights(call, classes);
         call.Require(default, Need.Messages, "key events");
         return await call.Transaction.AskBrokerAsync(async token =>
         {
-            await call.Server.Sessions.Broker.Events.SetAsync(classes, token);
+            await call.Server.Sessions.Broker.Events.SetAsync(classes, call.Client.Address, token);
             return Reply.Ok;
         });
+    }
+
+    /// <summary>The events show keys, and they are on or off for all callers. Without them, another program could miss a logout.</summary>
+    private static void CheckRights(Call call, KeyEventClasses classes)
+    {
+        call.Client.Login.TryFindCaller(out var caller);
+        var needed = classes.Includes(call.Server.Sessions.Broker.Events.Classes) ? Operation.List : Operation.Flush;
+        if (caller is not null && SessionService.FindMissingRights(caller, needed) is not Rights.None and var missing)
+        {
+            var (verb, right) = (needed == Operation.List ? "set" : "turn off", AccessList.ToText(missing));
+            throw new CommandException(
+                $"NOPERM this caller needs the right {right} to {verb} key events",
+                Outcome.Forbidden,
+                new(
+                    RefusalKind.Right,
+                    $"the caller {caller.Name} may not {verb} key events",
+                    $"Set redis.notify_keyspace_events instead, or give the caller the right {right}."
+                )
+            );
+        }
     }
 
     /// <summary>A client looks up the reply by the name that it has sent.</summary>

@@ -1,6 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Messaging;
 using Holdfast.Move;
+using Holdfast.Move.Old;
 using Holdfast.Tests.Access;
 using Holdfast.Tests.Configuration;
 using Xunit;
@@ -80,8 +81,8 @@ public sealed class SettingsCheckTests
     }
 
     [Theory]
-    [InlineData("Egx", true, true, null)]
-    [InlineData("KA", true, true, "sends only 'del' and 'expired'")]
+    [InlineData("Ex", true, true, null)]
+    [InlineData("Kg", true, true, "sends only 'del' and 'expired'")]
     [InlineData("Egx", false, false, null)]
     [InlineData("", true, false, null)]
     [InlineData(null, true, false, "does not tell its notify-keyspace-events")]
@@ -94,12 +95,33 @@ public sealed class SettingsCheckTests
     {
         var events = letters is null ? null : KeyEventClasses.Parse(letters);
 
-        var (report, file) = Check("redis://old", "", new() { HasSubscribers = hasSubscribers, KeyEvents = events });
+        var (report, file) = Check("redis://old", "", new() { HasSubscribers = hasSubscribers, Setup = new() { KeyEvents = events } });
 
         Assert.Equal(isProblem, report.Problems.Count > 0);
         Assert.Equal(isProblem ? events!.Letters : null, Reading.Load(file).Options.Redis.NotifyKeyspaceEvents);
         Assert.Equal(note is null ? 0 : 1, report.Notes.Count);
         Assert.All(report.Notes, text => Assert.Contains(note!, text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_site_that_waits_for_expired_keys_needs_the_listing_key()
+    {
+        var (report, file) = Check("redis://old", "redis.notify_keyspace_events: Ex", new() { HasSubscribers = true }, canList: true);
+
+        Assert.Contains("'expired' would come only when a command meets its key", Assert.Single(report.Problems), StringComparison.Ordinal);
+        Assert.Equal(SettingsCheck.ListingKeyFile, Reading.Load(file).Options.ListingKeyFile);
+    }
+
+    [Theory]
+    [InlineData("redis://old")]
+    [InlineData("unix:///run/redis.sock")]
+    public void The_configuration_has_each_way_to_the_old_store_whatever_the_check_has_used(string url)
+    {
+        OldSetup setup = new() { HasSocket = true, HasPort = true, HasSentinels = true };
+
+        var redis = Reading.Load(Check(url, "", new() { Setup = setup }).File).Options.Redis;
+
+        Assert.Equal((6379, "/run/holdfast/redis.sock", 26379), (redis.ListenPort, redis.Socket, redis.SentinelPort));
     }
 
     private static (CheckReport Report, string File) Check(string url, string yaml, OldHabits habits, bool canList = false)

@@ -133,6 +133,22 @@ public sealed class MessageTests
         Assert.StartsWith(reply, await client.TellAsync(command), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("wiki", "KEgx", "+OK")]
+    [InlineData("wiki", "EA", "+OK")]
+    [InlineData("wiki", "Ex", "-NOPERM")]
+    [InlineData("wiki", "Kg", "-NOPERM")]
+    [InlineData("wiki", "", "-NOPERM")]
+    [InlineData("admin", "", "+OK")]
+    public async Task Only_a_caller_that_may_flush_can_turn_off_the_events_of_others(string caller, string letters, string reply)
+    {
+        using Callers callers = new(("wiki", "read,write,list", ["wiki:"]), ("admin", "flush", []));
+        await using var server = await EmbeddedServer.StartAsync(options => callers.ApplyTo(options).Redis.NotifyKeyspaceEvents = "Eg");
+        await using var client = await LogInAsync(server, caller);
+
+        Assert.StartsWith(reply, await client.TellAsync($"CONFIG SET notify-keyspace-events {letters}"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_caller_hears_only_of_its_own_keys_and_of_none_without_the_right_to_list()
     {

@@ -1,0 +1,39 @@
+using Holdfast.Messaging;
+
+namespace Holdfast.Move.Old;
+
+/// <summary>What an old store tells of its own settings. Providers often forbid the questions, and then it tells nothing.</summary>
+internal sealed record OldSetup
+{
+    /// <summary>The key events that the store sends; null if it does not tell.</summary>
+    public KeyEventClasses? KeyEvents { get; init; }
+
+    public bool HasSocket { get; init; }
+
+    public bool HasPort { get; init; }
+
+    public bool HasSentinels { get; init; }
+
+    public static async Task<OldSetup> ReadAsync(OldStore old, CancellationToken late)
+    {
+        OldSetup setup = new();
+        try
+        {
+            using var link = await OldLink.OpenAsync((await old.ConnectAsync()).Server, old.Login, late);
+            setup = new()
+            {
+                KeyEvents = await link.ReadSettingAsync(KeyEventClasses.Name, late) is { } letters ? KeyEventClasses.Parse(letters) : null,
+                HasSocket = await link.ReadSettingAsync("unixsocket", late) is not (null or ""),
+                HasPort = await link.ReadSettingAsync("port", late) is not (null or "0"),
+            };
+
+            // Each Sentinel listens there for the others.
+            var listeners = await link.AskAsync(["PUBSUB", "NUMSUB", "__sentinel__:hello"], late);
+            return setup with { HasSentinels = !listeners.Span.EndsWith(":0\r\n"u8) };
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        {
+            return setup;
+        }
+    }
+}
