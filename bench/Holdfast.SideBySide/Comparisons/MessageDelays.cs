@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using Holdfast.Load.Protocol;
@@ -27,21 +26,14 @@ internal static class MessageDelays
         Document document = new("Messages and key events", Machine.Describe(TimeProvider.System), Method(keys));
         using (PostgresServer server = new(starter.DataOf("postgres")))
         {
-            await using var one = await starter.HoldfastAsync(build with { Name = "one" }, Dialect.Redis, server.Url, listing);
-            await using var other = await starter.HoldfastAsync(
-                build with
-                {
-                    Name = "other",
-                },
-                Dialect.Redis,
-                server.Url,
-                listing
-            );
+            await using var pair = run.NewStarter();
+            var one = await pair.HoldfastAsync(build with { Name = "one" }, Dialect.Redis, server.Url, listing);
+            var other = await pair.HoldfastAsync(build with { Name = "other" }, Dialect.Redis, server.Url, listing);
             document.Table(
                 "From PUBLISH to a subscriber of another instance",
                 "site | median ms | p99 ms | longest ms | within 100 ms",
                 [
-                    Row("quiet", Measure(one, other)),
+                    Row("quiet", await MeasureAsync(one, other)),
                     Row("saturated with writes", await MeasureUnderLoadAsync(one, other, run.Sessions.Count)),
                 ]
             );
@@ -59,7 +51,7 @@ internal static class MessageDelays
     }
 
     /// <summary>Returns the delays in milliseconds, in ascending order.</summary>
-    private static double[] Measure(Contestant from, Contestant to)
+    private static async Task<double[]> MeasureAsync(Contestant from, Contestant to)
     {
         using BlockingRedis publisher = new(from.Port);
         using BlockingRedis subscriber = new(to.Port);
@@ -68,8 +60,8 @@ internal static class MessageDelays
         for (var index = 0; index < delays.Length; index++)
         {
             // Otherwise each message would leave right after a poll.
-            Thread.Sleep(RandomNumberGenerator.GetInt32(30));
-            var (text, began) = (index.ToString(CultureInfo.InvariantCulture), Stopwatch.GetTimestamp());
+            await Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(30)), TimeProvider.System);
+            var (text, began) = (index.ToString(CultureInfo.InvariantCulture), TimeProvider.System.GetTimestamp());
             publisher.Run(
                 ":1",
                 [
@@ -77,7 +69,7 @@ internal static class MessageDelays
                 ]
             );
             subscriber.Hear(text);
-            delays[index] = Stopwatch.GetElapsedTime(began).TotalMilliseconds;
+            delays[index] = TimeProvider.System.GetElapsedTime(began).TotalMilliseconds;
         }
 
         return [.. delays.Order()];
@@ -85,7 +77,7 @@ internal static class MessageDelays
 
     private static async Task<double[]> MeasureUnderLoadAsync(Contestant from, Contestant to, int keys)
     {
-        var measuring = Task.Run(() => Measure(from, to));
+        var measuring = Task.Run(() => MeasureAsync(from, to));
         RedisBenchmark load = new("set", keys, Writers);
         for (var round = 0; !measuring.IsCompleted; round++)
         {

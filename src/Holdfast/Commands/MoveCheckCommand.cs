@@ -105,7 +105,9 @@ internal static class MoveCheckCommand
     private static void WriteConfiguration(IAnsiConsole console, IEnumerable<string> lines)
     {
         console.WriteLine();
-        console.WriteLine("# The configuration to use. Save it from this line on, and start with 'holdfast serve --config FILE'.");
+        console.WriteLine(
+            "# The configuration to use. Save it from this line on, and start with 'holdfast serve --config FILE'."
+        );
         lines.ToList().ForEach(console.WriteLine);
     }
 }

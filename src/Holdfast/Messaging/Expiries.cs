@@ -32,7 +32,7 @@ internal sealed class Expiries(
     /// <summary>Call this when the event is turned on or off.</summary>
     public void NoteClasses() => Entries?.KeepExpired(isOn());
 
-    /// <summary>For keys that a commit is about to write or delete. Afterwards, nobody could tell that they had expired.</summary>
+    /// <summary>For keys that a commit is about to write or delete. The commit would remove all signs of their expiry.</summary>
     public async Task MeetAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
     {
         if (Entries is { } entries)

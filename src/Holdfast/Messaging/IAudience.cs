@@ -6,7 +6,7 @@ internal interface IAudience
     /// <summary>The subscribers of exactly this channel, without those of patterns.</summary>
     ValueTask<long> CountAsync(Topic channel);
 
-    /// <summary>The subscriptions that get a message on this channel. Null if it is certain that nobody would get it.</summary>
+    /// <summary>The subscriptions that get a message on this channel. Null if the message need not be sent.</summary>
     ValueTask<long?> CountReceiversAsync(Topic channel);
 
     /// <summary>The different patterns.</summary>

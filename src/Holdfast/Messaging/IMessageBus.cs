@@ -16,7 +16,7 @@ internal interface IOldBus : IMessageBus
     /// <param name="own">The old store does not tell its patterns. So of their subscribers, only these count as receivers.</param>
     ValueTask<IAudience> FindAudienceAsync(Subscriptions own, CancellationToken cancellationToken);
 
-    /// <summary>Gives a subscriber the same subscriptions in the old store. It is dropped if it loses them.</summary>
+    /// <summary>Gives a subscriber the same subscriptions in the old store. If those end, the subscriber is dropped.</summary>
     Task MirrorAsync(Subscriber subscriber, IReadOnlyDictionary<Topic, bool> changes, CancellationToken cancellationToken);
 
     /// <summary>Turns on key events in the old store, beside those that it sends already.</summary>

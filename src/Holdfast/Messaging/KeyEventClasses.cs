@@ -45,7 +45,11 @@ internal sealed record KeyEventClasses
     /// <summary>Whether these classes send each message that the others do.</summary>
     public bool Includes(KeyEventClasses others) =>
         !(others.SendsDel || others.SendsExpired)
-        || ((SendsDel || !others.SendsDel) && (SendsExpired || !others.SendsExpired) && "KE".All(channel => Has(channel) || !others.Has(channel)));
+        || (
+            (SendsDel || !others.SendsDel)
+            && (SendsExpired || !others.SendsExpired)
+            && "KE".All(channel => Has(channel) || !others.Has(channel))
+        );
 
     public bool Has(char letter) => Letters.Contains(letter);
 }

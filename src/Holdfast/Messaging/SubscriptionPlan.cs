@@ -1,6 +1,6 @@
 namespace Holdfast.Messaging;
 
-/// <summary>The subscriptions of one client as a transaction sees them: those that it has, with the changes so far. It does no I/O.</summary>
+/// <summary>The subscriptions of one client, with the changes of the transaction so far. It does no I/O.</summary>
 internal sealed class SubscriptionPlan(Subscriber subscriber)
 {
     private readonly OrderedDictionary<Topic, bool> _changes = [];

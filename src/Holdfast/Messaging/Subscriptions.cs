@@ -20,7 +20,7 @@ internal sealed class Subscriptions : IMessageBus, IAudience
         Bucket.Count
     ];
 
-    /// <summary>For each bucket, the number of its last change; 0 while other instances need not know it.</summary>
+    /// <summary>For each bucket, the number of its last change; 0 for a bucket that is not stored.</summary>
     private readonly long[] _revisions = new long[Bucket.Count];
     private long _changes;
     private long _bytes;
@@ -74,7 +74,7 @@ internal sealed class Subscriptions : IMessageBus, IAudience
         }
     }
 
-    /// <summary>Disconnects those who listen to other instances.</summary>
+    /// <summary>Disconnects the subscribers that get messages from other instances.</summary>
     public void DropAll(DropReason reason) =>
         Locked(() => _subscribers.Where(subscriber => subscriber.Topics.All.Any(topic => !topic.IsProbe)).ToList())
             .ForEach(subscriber => subscriber.Drop(reason));

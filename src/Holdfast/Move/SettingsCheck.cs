@@ -60,7 +60,9 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
             }
             else
             {
-                report.Notes.Add("Sentinels watch the old store. If they do not call it 'mymaster', set redis.sentinel_name to their name for it.");
+                report.Notes.Add(
+                    "Sentinels watch the old store. If they do not call it 'mymaster', set redis.sentinel_name to their name for it."
+                );
             }
         }
     }
@@ -173,19 +175,25 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
 
         if (given is null && (events.SendsDel || events.SendsExpired))
         {
-            report.Problems.Add($"The old store sends key events ({events.Letters}), and Holdfast would send none. Set {Setting}.");
+            report.Problems.Add(
+                $"The old store sends key events ({events.Letters}), and Holdfast would send none. Set {Setting}."
+            );
             Propose(Setting, $"\"{events.Letters}\"", "as in the old store");
         }
 
         if (events.SendsExpired && intake.CanList && options.ListingKeyFile is null)
         {
-            report.Problems.Add("After the move, the event 'expired' would come only when a command meets its key. Set listing.key_file.");
+            report.Problems.Add(
+                "After the move, the event 'expired' would come only when a command meets its key. Set listing.key_file."
+            );
             ProposeListingKey();
         }
 
         if (events.SendsDel || events.NamesMore)
         {
-            report.Notes.Add("Of all key events, Holdfast sends only 'del' and 'expired'. Check that no subscriber needs others.");
+            report.Notes.Add(
+                "Of all key events, Holdfast sends only 'del' and 'expired'. Check that no subscriber needs others."
+            );
         }
     }
 

@@ -54,6 +54,19 @@ public sealed class ProxyTests
 
     [Fact]
     [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task The_status_finds_a_proxy_by_a_file_that_has_only_its_admin_port()
+    {
+        using TemporaryFolder folder = new();
+        await using var proxy = await ProxyProcess.ListenAsync(["--redis", "0", "--to", $"127.0.0.1:{Ports.Free()}"]);
+        var file = folder.Write("proxy.yaml", $"admin.listen_port: {proxy.Admin.Port}");
+
+        var status = await Testing.HoldfastProcess.RunAsync(folder.Path, ["status", "--proxy", "--config", file]);
+
+        Assert.Contains("this proxy", status.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Orderly_restarts_fail_no_counter_and_count_none_twice()
     {
         using TemporaryFolder folder = new();

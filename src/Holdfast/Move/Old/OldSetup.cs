@@ -22,7 +22,9 @@ internal sealed record OldSetup
             using var link = await OldLink.OpenAsync((await old.ConnectAsync()).Server, old.Login, late);
             setup = new()
             {
-                KeyEvents = await link.ReadSettingAsync(KeyEventClasses.Name, late) is { } letters ? KeyEventClasses.Parse(letters) : null,
+                KeyEvents = await link.ReadSettingAsync(KeyEventClasses.Name, late) is { } letters
+                    ? KeyEventClasses.Parse(letters)
+                    : null,
                 HasSocket = await link.ReadSettingAsync("unixsocket", late) is not (null or ""),
                 HasPort = await link.ReadSettingAsync("port", late) is not (null or "0"),
             };

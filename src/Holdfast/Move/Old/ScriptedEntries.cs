@@ -35,7 +35,10 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
     {
         List<RedisKey> keys = [fence];
         List<RedisValue> arguments = [.. _settings];
-        var newNames = changes.Where(change => change is { Kind: ChangeKind.Put, IsOfRename: true }).Select(change => change.Key).ToList();
+        var newNames = changes
+            .Where(change => change is { Kind: ChangeKind.Put, IsOfRename: true })
+            .Select(change => change.Key)
+            .ToList();
         foreach (var change in changes)
         {
             // The library may still hold a command after its timeout, so it gets copies of the borrowed bytes.

@@ -52,7 +52,10 @@ internal static class Admission
 
         if (missing != Rights.None)
         {
-            var error = call.Command!.Need is Need.Messages ? Errors.ForbiddenChannel(caller, missing) : Errors.Forbidden(caller, missing);
+            var error =
+                call.Command!.Need is Need.Messages
+                    ? Errors.ForbiddenChannel(caller, missing)
+                    : Errors.Forbidden(caller, missing);
             throw Probes.Quieten(error, call.Arguments);
         }
     }

@@ -15,7 +15,7 @@ internal static class ClientListing
 {
     private const string DefaultUser = "default";
 
-    /// <summary>A list shows what other programs do, and a kill can hit all of them. So they need the rights of SCAN and FLUSHDB.</summary>
+    /// <summary>LIST shows other programs, so it needs the right of SCAN. KILL can end all clients, so it needs the right of FLUSHDB.</summary>
     public static Operation OperationOf(Arguments arguments) =>
         arguments.Is(1, "LIST"u8) ? Operation.List
         : arguments.Is(1, "KILL"u8) ? Operation.Flush

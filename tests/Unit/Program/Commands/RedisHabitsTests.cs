@@ -25,6 +25,7 @@ public sealed class RedisHabitsTests
     [Theory]
     [InlineData("--requirepass=hunter2", "--requirepass: set redis.password_file")]
     [InlineData("redis-server --port 6380", "--port: give --redis PORT")]
+    [InlineData("--notify-keyspace-events Egx", "set redis.notify_keyspace_events")]
     [InlineData("/etc/redis/redis.conf", "holdfast config check redis.conf")]
     [InlineData("--port 8080 --typo", null)]
     public void Only_a_command_line_for_redis_server_is_explained(string line, string? advice)
@@ -59,6 +60,11 @@ public sealed class RedisHabitsTests
 
     [Theory]
     [InlineData("{listen_address: 0.0.0.0, redis.listen_port: 6379}", "on loopback alone: give --redis 0.0.0.0:6379")]
+    [InlineData("{listen_address: 0.0.0.0, redis.listen_port: 6379}", "protect the port with redis.password_file")]
+    [InlineData(
+        "{postgres.url: 'postgres://holdfast@db/sessions', redis.listen_port: 6379, redis.notify_keyspace_events: Egx}",
+        "key events on PostgreSQL need listing.key_file"
+    )]
     [InlineData("{listen_address: '', redis.listen_port: 6379}", "give --redis [::]:6379")]
     [InlineData("listen_port: 6379", "no Redis client is served: give --redis 6379")]
     [InlineData("{listen_address: 0.0.0.0, redis: {listen_port: 6379, listen_address: 127.0.0.1}}", null)]

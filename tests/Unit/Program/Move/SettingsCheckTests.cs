@@ -95,7 +95,15 @@ public sealed class SettingsCheckTests
     {
         var events = letters is null ? null : KeyEventClasses.Parse(letters);
 
-        var (report, file) = Check("redis://old", "", new() { HasSubscribers = hasSubscribers, Setup = new() { KeyEvents = events } });
+        var (report, file) = Check(
+            "redis://old",
+            "",
+            new()
+            {
+                HasSubscribers = hasSubscribers,
+                Setup = new() { KeyEvents = events },
+            }
+        );
 
         Assert.Equal(isProblem, report.Problems.Count > 0);
         Assert.Equal(isProblem ? events!.Letters : null, Reading.Load(file).Options.Redis.NotifyKeyspaceEvents);
@@ -106,9 +114,18 @@ public sealed class SettingsCheckTests
     [Fact]
     public void A_site_that_waits_for_expired_keys_needs_the_listing_key()
     {
-        var (report, file) = Check("redis://old", "redis.notify_keyspace_events: Ex", new() { HasSubscribers = true }, canList: true);
+        var (report, file) = Check(
+            "redis://old",
+            "redis.notify_keyspace_events: Ex",
+            new() { HasSubscribers = true },
+            canList: true
+        );
 
-        Assert.Contains("'expired' would come only when a command meets its key", Assert.Single(report.Problems), StringComparison.Ordinal);
+        Assert.Contains(
+            "'expired' would come only when a command meets its key",
+            Assert.Single(report.Problems),
+            StringComparison.Ordinal
+        );
         Assert.Equal(SettingsCheck.ListingKeyFile, Reading.Load(file).Options.ListingKeyFile);
     }
 
@@ -117,7 +134,12 @@ public sealed class SettingsCheckTests
     [InlineData("unix:///run/redis.sock")]
     public void The_configuration_has_each_way_to_the_old_store_whatever_the_check_has_used(string url)
     {
-        OldSetup setup = new() { HasSocket = true, HasPort = true, HasSentinels = true };
+        OldSetup setup = new()
+        {
+            HasSocket = true,
+            HasPort = true,
+            HasSentinels = true,
+        };
 
         var redis = Reading.Load(Check(url, "", new() { Setup = setup }).File).Options.Redis;
 

@@ -143,10 +143,16 @@ public sealed class MessageTests
     public async Task Only_a_caller_that_may_flush_can_turn_off_the_events_of_others(string caller, string letters, string reply)
     {
         using Callers callers = new(("wiki", "read,write,list", ["wiki:"]), ("admin", "flush", []));
-        await using var server = await EmbeddedServer.StartAsync(options => callers.ApplyTo(options).Redis.NotifyKeyspaceEvents = "Eg");
+        await using var server = await EmbeddedServer.StartAsync(options =>
+            callers.ApplyTo(options).Redis.NotifyKeyspaceEvents = "Eg"
+        );
         await using var client = await LogInAsync(server, caller);
 
-        Assert.StartsWith(reply, await client.TellAsync($"CONFIG SET notify-keyspace-events {letters}"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            reply,
+            await client.TellAsync($"CONFIG SET notify-keyspace-events {letters}"),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
