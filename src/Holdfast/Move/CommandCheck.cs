@@ -12,8 +12,16 @@ namespace Holdfast.Move;
 /// <param name="hasListing">Whether <c>listing.key_file</c> is set.</param>
 internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bool hasListing)
 {
-    /// <summary>Only a check or a move sends these.</summary>
-    private static readonly string[] s_own = ["RANDOMKEY", "EXPORTKEYS", "EXPORTSEALED", "HPEXPIRETIME"];
+    /// <summary>A check or a move sends these. A site that counts subscribers also sends SUBSCRIBE.</summary>
+    private static readonly string[] s_own =
+    [
+        "RANDOMKEY",
+        "EXPORTKEYS",
+        "EXPORTSEALED",
+        "HPEXPIRETIME",
+        "PUBSUB",
+        "PUBSUB NUMSUB",
+    ];
 
     /// <summary>Replicas, monitoring and operators send these, and client libraries that work without them.</summary>
     private static readonly string[] s_ofTools = ["CONFIG", "CLIENT", "CLUSTER", "LATENCY", "MEMORY", "MODULE", "SENTINEL"];
