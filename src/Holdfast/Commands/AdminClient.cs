@@ -190,7 +190,9 @@ internal static class AdminClient
 
         if (response.Content.Headers.ContentType?.MediaType != "application/problem+json")
         {
-            return new($"{admin} answered {(int)response.StatusCode}: this is not a Holdfast's admin listener.");
+            return new(
+                $"{admin} answered {(int)response.StatusCode}: this is not a Holdfast's admin listener. For a proxy, run 'holdfast status --proxy'."
+            );
         }
 
         var detail = (await response.Content.ReadFromJsonAsync(AdminJson.Default.AdminError, cancellation))!.Detail;

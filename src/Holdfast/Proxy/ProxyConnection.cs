@@ -32,7 +32,13 @@ internal sealed class ProxyConnection : IDisposable
     {
         (_services, _stream, _writer) = (services, client.Stream, client.Writer);
         _reader = new RespReader(services.Limits.CommandValueBytes.Most);
-        _guard = new ConnectionGuard(services.Limits, services.Time, client.Abort, IsLoggedIn);
+        _guard = new ConnectionGuard(
+            services.Limits,
+            services.Time,
+            client.Abort,
+            refusal => services.Refusals.Report(refusal, client.Address()),
+            IsLoggedIn
+        );
         _output = new ClientOutput(_stream, _guard);
         _relay = new Relay(services, _output, client.Address, client.HasClosed);
     }

@@ -5,7 +5,14 @@ namespace Holdfast.Redis;
 
 /// <summary>Keeps one connection within the budget, and ends it if its client is too slow. An instance and a proxy have the same rules.</summary>
 /// <param name="abort">Ends the connection. Any thread may call it.</param>
-internal sealed class ConnectionGuard(Limits limits, TimeProvider time, Action abort, Func<bool> isLoggedIn) : IDisposable
+/// <param name="report">Tells the operator, with the client's address. Any thread may call it.</param>
+internal sealed class ConnectionGuard(
+    Limits limits,
+    TimeProvider time,
+    Action abort,
+    Action<Refusal> report,
+    Func<bool> isLoggedIn
+) : IDisposable
 {
     /// <summary>A value of <see cref="BufferBudget.ExemptBytes"/> with its key, options and lengths.</summary>
     private const int ExemptCommandBytes = BufferBudget.ExemptBytes + (4 * 1024);
@@ -14,6 +21,12 @@ internal sealed class ConnectionGuard(Limits limits, TimeProvider time, Action a
     private const int MaxCommandBytes = 1024 * 1024 * 1024;
 
     private static readonly TimeSpan s_loginTimeout = TimeSpan.FromSeconds(10);
+
+    private static readonly Refusal s_tooSlow = new(
+        RefusalKind.Limit,
+        "a client was disconnected, because it had stopped reading its replies or messages, or had stopped within a large command",
+        "Find out why that program or its network hangs."
+    );
 
     private long _reserved;
     private ITimer? _slowInput;
@@ -66,8 +79,8 @@ internal sealed class ConnectionGuard(Limits limits, TimeProvider time, Action a
     /// <summary>Ends the connection after the time that the slowest client may take for the largest value.</summary>
     public ITimer AbortIfSlow() =>
         time.CreateTimer(
-            static abort => ((Action)abort!)(),
-            abort,
+            static guard => ((ConnectionGuard)guard!).AbortAsSlow(),
+            this,
             BufferBudget.SlowClientGrace
                 + TimeSpan.FromSeconds(limits.CommandValueBytes.Most / BufferBudget.SlowestBytesPerSecond),
             Timeout.InfiniteTimeSpan
@@ -99,5 +112,11 @@ internal sealed class ConnectionGuard(Limits limits, TimeProvider time, Action a
         }
 
         return true;
+    }
+
+    private void AbortAsSlow()
+    {
+        report(s_tooSlow);
+        abort();
     }
 }

@@ -48,7 +48,7 @@ internal sealed class RedisConnection : IDisposable
         _client = new Client(runner.Server.Clients, ends, new Login(access, certificate), runner.Server.Sessions, waiting);
         _pending = new PendingReplies(_client, _stream);
         _pipeline = new Pipeline(runner, _client, _pending, _output);
-        _guard = new ConnectionGuard(limits, time, connection.Abort, () => _client.Login.IsComplete);
+        _guard = new ConnectionGuard(limits, time, connection.Abort, refusal => runner.Server.Sessions.Refusals.Report(refusal, _client.Address), () => _client.Login.IsComplete);
         _client.UnixUser = ClientSockets.UserOf(_socket);
     }
 

@@ -64,6 +64,7 @@ public sealed class LimitTests
 
                 await site.UntilAsync(() => stream.HasPeerClosed);
                 Assert.InRange((site.Now - began).TotalSeconds, SlowSeconds, SlowSeconds + 0.1);
+                Assert.Contains("it had stopped reading", site.Log.Split('\n')[^1], StringComparison.Ordinal);
                 return await other.AskAsync("GET", "small");
             }
         );
