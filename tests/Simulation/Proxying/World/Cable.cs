@@ -24,7 +24,7 @@ internal sealed class Cable(Scheduler scheduler, Randomness random)
         IsCut = false;
         while (_held.TryDequeue(out var arrive))
         {
-            arrive();
+            SimulatedProcess.Outside(arrive); // as from the scheduler, and not within the test that mends
         }
     }
 

@@ -38,6 +38,14 @@ internal sealed class SimulatedProcess : SynchronizationContext
         }
     }
 
+    /// <inheritdoc cref="Outside{T}"/>
+    public static void Outside(Action call) =>
+        Outside(() =>
+        {
+            call();
+            return true;
+        });
+
     public override void Post(SendOrPostCallback d, object? state)
     {
         if (Environment.CurrentManagedThreadId != _thread)

@@ -9,6 +9,9 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
 {
     private static readonly WriteResult s_timedOut = WriteResult.Unavailable("the storage does not answer");
 
+    /// <summary>With a token, each call waits on a task of its own. Of several that await one task, all but the first go to the thread pool.</summary>
+    private static readonly CancellationTokenSource s_never = new();
+
     public long NowMs => store.NowMs;
 
     public bool KeepsDefaultLife => store.KeepsDefaultLife;
@@ -21,7 +24,7 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
     public bool FailsClients { get; set; }
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        CallAsync(key, () => store.ReadAsync(key, default), EntryResult.Failed(s_timedOut));
+        CallAsync(key, () => store.ReadAsync(key, s_never.Token), EntryResult.Failed(s_timedOut));
 
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
@@ -33,20 +36,11 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
                 Value = new(change.Value.ToArray()),
             }
         );
-        Task<WriteResult>? commit = null;
-        return AskAsync();
-
-        // As by a receipt: the question reaches the storage after the commit.
-        ValueTask<WriteResult> AskAsync() =>
-            CallAsync(
-                copies[0].Key,
-                () => new(commit ??= store.CommitAsync(copies, default).AsTask()),
-                s_timedOut.InDoubt(_ => AskAsync())
-            );
+        return SendOnceAsync(copies[0].Key, token => store.CommitAsync(copies, token));
     }
 
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
-        CallAsync(InternalKeys.StorageId, () => store.CheckHealthAsync(default), StoreHealth.Unhealthy(s_timedOut.Reason!));
+        CallAsync(InternalKeys.StorageId, () => store.CheckHealthAsync(s_never.Token), StoreHealth.Unhealthy(s_timedOut.Reason!));
 
     public TFeature? GetFeature<TFeature>()
         where TFeature : class => store.GetFeature<TFeature>();
@@ -58,12 +52,32 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
     )
     {
         List<SessionKey> copies = [.. keys.Select(Copy)];
-        return CallAsync(copies[0], () => store.ReadManyAsync(copies, (_, _) => true, default), Snapshot.Failed(s_timedOut));
+        return CallAsync(
+            copies[0],
+            () => store.ReadManyAsync(copies, (_, _) => true, s_never.Token),
+            Snapshot.Failed(s_timedOut)
+        );
     }
 
     Limitation? IEntryStore.WhyUnsupported(SessionKey key, Need need) => store.WhyUnsupported(key, need);
 
     private static SessionKey Copy(SessionKey key) => new(key.Utf8.ToArray());
+
+    private ValueTask<WriteResult> SendOnceAsync(SessionKey key, Resolver send)
+    {
+        Task<WriteResult>? sent = null;
+        return AskAsync();
+
+        // As by a receipt: the question reaches the storage after the commit.
+        ValueTask<WriteResult> AskAsync() => CallAsync(key, () => new(sent ??= SendAsync()), s_timedOut.InDoubt(_ => AskAsync()));
+
+        // A doubt of the store itself takes this way too. Within the process, its library would go to the thread pool.
+        async Task<WriteResult> SendAsync()
+        {
+            var result = await send(s_never.Token);
+            return result.Resolve is { } resolve ? result.InDoubt(_ => SendOnceAsync(key, resolve)) : result;
+        }
+    }
 
     private async ValueTask<T> CallAsync<T>(SessionKey key, Func<ValueTask<T>> call, T failure)
     {
