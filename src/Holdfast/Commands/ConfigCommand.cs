@@ -64,12 +64,21 @@ internal static class ConfigCommand
     /// <param name="needsSecrets">False for a command that also works outside the systemd unit, where its credentials are
     /// missing.</param>
     /// <param name="arguments">Settings that the command takes as arguments.</param>
+    /// <param name="checksListeners">
+    /// True for a command that starts or checks a server. Any other lacks the server's options, such as <c>--container</c>.
+    /// </param>
     public static LoadedConfiguration? Load(
-        Terminal terminal, ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null)
+        Terminal terminal, ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null,
+        bool checksListeners = false)
     {
         var configuration = Read(parsed, needsSecrets, arguments);
         var isValid = configuration.Errors.Count == 0;
-        Print(terminal, isValid ? FindWarnings(configuration).Select(warning => $"warning: {warning}") : configuration.Errors);
+        var skipped = checksListeners ? [] : configuration.ListenerWarnings;
+        Print(
+            terminal,
+            isValid
+                ? FindWarnings(configuration).Where(warning => !skipped.Contains(warning)).Select(warning => $"warning: {warning}")
+                : configuration.Errors);
         return isValid ? configuration : null;
     }
 
@@ -80,7 +89,7 @@ internal static class ConfigCommand
 
     /// <summary>As <see cref="Load"/>, and also checks the access file.</summary>
     public static LoadedConfiguration? LoadToServe(Terminal terminal, ParseResult parsed) =>
-        Load(terminal, parsed) is { } configuration && CheckAccessFile(terminal, configuration) ? configuration : null;
+        Load(terminal, parsed, checksListeners: true) is { } configuration && CheckAccessFile(terminal, configuration) ? configuration : null;
 
     /// <summary>The loader's warnings, and those that depend on the features of the engine.</summary>
     internal static IEnumerable<string> FindWarnings(LoadedConfiguration configuration)
@@ -130,7 +139,7 @@ internal static class ConfigCommand
         AddServeOptions(check);
         check.SetAction(parsed =>
         {
-            if (Load(terminal, parsed, needsSecrets: false) is not { } configuration)
+            if (Load(terminal, parsed, needsSecrets: false, checksListeners: true) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;
             }
@@ -158,7 +167,7 @@ internal static class ConfigCommand
         AddServeOptions(show);
         show.SetAction(parsed =>
         {
-            if (Load(terminal, parsed, needsSecrets: false) is not { } configuration)
+            if (Load(terminal, parsed, needsSecrets: false, checksListeners: true) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;
             }

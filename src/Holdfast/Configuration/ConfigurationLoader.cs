@@ -24,6 +24,9 @@ internal sealed record LoadedConfiguration(
     /// <summary>The settings whose files are credentials of systemd that this process cannot see.</summary>
     public IReadOnlySet<string> OutOfReach { get; init; } = new HashSet<string>();
 
+    /// <summary>Those of the warnings that say where clients are served.</summary>
+    public IReadOnlyList<string> ListenerWarnings { get; init; } = [];
+
     public SettingSource SourceOf(string path) => Sources.GetValueOrDefault(path, SettingSource.Default);
 
     /// <summary>Returns YAML that can be loaded again. Each line has a comment with the value's source.</summary>
@@ -127,6 +130,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         return new LoadedConfiguration(loader._options, [.. errors], [.. warnings], loader._sources)
         {
             OutOfReach = loader._outOfReach,
+            ListenerWarnings = [.. ConfigurationWarnings.FindMisdirected(loader._options, loader._written)],
         };
     }
 

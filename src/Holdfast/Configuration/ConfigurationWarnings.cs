@@ -193,7 +193,7 @@ internal static class ConfigurationWarnings
     }
 
     /// <summary>On Redis, the address and the port are those for Redis clients. Here they are for HTTP.</summary>
-    private static IEnumerable<string> FindMisdirected(HoldfastOptions options, IReadOnlyList<WrittenSetting> written)
+    public static IEnumerable<string> FindMisdirected(HoldfastOptions options, IReadOnlyList<WrittenSetting> written)
     {
         var (service, redis) = (options.Service, options.Redis);
         if (
