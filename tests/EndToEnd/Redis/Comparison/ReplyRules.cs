@@ -37,6 +37,7 @@ internal static class ReplyRules
             // These describe the server.
             "HELLO" => ours.Head == theirs.Head,
             "INFO" => true,
+            "CLIENT" => new[] { ours, theirs }.All(reply => reply.ToString().Contains(" laddr=", StringComparison.Ordinal)), // LIST
             "MEMORY" => ours.Kind == ':',
             "TIME" => Outline(ours) == Outline(theirs),
             _ => false,
