@@ -5,6 +5,7 @@ using Holdfast.Embedded.RocksDb;
 using Holdfast.Embedded.Expiry;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
@@ -12,7 +13,7 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded;
 
 /// <summary>
-/// Stores sessions in a RocksDB database on this machine. One thread performs all writes. A cache keeps values that are read often.
+/// Stores sessions on this machine, in a journal and a RocksDB database. One thread performs all writes. A cache keeps values that are read often.
 /// </summary>
 public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 {
@@ -26,7 +27,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     private readonly WriteQueue _queue;
     private readonly DiskSpaceMonitor _space;
     private readonly CommitThread _commitThread;
-    private readonly WalSyncer? _syncer;
+    private readonly JournalSyncer? _syncer;
     private readonly ExpiryThread _expiry;
     private readonly StoreMetrics _metrics;
     private readonly TimeProvider _time;
@@ -43,17 +44,16 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _current = new CurrentDatabase(database);
         ValueCache cache = new(options.CacheBytes);
         RenewalTable renewals = new(options.RenewalBytes);
-        _reader = new EntryReader(_current, cache, renewals, time, logger);
-        _snapshots = new SnapshotReader(_reader, cache, renewals, logger);
-        _listing = new KeyListing(_current, renewals, options.ListingSecret, time);
+        RecentWrites recent = folder.Journal.Recent;
+        _reader = new EntryReader(_current, recent, cache, renewals, time, logger);
+        _snapshots = new SnapshotReader(_reader, recent, cache, renewals, logger);
+        _listing = new KeyListing(_current, recent, renewals, options.ListingSecret, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
         _space = new DiskSpaceMonitor(options.MinFreeBytes);
         _freeSpace = new FreeSpace(folder.Path, options.MinFreeBytes);
         _minFreeBytes = options.MinFreeBytes;
         _metrics = new StoreMetrics(meters, () => FreeBytes, () => SizeBytes, Property);
-        DatabaseRecovery recovery = new(
-            folder.Reopen, () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics, () => FreeBytes,
-            cache.Clear, logger);
+        DatabaseRecovery recovery = new(folder.Reopen, folder.OpenForReads, _metrics, () => FreeBytes, logger);
         if (folder.OutOfSpace is { } error)
         {
             recovery.Failed(error, now: TimeSpan.Zero); // the commit thread reopens the database when there is space
@@ -61,10 +61,10 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
         bool sync = options.Durability == Durability.Sync;
         IdSeal? ids = _listing.CanList ? new IdSeal(options.ListingSecret) : null;
-        _expired = new ExpiredEntries(this, _current, renewals, folder.Clock, ids);
-        CommitBatch batch = new(_current, cache, renewals, ids, folder.Format.RaiseTo);
+        _expired = new ExpiredEntries(this, _current, recent, renewals, folder.Clock, ids);
+        CommitBatch batch = new(_current, recent, cache, renewals, ids);
         _commitThread = new CommitThread(
-            _current, recovery, batch, renewals, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
+            folder.Journal, _current, recovery, batch, renewals, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
         {
             CompletesInline = options.CompletesOnWriter,
         };
@@ -75,7 +75,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
         if (!sync)
         {
-            _syncer = new WalSyncer(_current, recovery, options.RelaxedSyncInterval, _metrics, time);
+            _syncer = new JournalSyncer(folder.Journal, _current, recovery, options.RelaxedSyncInterval, _metrics, time);
             _syncer.Start();
         }
 
@@ -169,7 +169,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     /// <exception cref="IOException">The copy failed, or the folder is not empty.</exception>
     public Task BackupAsync(string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken) =>
-        StoreBackup.WriteAsync(_current, _directory, _minFreeBytes, directory, progress, cancellationToken);
+        StoreBackup.WriteAsync(EndGenerationAsync, _current, _directory, _minFreeBytes, directory, progress, cancellationToken);
 
     /// <summary>
     /// Uses the time until <see cref="DisposeAsync"/> to make it and the next start short. The store goes on serving. A renewed entry
@@ -193,33 +193,53 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _syncer?.Dispose();
         _commitThread.Dispose();
         _expired.Dispose();
-        using (RocksDatabase? database = _current.TryAcquire())
+        try
         {
-            try
-            {
-                database?.SyncLog();
-            }
-            catch (RocksDbException error)
-            {
-                Log.SyncFailed(_logger, error.SafeMessage);
-            }
+            _directory.Journal.Sync();
+        }
+        catch (Exception error) when (error.IsDiskError())
+        {
+            Log.SyncFailed(_logger, error.SafeReason());
         }
 
         await _current.EmptyAsync();
         _directory.Dispose();
     }
 
-    /// <summary>Rewrites all files now. Only for tests of compaction.</summary>
-    internal void CompactAll()
+    /// <summary>Gives RocksDB all of the journal. Only for tests.</summary>
+    internal async Task MergeAsync()
     {
-        using RocksDatabase? database = _current.TryAcquire();
-        database!.CompactAll();
+        await EndGenerationAsync();
+        using RocksDatabase database = _current.TryAcquire()!;
+        _directory.Journal.MergePrevious(database);
+    }
+
+    /// <summary>Merges the journal, and rewrites all files. Only for tests of compaction.</summary>
+    internal async Task CompactAllAsync()
+    {
+        await MergeAsync();
+        using RocksDatabase database = _current.TryAcquire()!;
+        database.CompactAll();
     }
 
     internal long Property(string name)
     {
         using RocksDatabase? database = _current.TryAcquire();
         return database?.Property(name) ?? 0;
+    }
+
+    /// <summary>Continues on the thread pool, because a merge follows.</summary>
+    /// <exception cref="IOException">The store takes no writes now.</exception>
+    private async Task EndGenerationAsync()
+    {
+        WriteResult ended = _commitThread.IsFailing
+            ? WriteResult.Unavailable("the log cannot be written")
+            : await Enqueue(new WriteRequest(default) { EndsGeneration = true }, CancellationToken.None).AsTask()
+                .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        if (ended.Status != StoreStatus.Ok)
+        {
+            throw new IOException($"{_directory.Path}: a backup cannot begin now: {ended.Reason}.");
+        }
     }
 
     private ValueTask<WriteResult> Enqueue(WriteRequest request, CancellationToken cancellationToken)

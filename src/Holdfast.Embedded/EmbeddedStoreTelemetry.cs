@@ -59,8 +59,8 @@ internal sealed class StoreMetrics
 internal static partial class Log
 {
     [LoggerMessage(230, LogLevel.Information,
-        "{Path} has format {Format} from now on, for an entry that version {Version} cannot read. To go back to it, restore an earlier backup")]
-    public static partial void FormatRaised(ILogger logger, string path, int format, string version);
+        "{Path} has format {Format} from now on, which earlier versions cannot open. To go back, restore a backup with that version")]
+    public static partial void JournalAdded(ILogger logger, string path, int format);
 
     [LoggerMessage(231, LogLevel.Information,
         "Sessions are sealed by the slower cipher of .NET: this processor has no AES instructions, or libsodium is not beside the program")]
@@ -103,7 +103,7 @@ internal static partial class Log
     public static partial void PlainDeleted(ILogger logger, string folder);
 
     [LoggerMessage(213, LogLevel.Warning,
-        "The last record of {Path} ends in zeros, as after a power cut, and was dropped ({Bytes} bytes from byte {Offset}). "
+        "The last record of {Path} is incomplete, as after a power cut, and was dropped ({Bytes} bytes from byte {Offset}). "
         + "All records before it are kept. If the machine did not crash or lose power, check the disk")]
     public static partial void TornRecordDropped(ILogger logger, string path, long bytes, long offset);
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sessions;
@@ -7,12 +8,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded;
 
-/// <summary>Reads an entry from the cache, or else from the database.</summary>
+/// <summary>Reads an entry from the cache, or else from the journal, or else from the database.</summary>
 /// <remarks>
 /// The caller may be a thread that many sockets share. So only what is small and in memory is read on it. The rest goes to the thread pool.
 /// </remarks>
 internal sealed class EntryReader(
     CurrentDatabase current,
+    RecentWrites recent,
     ValueCache cache,
     RenewalTable renewals,
     TimeProvider time,
@@ -43,7 +45,7 @@ internal sealed class EntryReader(
         }
 
         bool mayWait = Thread.CurrentThread.IsThreadPoolThread;
-        using RocksDatabase? database = mayWait || _memoryOdds.IsWorthTrying() ? current.TryAcquire() : null;
+        using RocksDatabase? database = current.TryAcquire();
         if (database is not null && Read(database, key, version, mayWait) is { } result)
         {
             return new(result);
@@ -93,12 +95,12 @@ internal sealed class EntryReader(
             {
                 long removals = renewals.Removals;
                 PinnedEntry inMemory = default;
-                if (!mayWait && !_memoryOdds.Note(database.TryGetFromMemory(key, out inMemory)))
+                if (!mayWait && !TryGetFromMemory(database, key, out inMemory))
                 {
                     return null;
                 }
 
-                using PinnedEntry pinned = mayWait ? database.Get(key) : inMemory;
+                using PinnedEntry pinned = mayWait ? recent.Get(database, key) : inMemory;
                 ReadOnlySpan<byte> entry = pinned.Bytes;
                 if (!mayWait && entry.Length >= PooledBytesMin)
                 {
@@ -123,6 +125,10 @@ internal sealed class EntryReader(
             return EntryResult.Failed(error.ToResult());
         }
     }
+
+    private bool TryGetFromMemory(RocksDatabase database, scoped EntryKey key, out PinnedEntry entry) =>
+        recent.TryGet(key, out entry)
+        || (_memoryOdds.IsWorthTrying() && _memoryOdds.Note(database.TryGetFromMemory(key, out entry)));
 
     /// <summary>Decrypts an entry, and offers it to the cache.</summary>
     /// <exception cref="RocksDbException">The entry is damaged.</exception>

@@ -1,4 +1,5 @@
 using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sealing;
@@ -8,9 +9,13 @@ namespace Holdfast.Embedded;
 
 /// <summary>Counts, lists and exports by walking over the headers of a database. One walk runs at a time, so that walks cannot crowd out reads.</summary>
 /// <param name="secret">Empty if no ids are stored.</param>
-internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals, ReadOnlyMemory<byte> secret, TimeProvider time)
-    : IKeyListing,
-        ISealedExport
+internal sealed class KeyListing(
+    CurrentDatabase current,
+    RecentWrites recent,
+    RenewalTable renewals,
+    ReadOnlyMemory<byte> secret,
+    TimeProvider time
+) : IKeyListing, ISealedExport
 {
     private readonly TaskScheduler _oneAtATime = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
@@ -103,7 +108,8 @@ internal sealed class KeyListing(CurrentDatabase current, RenewalTable renewals,
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         try
         {
-            database.ReadRange(range, Math.Clamp(from, 0, KeyRange.Positions), KeyRange.Positions, (storedKey, entry) =>
+            using StoreSnapshot snapshot = recent.TakeSnapshot(database);
+            snapshot.Walk(range, Math.Clamp(from, 0, KeyRange.Positions), (storedKey, entry) =>
             {
                 EntryState state = EntryState.Of(entry, renewals);
                 return !state.IsLive(nowMs) || visit(storedKey, entry, state);

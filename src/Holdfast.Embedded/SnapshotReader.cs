@@ -1,4 +1,5 @@
 using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sessions;
@@ -8,7 +9,13 @@ namespace Holdfast.Embedded;
 
 /// <summary>Reads several entries at one moment: from the cache if it has all of them, or else from a snapshot of the database.</summary>
 /// <remarks>An expiry that a renewal has changed only in memory is that of the moment at which its key is read.</remarks>
-internal sealed class SnapshotReader(EntryReader reader, ValueCache cache, RenewalTable renewals, ILogger logger)
+internal sealed class SnapshotReader(
+    EntryReader reader,
+    RecentWrites recent,
+    ValueCache cache,
+    RenewalTable renewals,
+    ILogger logger
+)
 {
     public ValueTask<Snapshot> ReadAsync(
         IReadOnlyList<SessionKey> keys,
@@ -95,13 +102,13 @@ internal sealed class SnapshotReader(EntryReader reader, ValueCache cache, Renew
         }
 
         using PinnedRenewals pinnedRenewals = renewals.Pin();
-        using RocksSnapshot snapshot = database.TakeSnapshot();
+        using StoreSnapshot snapshot = recent.TakeSnapshot(database);
         long nowMs = reader.NowMs;
         Span<byte> digest = stackalloc byte[EntryKey.DigestBytes];
         for (int index = 0; index < keys.Count; index++)
         {
             EntryKey key = new(keys[index].Utf8.Span, digest);
-            using PinnedEntry pinned = database.Get(key, snapshot);
+            using PinnedEntry pinned = snapshot.Get(key);
             if (pinned.Bytes.IsEmpty)
             {
                 continue;

@@ -66,6 +66,14 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         }
     }
 
+    public override void SyncData(SafeFileHandle file, string path)
+    {
+        if (SyncWithoutTimes(file) != 0 && Marshal.GetLastPInvokeError() is var error)
+        {
+            throw new IOException($"{path}: fdatasync failed: {Marshal.GetPInvokeErrorMessage(error)}.", error);
+        }
+    }
+
     public override void SyncFolder(string path)
     {
         using SafeFileHandle folder = OpenFolder(path);
@@ -123,6 +131,9 @@ internal sealed partial class LinuxPlatform : UnixPlatform
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int Sync(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    private static partial int SyncWithoutTimes(SafeFileHandle file);
 
     [LibraryImport("libc", EntryPoint = "posix_fallocate")]
     private static partial int AllocateRange(SafeFileHandle file, long offset, long length);

@@ -9,6 +9,7 @@ namespace Holdfast.Systems;
 internal sealed partial class MacPlatform : UnixPlatform
 {
     private const int WouldBlock = 35; // EWOULDBLOCK
+    private const int FullSync = 51; // F_FULLFSYNC
     private const int OpenFiles = 8; // RLIMIT_NOFILE
 
     public override Hints Hints =>
@@ -34,12 +35,24 @@ internal sealed partial class MacPlatform : UnixPlatform
         RandomAccess.FlushToDisk(folder);
     }
 
+    /// <summary>.NET 10 does not report a failed sync.</summary>
+    public override void SyncData(SafeFileHandle file, string path)
+    {
+        if (Control(file, FullSync) != 0 && Marshal.GetLastPInvokeError() is var error)
+        {
+            throw new IOException($"{path}: F_FULLFSYNC failed: {Marshal.GetPInvokeErrorMessage(error)}.", error);
+        }
+    }
+
     /// <summary>No path leads through an open folder here, so only the links of this moment are resolved.</summary>
     public override HeldFolder HoldFolder(string path) => new(OpenFolder(path), RealPath(path));
 
     public override bool IsLockedByOther(IOException failure) => failure.HResult == WouldBlock;
 
     public override IReadOnlyList<string> DefaultSocketPaths(int port) => [SocketIn(UserSocketFolder, port)];
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(SafeFileHandle file, int command);
 
     [LibraryImport("libc", EntryPoint = "getrlimit")]
     private static partial int GetLimit(int resource, Span<ulong> softAndHard);

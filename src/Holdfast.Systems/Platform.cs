@@ -74,6 +74,10 @@ internal abstract class Platform
     /// <summary>Puts all that was written to a file on the disk.</summary>
     public virtual void SyncFile(FileStream file) => file.Flush(flushToDisk: true);
 
+    /// <summary>The same, but the times of the file may stay behind. That saves a write if its blocks exist.</summary>
+    /// <param name="path">For the message of a failure.</param>
+    public virtual void SyncData(SafeFileHandle file, string path) => RandomAccess.FlushToDisk(file);
+
     /// <summary>Syncs the list of names in a folder to disk.</summary>
     public abstract void SyncFolder(string path);
 

@@ -3,27 +3,29 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Embedded.Commit;
 using Holdfast.Embedded.Files;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Systems;
 
 namespace Holdfast.Embedded.Backup;
 
 /// <summary>
-/// Copies the running store as of one moment. RocksDB first links its files into a folder beside the data, which is fast and needs almost
-/// no space. The files are then copied to the backup folder, if there is room for them
+/// Copies the running store as of one moment. RocksDB first takes the journal, and links its files into a folder beside the data, which is
+/// fast and needs almost no space. The files are then copied to the backup folder, if there is room for them
 /// (docs/internals/decisions/disk-failures.md).
 /// </summary>
 public static class StoreBackup
 {
     private const string StagingName = "backup-in-progress";
 
+    /// <param name="endGeneration">Ends the active generation of the journal.</param>
     /// <param name="minFreeBytes">Bytes that must stay free on the disk of the data folder.</param>
     /// <param name="directory">The folder for the backup: absent or empty.</param>
     /// <param name="progress">Gets the number of bytes copied.</param>
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     internal static async Task WriteAsync(
-        CurrentDatabase current, DataDirectory store, long minFreeBytes, string directory, IProgress<BackupProgress> progress,
-        CancellationToken cancellationToken)
+        Func<Task> endGeneration, CurrentDatabase current, DataDirectory store, long minFreeBytes, string directory,
+        IProgress<BackupProgress> progress, CancellationToken cancellationToken)
     {
         string storeFolder = store.Path;
         Platform system = Platform.Current;
@@ -38,14 +40,22 @@ public static class StoreBackup
         }
 
         RemoveLeftovers(storeFolder);
+
+        // If there is no space for the file of the merge, later writes fail too.
+        if (DiskSpace.FindShortage(store.Journal.UnmergedBytes, DiskSpace.FreeBytes(storeFolder), 0) is { } shortage)
+        {
+            throw new IOException($"{storeFolder}: no room to begin a backup: {shortage}.");
+        }
+
+        await endGeneration();
         string staging = FreeStagingPath(storeFolder);
         try
         {
-            Link(current, storeFolder, staging);
+            int format = Link(current, store.Journal, staging);
             FileInfo[] files =
                 [.. new DirectoryInfo(staging).EnumerateFiles().OrderBy(file => file.Name, StringComparer.Ordinal)];
             RefuseWithoutRoom(files.Sum(file => file.Length), storeFolder, minFreeBytes, directory);
-            await CopyAsync(files, store.Format.Current, directory, progress, cancellationToken); // the format as of after the links
+            await CopyAsync(files, format, directory, progress, cancellationToken);
         }
         finally
         {
@@ -120,18 +130,19 @@ public static class StoreBackup
         return path;
     }
 
-    private static void Link(CurrentDatabase current, string storeFolder, string staging)
+    /// <summary>Returns the format of the linked files.</summary>
+    private static int Link(CurrentDatabase current, Journal journal, string staging)
     {
         using RocksDatabase database = current.TryAcquire() ?? throw new IOException("The database is being reopened; try again.");
         try
         {
-            // The checkpoint first writes the entries in memory to a file. If there is no space for this file, later writes fail too.
-            if (DiskSpace.FindShortage(database.Property("rocksdb.cur-size-all-mem-tables"), DiskSpace.FreeBytes(storeFolder), 0) is { } shortage)
+            int format = 0;
+            journal.MergePrevious(database, then: mark =>
             {
-                throw new IOException($"{storeFolder}: no room to begin a backup: {shortage}.");
-            }
-
-            database.Checkpoint(staging);
+                database.Checkpoint(staging);
+                format = mark.TablesFormat;
+            });
+            return format;
         }
         catch (RocksDbException error)
         {
@@ -236,7 +247,7 @@ internal sealed class BackupManifest
         }
 
         string[] lines = File.ReadAllLines(path);
-        int format = lines.Length == 0 ? 0 : Enumerable.Range(1, FormatFile.Newest).FirstOrDefault(known => lines[0] == FirstLine + known);
+        int format = lines.Length == 0 ? 0 : Enumerable.Range(1, FormatFile.WithSortedSets).FirstOrDefault(known => lines[0] == FirstLine + known);
         if (format == 0)
         {
             throw new IOException($"{path}: is not the list of a backup that this version can read.");

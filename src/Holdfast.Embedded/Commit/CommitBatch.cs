@@ -1,5 +1,5 @@
 using System.Buffers;
-using Holdfast.Embedded.Files;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sealing;
@@ -12,9 +12,7 @@ namespace Holdfast.Embedded.Commit;
 /// uses this class, so nothing changes the database between the decision and the commit.
 /// </summary>
 /// <param name="seal">Null to store no ids.</param>
-/// <param name="raiseFormat">Called before each entry that format 2 cannot hold, with the format that can. Returns the failure if the folder cannot get it.</param>
-internal sealed class CommitBatch(
-    CurrentDatabase databases, ValueCache cache, RenewalTable renewals, IdSeal? seal, Func<int, WriteResult?> raiseFormat) : IDisposable
+internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent, ValueCache cache, RenewalTable renewals, IdSeal? seal)
 {
     /// <summary>The state of each key that this batch has read or changed. The value is there if it was written, or read for a renewal.</summary>
     private readonly Dictionary<SessionKey, (EntryState State, ReadOnlySequence<byte>? Value)> _entries = [];
@@ -24,13 +22,10 @@ internal sealed class CommitBatch(
     private readonly List<Renewal> _replaced = [];
     private readonly AbsentFences _absent = new();
 
-    /// <summary>The batch for RocksDB.</summary>
-    public WriteBatch Writes { get; } = new();
+    /// <summary>The batch for the journal, in the memory of its active generation.</summary>
+    public List<JournalRecord> Records { get; } = [];
 
-    public bool IsEmpty => _changed.Count == 0 && _flushed.Count == 0;
-
-    /// <summary>A flush must be on the disk before its files are dropped. Otherwise a power cut could uncover older entries below them.</summary>
-    public bool NeedsSync => _flushed.Count > 0;
+    public bool HasFlush => _flushed.Count > 0;
 
     /// <summary>The size of the values so far.</summary>
     public long Bytes { get; private set; }
@@ -83,8 +78,7 @@ internal sealed class CommitBatch(
     {
         try
         {
-            if (renewal.StoredEndMs > nowMs && Find(renewal.Key, needsValue: true) is { } found && found.State.Renewal == renewal
-                && FindFormatObstacle(renewal.Key, found.State.Kind) is null)
+            if (renewal.StoredEndMs > nowMs && Find(renewal.Key, needsValue: true) is { } found && found.State.Renewal == renewal)
             {
                 Put(renewal.Key, found.State.Kind, found.Value!.Value, renewal.EndsAtMs);
             }
@@ -98,20 +92,8 @@ internal sealed class CommitBatch(
         _replaced.Add(renewal);
     }
 
-    /// <summary>Notes how to recognise this batch in the database. Call this before <see cref="Finish"/>.</summary>
-    public FailedBatch ToFailed()
-    {
-        return new([.. _changed.Select(key => (key.Utf8.ToArray(), WriteIdOf(key)))], _flushed.Count > 0);
-
-        long? WriteIdOf(SessionKey key) =>
-            _entries.TryGetValue(key, out (EntryState State, ReadOnlySequence<byte>? Value) last) && last.State != EntryState.Absent
-                ? last.State.WriteId
-                : null;
-    }
-
     /// <summary>Ends the batch, before any of its requests is answered.</summary>
-    /// <param name="database">Null if the batch was not written. Replaying the log may then still apply it.</param>
-    public void Finish(RocksDatabase? database)
+    public void Finish(bool isCommitted)
     {
         _frozen.ExceptWith(_replaced);
         foreach (Renewal renewal in _frozen)
@@ -119,17 +101,13 @@ internal sealed class CommitBatch(
             renewal.SetFrozen(false);
         }
 
-        if (database is null)
+        if (isCommitted)
         {
-            _absent.Clear();
+            _replaced.ForEach(renewals.Remove);
         }
         else
         {
-            _replaced.ForEach(renewals.Remove);
-            foreach (KeyRange range in _changed.Count == 0 ? _flushed : [])
-            {
-                database.DropFiles(range);
-            }
+            _absent.Clear();
         }
 
         _changed.ForEach(key => cache.ShardOf(key).EndWrite(key));
@@ -138,7 +116,7 @@ internal sealed class CommitBatch(
             cache.SetSuspended(false);
         }
 
-        Writes.Clear();
+        Records.Clear();
         _entries.Clear();
         _changed.Clear();
         _flushed.Clear();
@@ -146,8 +124,6 @@ internal sealed class CommitBatch(
         _replaced.Clear();
         Bytes = 0;
     }
-
-    public void Dispose() => Writes.Dispose();
 
     /// <summary>The result of a request that must change nothing, or null. All reads of the request happen here.</summary>
     private WriteResult? FindObstacle(WriteRequest request, long nowMs, bool refusesValues)
@@ -171,20 +147,7 @@ internal sealed class CommitBatch(
             }
         }
 
-        if (refusesValues && !request.OnlyDeletes)
-        {
-            return WriteResult.OutOfSpace("free space is below storage.embedded.min_free_bytes");
-        }
-
-        foreach (ref readonly Change change in request.Changes)
-        {
-            if (change.Kind is ChangeKind.Put or ChangeKind.Renew && FindFormatObstacle(change.Key, change.EntryKind) is { } obstacle)
-            {
-                return obstacle;
-            }
-        }
-
-        return null;
+        return refusesValues && !request.OnlyDeletes ? WriteResult.OutOfSpace("free space is below storage.embedded.min_free_bytes") : null;
     }
 
     /// <summary>Renewals come here with the checks of the reads between them. They still need no disk if the ends there are late enough.</summary>
@@ -201,14 +164,6 @@ internal sealed class CommitBatch(
         return true;
     }
 
-    private WriteResult? FindFormatObstacle(SessionKey key, EntryKind kind) =>
-        kind switch
-        {
-            EntryKind.Bytes when !EntryHeader.For(key, kind, 0, seal).NeedsVersion2 && Databases.DatabaseOf(key.Utf8.Span) is null or 0 => null,
-            EntryKind.Bytes or EntryKind.Hash or EntryKind.Set or EntryKind.List => raiseFormat(FormatFile.WithCollections),
-            EntryKind.SortedSet => raiseFormat(FormatFile.WithSortedSets),
-        };
-
     /// <exception cref="RocksDbException">The database cannot be read.</exception>
     private (EntryState State, ReadOnlySequence<byte>? Value) Find(SessionKey id, bool needsValue)
     {
@@ -224,7 +179,7 @@ internal sealed class CommitBatch(
 
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
         using RocksDatabase database = databases.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
-        using PinnedEntry pinned = database.Get(key);
+        using PinnedEntry pinned = recent.Get(database, key);
         EntryState state = EntryState.Of(pinned.Bytes, renewals);
         if (state.Renewal is { } renewal && _frozen.Add(renewal))
         {
@@ -237,7 +192,11 @@ internal sealed class CommitBatch(
     private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs)
     {
         EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal);
-        EntryState state = new(header, Writes.Put(new EntryKey(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]), header, value, seal));
+        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+        JournalRecord record = JournalRecord.Create(recent.Active, RecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length, header));
+        key.Encrypt(header, value, record.Entry, seal);
+        Records.Add(record);
+        EntryState state = new(header, EntryKey.WriteIdOf(record.Entry));
         Bytes += value.Length;
         Replace(id, state, value);
         return state;
@@ -267,14 +226,15 @@ internal sealed class CommitBatch(
 
     private void Delete(SessionKey id)
     {
-        Writes.Delete(new EntryKey(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]));
+        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+        Records.Add(JournalRecord.Create(recent.Active, RecordKind.Delete, key.Stored));
         Replace(id, EntryState.Absent, ReadOnlySequence<byte>.Empty);
     }
 
     private void Flush(KeyRange range)
     {
         cache.SetSuspended(true);
-        Writes.Delete(range);
+        Records.Add(JournalRecord.CreateFlush(recent.Active, range));
         _flushed.Add(range);
         foreach (SessionKey key in _entries.Keys.Where(key => Databases.DatabaseOf(key.Utf8.Span) == range.Database).ToList())
         {

@@ -1,4 +1,5 @@
 using Holdfast.Embedded.Files;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sessions;
@@ -15,7 +16,7 @@ namespace Holdfast.Embedded.Commit;
 /// the next batch (docs/internals/decisions/group-commit.md).
 /// </remarks>
 internal sealed class CommitThread(
-    CurrentDatabase current, DatabaseRecovery recovery, CommitBatch batch, RenewalTable renewals, WriteQueue queue,
+    Journal journal, CurrentDatabase current, DatabaseRecovery recovery, CommitBatch batch, RenewalTable renewals, WriteQueue queue,
     DiskSpaceMonitor space, DiskReserve reserve, Func<long> freeBytes, StoreMetrics metrics, TimeProvider time, ILogger logger, bool sync) : IDisposable
 {
     // Limits of one batch. The last value may exceed the byte limit.
@@ -40,8 +41,10 @@ internal sealed class CommitThread(
     private readonly long _started = DiskClock.GetTimestamp();
     private readonly List<WriteRequest> _taken = new(BatchMax);
     private readonly List<WriteRequest> _decided = new(BatchMax);
+    private readonly MergeThread _merges = new(journal, current, recovery);
     private Thread? _thread;
     private FailedBatch? _inDoubt;
+    private bool _wantsMerge;
     private volatile StopPreparation? _stop;
 
     /// <summary>True while the log cannot be written.</summary>
@@ -52,12 +55,13 @@ internal sealed class CommitThread(
 
     public void Start()
     {
+        _merges.Start();
         _thread = new Thread(Run) { IsBackground = true, Name = "holdfast writer" };
         _thread.Start();
     }
 
     /// <summary>Says that <see cref="StopAsync"/> follows after this time, and that it must then be short.</summary>
-    public void PrepareToStop(TimeSpan drain) => _stop = new StopPreparation(current, renewals, Now, drain);
+    public void PrepareToStop(TimeSpan drain) => _stop = new StopPreparation(renewals, () => _wantsMerge = true, Now, drain);
 
     /// <summary>Refuses new writes and finishes the queued writes. Completes when the thread has ended.</summary>
     public Task StopAsync()
@@ -67,7 +71,8 @@ internal sealed class CommitThread(
             _thread!.Join, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    public void Dispose() => batch.Dispose();
+    /// <summary>Waits for a merge that runs.</summary>
+    public void Dispose() => _merges.Dispose();
 
     private TimeSpan Now => DiskClock.GetElapsedTime(_started);
 
@@ -80,13 +85,16 @@ internal sealed class CommitThread(
             {
                 CheckSpace();
                 RefillReserve();
+                if (_wantsMerge && journal.IsPreviousMerged)
+                {
+                    MakeRoom(endsGeneration: true);
+                }
             }
 
             bool settles = recovery.Fault is null && !space.RefusesValues && _stop?.Step(Now) is true;
             TimeSpan wait = settles ? TimeSpan.Zero : recovery.Fault is null ? IdleWait : recovery.TimeUntilRetry(Now);
             bool isOpen = queue.Take(_taken, BatchMax, BatchBytesMax, wait);
-            recovery.HandleSyncFailure(Now); // after the wait, because no write may follow a failed sync
-            recovery.HandleCompactionFailure(Now);
+            recovery.HandleReport(Now); // after the wait, because no write may follow a failed sync
             if (_taken.Count > 0 || (settles && isOpen))
             {
                 Commit();
@@ -106,6 +114,7 @@ internal sealed class CommitThread(
 
     private void Commit()
     {
+        MakeRoom(endsGeneration: _taken.Exists(static request => request.EndsGeneration));
         while (recovery.Fault?.Status == StoreStatus.OutOfSpace && _taken.Exists(request => request.OnlyDeletes) && reserve.TryRelease())
         {
             Reopen();
@@ -133,6 +142,27 @@ internal sealed class CommitThread(
 
         // Requests that write nothing wait too, because their results may depend on an earlier write of the same batch.
         Acknowledge(WriteBatchToLog());
+    }
+
+    /// <summary>Begins the next generation of the journal if the active one is full, or is to end. A failure shows in the recovery.</summary>
+    private void MakeRoom(bool endsGeneration)
+    {
+        if (recovery.Fault is not null || !(journal.IsFull || (endsGeneration && journal.Recent.Active.Count > 0)))
+        {
+            return;
+        }
+
+        try
+        {
+            using RocksDatabase database = current.TryAcquire()!;
+            journal.Rotate(database);
+            _merges.Wake();
+            _wantsMerge = false;
+        }
+        catch (Exception error) when (error.IsDiskError())
+        {
+            recovery.Failed(error, Now);
+        }
     }
 
     /// <summary>Adds the oldest renewals to the batch.</summary>
@@ -163,6 +193,8 @@ internal sealed class CommitThread(
             {
                 return;
             }
+
+            MakeRoom(endsGeneration: false);
         }
     }
 
@@ -170,24 +202,24 @@ internal sealed class CommitThread(
     private WriteResult? WriteBatchToLog()
     {
         long began = DiskClock.GetTimestamp();
-        using RocksDatabase? database = current.TryAcquire();
-        WriteResult? failure = database is null ? WriteResult.Unavailable(CurrentDatabase.Reopening) : null;
+        WriteResult? failure = null;
         try
         {
-            if (database is not null && !batch.IsEmpty)
+            if (batch.Records.Count > 0)
             {
-                database.Write(batch.Writes, sync || batch.NeedsSync);
+                journal.Commit(batch.Records, sync);
                 metrics.Committed(DiskClock.GetElapsedTime(began), _decided.Count);
+                _wantsMerge |= batch.HasFlush; // only the merge frees the space
             }
         }
-        catch (RocksDbException error)
+        catch (Exception error) when (error.IsDiskError())
         {
             recovery.Failed(error, Now);
-            failure = recovery.Fault;
-            _inDoubt = batch.ToFailed();
+            _inDoubt = new FailedBatch(recovery.Fault!.Value);
+            failure = _inDoubt.Result;
         }
 
-        batch.Finish(failure is null ? database : null);
+        batch.Finish(isCommitted: failure is null);
         return failure;
     }
 
@@ -197,12 +229,6 @@ internal sealed class CommitThread(
         {
             _taken.AddRange(_decided.Where(request => request.OnlyDeletes));
             _decided.RemoveAll(request => request.OnlyDeletes);
-        }
-
-        if (failure is { } failed && _inDoubt is { } doubt)
-        {
-            _decided.ForEach(request => request.Outcome = doubt.ResultOf(request.Outcome, failed));
-            failure = null;
         }
 
         Complete(_decided, failure);
@@ -216,10 +242,9 @@ internal sealed class CommitThread(
     private void Reopen()
     {
         recovery.TryReopen(current, Now);
-        if (recovery.Fault is null && _inDoubt is { } doubt)
+        if (recovery.Fault is null)
         {
-            using RocksDatabase reopened = current.TryAcquire()!;
-            doubt.Resolve(reopened);
+            _inDoubt?.NoteVoid();
             _inDoubt = null;
         }
 

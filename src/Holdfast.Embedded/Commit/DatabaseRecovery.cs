@@ -6,35 +6,33 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded.Commit;
 
 /// <summary>
-/// Reopens the database after its log has failed. RocksDB then refuses every write, even when the disk has space again, and its C API has
-/// no way to resume. Only the commit thread may use this class, except for the members that are marked as thread-safe.
+/// Reopens the database after the journal or RocksDB has failed. RocksDB then refuses every write, even when the disk has space again, and
+/// its C API has no way to resume. Only the commit thread may use this class, except for the members that are marked as thread-safe.
 /// </summary>
 /// <remarks>
 /// The failed database serves reads until the next attempt to reopen it. If that attempt fails, the database is opened read-only. A damaged
 /// database stays closed, because reads would miss entries without an error
 /// (docs/internals/decisions/disk-failures.md).
 /// </remarks>
-/// <param name="open">Checks the database's files and opens the database. Throws the exceptions of <c>DataDirectory.Reopen</c>.</param>
+/// <param name="open">Checks the database's files, opens it, and restarts the journal. Throws the exceptions of <c>DataDirectory.Reopen</c>.</param>
 internal sealed class DatabaseRecovery(
-    Func<RocksDatabase> open, Func<RocksDatabase> openForReads, LogCopies copies, StoreMetrics metrics, Func<long> freeBytes, Action forgetCached,
-    ILogger logger)
+    Func<RocksDatabase> open, Func<RocksDatabase> openForReads, StoreMetrics metrics, Func<long> freeBytes, ILogger logger)
 {
-    // Opening writes a manifest and a new log: without this much room it would only fail again.
+    // Opening writes a manifest, a table file and a new journal: without this much room it would only fail again.
     public const long NeededBytes = 3 * 1024 * 1024;
 
     private readonly RetryBackoff _schedule = new();
     private volatile bool _outOfSpace;
     private string _reason = "";
     private volatile bool _failing;
-    private volatile RocksDbException? _syncFailure;
-    private volatile RocksDbException? _compactionFailure;
+    private volatile Exception? _reported;
 
     /// <summary>The result for writes while the log cannot be written, or else null.</summary>
     public WriteResult? Fault => !_failing ? null
         : _outOfSpace ? WriteResult.OutOfSpace(_reason) : WriteResult.Unavailable(_reason);
 
     /// <summary>True from a failure of the log until it has been reopened. Thread-safe.</summary>
-    public bool IsBroken => _failing || _syncFailure is not null;
+    public bool IsBroken => _failing || _reported is not null;
 
     /// <summary>True while the log cannot be written because the disk is full. Thread-safe.</summary>
     public bool IsOutOfSpace => _failing && _outOfSpace;
@@ -43,53 +41,50 @@ internal sealed class DatabaseRecovery(
     /// Reports that a compaction failed, so that the commit thread reopens the database. Otherwise only a write would show that RocksDB has
     /// stopped its work. Thread-safe. Call this before the database is released.
     /// </summary>
-    public void ReportCompactionFailure(RocksDbException error) => _compactionFailure = error;
+    public void ReportCompactionFailure(RocksDbException error) => _reported = error;
 
-    /// <summary>Handles a reported failure of a compaction, if there is one.</summary>
-    public void HandleCompactionFailure(TimeSpan now)
+    /// <summary>The same for a merge of the journal.</summary>
+    public void ReportMergeFailure(RocksDbException error)
     {
-        if (!_failing && _compactionFailure is { } error)
-        {
-            Break(error, now);
-        }
+        NoteWriteFailure(error);
+        _reported = error;
     }
 
     /// <summary>
     /// Reports that a sync of the log failed, so that the commit thread reopens the database. The kernel drops data that it failed to write, so
     /// another fsync could succeed without writing anything. Thread-safe. Call this before the database is released.
     /// </summary>
-    public void ReportSyncFailure(RocksDbException error)
+    public void ReportSyncFailure(Exception error)
     {
-        copies.Take();
         metrics.LogFailed("sync");
-        Log.SyncFailed(logger, error.SafeMessage);
-        _syncFailure = error;
+        Log.SyncFailed(logger, error.SafeReason());
+        _reported = error;
     }
 
-    /// <summary>Handles a reported sync failure, if there is one.</summary>
-    public void HandleSyncFailure(TimeSpan now)
+    /// <summary>Handles a failure that another thread has reported, if there is one.</summary>
+    public void HandleReport(TimeSpan now)
     {
-        if (!_failing && _syncFailure is { } error)
+        if (!_failing && _reported is { } error)
         {
             Break(error, now);
         }
     }
 
-    public void Failed(RocksDbException error, TimeSpan now)
+    public void Failed(Exception error, TimeSpan now)
     {
-        if (!error.IsNoSpace || error.IsSyncFailure)
-        {
-            copies.Take();
-        }
-
-        metrics.LogFailed("write");
-        Log.WriteFailed(logger, error.SafeMessage);
+        NoteWriteFailure(error);
         Break(error, now);
     }
 
-    private void Break(RocksDbException error, TimeSpan now)
+    private void NoteWriteFailure(Exception error)
     {
-        _outOfSpace = error.IsNoSpace;
+        metrics.LogFailed("write");
+        Log.WriteFailed(logger, error.SafeReason());
+    }
+
+    private void Break(Exception error, TimeSpan now)
+    {
+        _outOfSpace = error.IsNoSpace();
         _reason = _outOfSpace ? "no space left on the data's filesystem" : "the log cannot be written";
         _schedule.Failed(now);
         _failing = true;
@@ -108,32 +103,15 @@ internal sealed class DatabaseRecovery(
             return;
         }
 
-        // The commit thread has no other work, so blocking is harmless. A read takes only microseconds.
+        // The commit thread has no other work, so blocking is harmless.
 #pragma warning disable VSTHRD002 // not a pool thread, and no context to come back to
         current.EmptyAsync().GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
 
-        // Replaying the log may apply a write that was reported as failed, so cached values may be old. The database is closed now: there
-        // are no readers, and no sync failure can be reported.
-        forgetCached();
-        _syncFailure = null;
-        _compactionFailure = null;
-        try
-        {
-            copies.PutBack();
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // Without the lost part of the log, sessions would be missing. Then no answer is better than 404, which logs users out.
-            Log.ReopenFailed(logger, error.Message);
-            current.StayEmpty();
-            return;
-        }
-
+        _reported = null; // the database is closed now, so no failure can be reported
         try
         {
             current.Fill(open());
-            copies.Drop();
             _schedule.Succeeded();
             _failing = false;
             Log.Reopened(logger);
@@ -144,9 +122,9 @@ internal sealed class DatabaseRecovery(
             Log.ReopenRefused(logger, damaged.Message);
             current.StayEmpty();
         }
-        catch (Exception error) when (error is RocksDbException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error.IsDiskError())
         {
-            Log.ReopenFailed(logger, error is RocksDbException rocks ? rocks.SafeMessage : error.Message);
+            Log.ReopenFailed(logger, error.SafeReason());
             OpenForReads(current);
         }
     }
@@ -233,84 +211,4 @@ internal sealed class RetryBackoff
 
     /// <summary>The time until the next attempt; zero when it is due.</summary>
     public TimeSpan TimeUntilRetry(TimeSpan now) => _due > now ? _due - now : TimeSpan.Zero;
-}
-
-/// <summary>
-/// Keeps the log in memory while the disk fails. Linux may drop data that it could not write to the disk. Without the copies, acknowledged
-/// writes would be lost.
-/// </summary>
-/// <param name="folder">The folder of the database. Its logs have about 96 MiB at most.</param>
-internal sealed class LogCopies(string folder)
-{
-    private readonly List<(string Path, byte[] Bytes)> _copies = [];
-
-    /// <summary>Copies the undamaged logs, unless there are copies already. Call this right after the failure.</summary>
-    public void Take()
-    {
-        lock (_copies)
-        {
-            try
-            {
-                foreach (string log in _copies.Count == 0 ? Directory.GetFiles(folder, "*.log") : [])
-                {
-                    if (TryRead(log) is { } bytes && WalVerifier.FindDamage(new MemoryStream(bytes)) is null)
-                    {
-                        _copies.Add((log, bytes));
-                    }
-                }
-            }
-            catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
-            {
-                // The disk cannot list its files either, or the process has too many open files.
-            }
-        }
-    }
-
-    /// <summary>Restores the bytes that the log files have lost. The database must be closed.</summary>
-    /// <exception cref="IOException">The files cannot be written.</exception>
-    public void PutBack()
-    {
-        lock (_copies)
-        {
-            foreach ((string path, byte[] bytes) in _copies.Where(copy => File.Exists(copy.Path)))
-            {
-                if (TryRead(path) is not { } now)
-                {
-                    AtomicFile.Write(path, bytes); // the filesystem may have lost the list of the file's blocks, so only a new file helps
-                    continue;
-                }
-
-                int length = Math.Min(now.Length, bytes.Length); // RocksDB may have cut off an unfinished record
-                if (!now.AsSpan(0, length).SequenceEqual(bytes.AsSpan(0, length)))
-                {
-                    using FileStream log = new(path, FileMode.Open, FileAccess.Write);
-                    log.Write(bytes.AsSpan(0, length));
-                }
-            }
-        }
-    }
-
-    public void Drop()
-    {
-        lock (_copies)
-        {
-            _copies.Clear();
-        }
-    }
-
-    private static byte[]? TryRead(string log)
-    {
-        try
-        {
-            // RocksDB may have the log open for writing, and Windows then refuses a reader that does not allow this.
-            using FileStream file = new(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            using MemoryStream bytes = new((int)file.Length);
-            file.CopyTo(bytes);
-            return bytes.Length == bytes.Capacity ? bytes.GetBuffer() : bytes.ToArray();
-        }
-        catch (IOException)
-        {
-            return null; // RocksDB has just deleted the log, or the disk cannot read it
-        }
-    }
 }

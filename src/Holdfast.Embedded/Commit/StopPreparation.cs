@@ -1,5 +1,4 @@
 using Holdfast.Embedded.Renewals;
-using Holdfast.Embedded.RocksDb;
 
 namespace Holdfast.Embedded.Commit;
 
@@ -7,12 +6,12 @@ namespace Holdfast.Embedded.Commit;
 /// Does work of the stop and of the next start during the drain, when no client waits for it. Only the commit thread uses this class.
 /// </summary>
 /// <remarks>
-/// For three quarters of the drain, the commits settle renewals. Then the memtable is flushed, so that the next start has little of the
-/// log to replay (docs/internals/decisions/restarts.md).
+/// For three quarters of the drain, the commits settle renewals. Then the journal is merged, so that the next start has little of it
+/// to replay (docs/internals/decisions/restarts.md).
 /// </remarks>
-internal sealed class StopPreparation(CurrentDatabase current, RenewalTable renewals, TimeSpan began, TimeSpan drain)
+internal sealed class StopPreparation(RenewalTable renewals, Action mergeSoon, TimeSpan began, TimeSpan drain)
 {
-    private bool _hasFlushed;
+    private bool _hasMerged;
 
     public TimeSpan SettlingTime => drain * 0.75;
 
@@ -24,11 +23,10 @@ internal sealed class StopPreparation(CurrentDatabase current, RenewalTable rene
             return renewals.TryShrink();
         }
 
-        if (!_hasFlushed)
+        if (!_hasMerged)
         {
-            _hasFlushed = true;
-            using RocksDatabase? database = current.TryAcquire();
-            database?.BeginFlush();
+            _hasMerged = true;
+            mergeSoon();
         }
 
         return false;

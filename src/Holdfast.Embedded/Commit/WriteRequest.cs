@@ -32,6 +32,9 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
         }
     }
 
+    /// <summary>True to end the active generation of the journal first, so that a merge gives RocksDB all earlier writes.</summary>
+    public bool EndsGeneration { get; init; }
+
     /// <summary>The result if the commit succeeds. The commit thread decides it.</summary>
     public WriteResult Outcome { get; set; } = WriteResult.Ok;
 

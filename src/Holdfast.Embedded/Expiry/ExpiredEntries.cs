@@ -1,5 +1,6 @@
 using Holdfast.Embedded.Clock;
 using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sealing;
@@ -12,6 +13,7 @@ namespace Holdfast.Embedded.Expiry;
 internal sealed class ExpiredEntries(
     IEntryStore store,
     CurrentDatabase current,
+    RecentWrites recent,
     RenewalTable renewals,
     ExpiryClock clock,
     IdSeal? ids
@@ -96,7 +98,7 @@ internal sealed class ExpiredEntries(
 
         bool HasExpired(SessionKey key)
         {
-            using PinnedEntry entry = database.Get(new EntryKey(key.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]));
+            using PinnedEntry entry = recent.Get(database, new EntryKey(key.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]));
             return !entry.Bytes.IsEmpty && !EntryState.Of(entry.Bytes, renewals).IsLive(store.NowMs);
         }
     }
@@ -109,7 +111,8 @@ internal sealed class ExpiredEntries(
 
         // Set first, so that a damaged entry does not hold up the other databases for ever.
         _search = ((_search.Database + 1) % Databases.Count, 0);
-        database.ReadRange(range, from, KeyRange.Positions, Visit);
+        using StoreSnapshot snapshot = recent.TakeSnapshot(database);
+        snapshot.Walk(range, from, Visit);
         return new(WriteResult.Ok, keys, HasMore: _search != default);
 
         bool Visit(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry)

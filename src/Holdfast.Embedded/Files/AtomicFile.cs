@@ -55,6 +55,22 @@ internal static class AtomicFile
         }
     }
 
+    /// <summary>
+    /// Whether a file exists. Unlike File.Exists, this throws if the answer is unknown: an unreadable folder must not count as empty.
+    /// </summary>
+    public static bool IsThere(string file)
+    {
+        try
+        {
+            _ = File.GetAttributes(file);
+            return true;
+        }
+        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Syncs the list of names in a folder to disk.</summary>
     public static void SyncFolder(string path) => Platform.Current.SyncFolder(path);
 }

@@ -1,4 +1,5 @@
 using Holdfast.Embedded.Clock;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Systems;
 using Microsoft.Extensions.Logging;
@@ -11,7 +12,7 @@ namespace Holdfast.Embedded.Files;
 /// </summary>
 /// <remarks>
 /// Layout: <c>LOCK</c>, <c>FORMAT</c> (one line, written last when a store is created), <c>CREATING</c> (only during the creation),
-/// <c>RESERVE</c> (space for deletes on a full disk), <c>CLOCK</c> (the confirmed time), <c>sessions/</c> (RocksDB).
+/// <c>RESERVE</c> (space for deletes on a full disk), <c>CLOCK</c> (the confirmed time), <c>journal/</c>, <c>sessions/</c> (RocksDB).
 /// In format 1, the database is in <c>db/</c> and its keys and values are readable. A
 /// store is never created in a folder with other files.
 /// </remarks>
@@ -26,22 +27,31 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     // interrupted creation.
     private static readonly string[] Ignored = [LockName, "lost+found", CreatingName + ".tmp"];
 
+    private readonly JournalFolder _journalFolder = new(System.IO.Path.Combine(path, "journal"));
+    private readonly long _generationBytes = RocksDatabaseSettings.GenerationBytes(path);
+    private Journal? _journal;
+
     public string Path => path;
 
+    /// <summary>Only a folder that was opened has one.</summary>
+    public Journal Journal => _journal!;
+
     /// <summary>Disk space that is kept for deletes.</summary>
-    public DiskReserve Reserve { get; } = new(path, 4 * RocksDatabaseSettings.MemtableBytes(path)); // the log, a new log, and the same again
+    public DiskReserve Reserve { get; } = new(path, 4 * RocksDatabaseSettings.GenerationBytes(path)); // two merges of the whole journal
 
     public ExpiryClock Clock { get; } = new(path, time);
 
     /// <summary>Set when the database was opened for reads alone, because the disk is full and the reserve is used up.</summary>
-    public RocksDbException? OutOfSpace { get; private set; }
+    public Exception? OutOfSpace { get; private set; }
 
-    public FormatFile Format { get; } = new(path, logger);
+    public FormatFile Format { get; } = new(path);
 
     /// <inheritdoc cref="OwnEntries.MarkAsNew"/>
     public bool IsMarkedAsNew { get; private set; }
 
     public string Database => DatabaseOf(FormatFile.Encrypted);
+
+    private bool HasOwnLog => Format.Current < FormatFile.WithJournal;
 
     private string Creating => System.IO.Path.Combine(Path, CreatingName);
 
@@ -56,7 +66,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         {
             folder = Lock(full, RefuseForeign, time, logger);
             folder.Restrict();
-            database = IsThere(folder.Format.Path) ? folder.OpenExisting() : folder.Create();
+            database = AtomicFile.IsThere(folder.Format.Path) ? folder.OpenExisting() : folder.Create();
             folder.Finish();
             folder.ReadOwnEntries(database);
             return (folder, database);
@@ -82,22 +92,27 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     public static DataDirectory Claim(string path) =>
         Lock(System.IO.Path.GetFullPath(path), RefuseFull, TimeProvider.System, NullLogger.Instance);
 
-    /// <summary>Opens the database again after its log has failed. Checks the logs as at a start.</summary>
+    /// <summary>Opens the database for writes, and restarts the journal. This ends a start, and follows each failure.</summary>
     /// <exception cref="RocksDbException">It cannot be opened now.</exception>
     /// <exception cref="StoreOpenException">Something in it is damaged or missing; nothing was dropped.</exception>
-    /// <exception cref="IOException">Its logs cannot be read.</exception>
+    /// <exception cref="IOException">Its logs cannot be read or written.</exception>
     public RocksDatabase Reopen()
     {
-        CheckLogs(Database);
+        RocksLogs.Check(Database, HasOwnLog, logger);
         while (true)
         {
             OpenAttempt attempt = new(Database);
             try
             {
-                // The space that the reserve gave back is for the log.
-                return RocksDatabase.Open(Database, Clock.CertainMs, create: false, compact: !Reserve.IsInUse);
+                if (HasOwnLog)
+                {
+                    AddJournal();
+                }
+
+                // The space that the reserve gave back is for the journal.
+                return RestartJournal(RocksDatabase.Open(Database, Clock.CertainMs, create: false, compact: !Reserve.IsInUse));
             }
-            catch (RocksDbException error) when (error.IsNoSpace)
+            catch (Exception error) when (error.IsNoSpace())
             {
                 attempt.RemoveLeftovers();
                 if (!Reserve.TryRelease())
@@ -108,13 +123,20 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         }
     }
 
+    /// <exception cref="RocksDbException">It cannot be opened now.</exception>
+    public RocksDatabase OpenForReads() => RocksDatabase.OpenReadOnly(Database, HasOwnLog);
+
     /// <summary>True for a folder that does not exist or holds nothing, where a store may be made or restored.</summary>
     public static bool IsAbsentOrEmpty(string path) => !File.Exists(path)
         && (!Directory.Exists(path) || !Directory.EnumerateFileSystemEntries(path).Any(entry => !IsIgnored(entry)));
 
     public string DatabaseOf(int format) => System.IO.Path.Combine(Path, format == 1 ? "db" : "sessions");
 
-    public void Dispose() => held.Dispose();
+    public void Dispose()
+    {
+        _journal?.Dispose();
+        held.Dispose();
+    }
 
     private RocksDatabase OpenExisting()
     {
@@ -127,13 +149,14 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
                 Convert(database);
             }
 
+            _journal = HasOwnLog ? Journal.Empty(_journalFolder, _generationBytes, Format.Current) : ReadJournal();
             return OpenOrReadOnly();
         }
         catch (RocksDbException error)
         {
             throw IoErrorAdvice.RemedyFor(error.Message) is { } remedy
                 ? new StoreOpenException(Sentence($"{database}: the database cannot be opened now: {error.SafeMessage}", $"Its data is kept. {remedy}"), error)
-                : Damaged(database, error.SafeMessage, error);
+                : StoreDamage.Of(database, error.SafeMessage, error);
         }
     }
 
@@ -143,7 +166,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// </summary>
     private void Convert(string old)
     {
-        CheckLogs(old);
+        RocksLogs.Check(old, hasOwnLog: true, logger);
         Remove(Database);
         try
         {
@@ -172,52 +195,59 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         {
             return Reopen();
         }
-        catch (RocksDbException error) when (error.IsNoSpace)
+        catch (Exception error) when (error.IsNoSpace())
         {
             OutOfSpace = error;
-            return RocksDatabase.OpenReadOnly(Database);
+            return OpenForReads();
         }
+    }
+
+    /// <summary>Opens the database only for reads, because opening it for writes deletes the files that it does not know.</summary>
+    private Journal ReadJournal()
+    {
+        RocksLogs.Check(Database, hasOwnLog: false, logger);
+        using RocksDatabase database = OpenForReads();
+        MergeMark mark = MergeMark.Read(database) ?? throw StoreDamage.Of(Database, "its table files belong to no journal");
+        return Journal.Read(_journalFolder, _generationBytes, mark, logger);
     }
 
     /// <summary>
-    /// Checks the write-ahead logs and the manifest. The manifest is a log too: if RocksDB drops one of its records, a file of sessions is
-    /// lost. Drops a torn last record, and refuses all other damage.
+    /// Lets RocksDB put its own log into table files, and makes the journal. FORMAT is written last, so until then the earlier version
+    /// opens the store, and the next start begins again.
     /// </summary>
-    private void CheckLogs(string database)
+    private void AddJournal()
     {
-        string pointer = System.IO.Path.Combine(database, "CURRENT");
-        if (!IsThere(pointer))
+        using (RocksDatabase database = RocksDatabase.Open(Database, Clock.CertainMs, create: false, compact: false, hasOwnLog: true))
         {
-            throw new StoreOpenException(
-                $"{database}: CURRENT is missing, so the database cannot be opened without losing data. "
-                + "Nothing was changed. Put the file back, or restore a backup into an empty folder.");
+            try
+            {
+                OwnEntries.MoveLastBackup(database);
+            }
+            catch (RocksDbException error)
+            {
+                Log.ReadFailed(logger, error.SafeMessage); // the other entries can be served all the same
+            }
+
+            Journal.Restart(database);
         }
 
-        string current = File.ReadAllText(pointer).TrimEnd('\n');
-        IEnumerable<string> manifests = Directory.EnumerateFiles(database, "MANIFEST-*")
-            .Where(file => System.IO.Path.GetFileName(file) == current); // where there is none of that name, RocksDB refuses
-        string[] logs = [.. Directory.GetFiles(database, "*.log").OrderBy(log => log.Length).ThenBy(log => log, StringComparer.Ordinal)];
-        string[] beforeLaterRecords = logs[..Math.Max(0, Array.FindLastIndex(logs, log => !WalVerifier.IsBlank(log)))];
-        List<TornRecord> torn = [];
-        foreach (string log in logs.Concat(manifests))
-        {
-            LogCheck check = WalVerifier.Check(log);
-            if (check.TornAt is { } at && !beforeLaterRecords.Contains(log))
-            {
-                torn.Add(new TornRecord(log, at));
-            }
-            else if (check.Damage is { } damage)
-            {
-                throw Damaged(log, damage);
-            }
-        }
-
-        torn.ForEach(record => record.Drop(logger)); // only now, because a refusal changes nothing
+        Format.Write(FormatFile.WithJournal);
+        Log.JournalAdded(logger, Path, FormatFile.WithJournal);
     }
 
-    private static StoreOpenException Damaged(string path, string damage, Exception? cause = null) => new(
-        $"{path}: the database is damaged or incomplete and was not opened: {damage}. "
-        + "Nothing was dropped. Put back what is missing, or restore a backup into an empty folder.", cause);
+    private RocksDatabase RestartJournal(RocksDatabase database)
+    {
+        try
+        {
+            Journal.Restart(database);
+            return database;
+        }
+        catch
+        {
+            database.Dispose();
+            throw;
+        }
+    }
 
     private RocksDatabase Create()
     {
@@ -229,6 +259,8 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         {
             database = RocksDatabase.Open(Database, Clock.CertainMs, create: true);
             OwnEntries.MarkAsNew(database);
+            _journal = Journal.Empty(_journalFolder, _generationBytes, FormatFile.Encrypted);
+            _journal.Restart(database);
             return database;
         }
         catch (RocksDbException error)
@@ -236,6 +268,11 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             database?.Dispose();
             throw new StoreOpenException(
                 Sentence($"{Database}: no database could be made: {error.SafeMessage}", IoErrorAdvice.RemedyFor(error.Message)), error);
+        }
+        catch
+        {
+            database?.Dispose();
+            throw;
         }
     }
 
@@ -245,9 +282,9 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// </summary>
     private void Finish()
     {
-        if (!IsThere(Format.Path))
+        if (!AtomicFile.IsThere(Format.Path))
         {
-            Format.Write(FormatFile.Encrypted);
+            Format.Write(FormatFile.WithJournal);
         }
 
         if (Directory.Exists(DatabaseOf(1)))
@@ -257,7 +294,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             Log.PlainDeleted(logger, DatabaseOf(1));
         }
 
-        if (IsThere(Creating))
+        if (AtomicFile.IsThere(Creating))
         {
             File.Delete(Creating);
             AtomicFile.SyncFolder(Path);
@@ -269,10 +306,6 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         try
         {
             IsMarkedAsNew = OwnEntries.IsMarkedAsNew(database);
-            if (OutOfSpace is null)
-            {
-                OwnEntries.MoveLastBackup(database);
-            }
         }
         catch (RocksDbException error)
         {
@@ -305,7 +338,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             throw new StoreOpenException($"{path}: is a file; the data folder must be a folder.");
         }
 
-        bool ours = IsThere(System.IO.Path.Combine(path, FormatFile.Name)) || IsThere(System.IO.Path.Combine(path, CreatingName));
+        bool ours = AtomicFile.IsThere(System.IO.Path.Combine(path, FormatFile.Name)) || AtomicFile.IsThere(System.IO.Path.Combine(path, CreatingName));
         if (!ours && !IsAbsentOrEmpty(path))
         {
             throw new StoreOpenException(
@@ -319,22 +352,6 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         if (!IsAbsentOrEmpty(path))
         {
             throw new IOException($"{path}: holds something already; restore needs an absent or empty folder.");
-        }
-    }
-
-    /// <summary>
-    /// Whether a file exists. Unlike File.Exists, this throws if the answer is unknown: an unreadable folder must not count as empty.
-    /// </summary>
-    private static bool IsThere(string file)
-    {
-        try
-        {
-            _ = File.GetAttributes(file);
-            return true;
-        }
-        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return false;
         }
     }
 

@@ -20,7 +20,7 @@ internal static class DatabaseConversion
     /// <exception cref="RocksDbException">The old database is damaged, or the new one cannot be written.</exception>
     public static void Run(string from, string to, ILogger logger)
     {
-        using RocksDatabase old = RocksDatabase.OpenReadOnly(from);
+        using RocksDatabase old = RocksDatabase.OpenReadOnly(from, hasOwnLog: true);
         long total = 0;
         old.ReadAll((id, entry) => total += EntryKey.EntryBytes(entry.Length));
         if (DiskSpace.FindShortage(total + Math.Min(total, MergeBytes), DiskSpace.FreeBytes(from), 0) is { } shortage)
@@ -33,7 +33,7 @@ internal static class DatabaseConversion
         AtomicFile.MakePrivateFolder(to);
         using RocksDatabase database = RocksDatabase.Open(to, certainMs: () => 0, create: true);
         Copy(old, database, total, logger);
-        database.SyncLog();
+        database.Flush();
     }
 
     private static void Copy(RocksDatabase old, RocksDatabase database, long total, ILogger logger)
@@ -52,7 +52,7 @@ internal static class DatabaseConversion
             bool isTenth = done * 10 / total > tenths;
             if (isTenth || done - written > BatchBytes)
             {
-                database.Write(batch, sync: false);
+                database.Write(batch);
                 batch.Clear();
                 written = done;
             }

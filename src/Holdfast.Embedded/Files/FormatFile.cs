@@ -1,11 +1,12 @@
 using System.Text;
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
-using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded.Files;
 
 /// <summary>The file <c>FORMAT</c> of a data folder. Its one line says which versions can open the store.</summary>
-internal sealed class FormatFile(string folder, ILogger logger)
+internal sealed class FormatFile(string folder)
 {
     public const string Name = "FORMAT";
 
@@ -18,7 +19,10 @@ internal sealed class FormatFile(string folder, ILogger logger)
     /// <summary>The same files with sorted sets.</summary>
     public const int WithSortedSets = 4;
 
-    public const int Newest = WithSortedSets;
+    /// <summary>The journal takes the place of RocksDB's log. Each start gives a store this format. A backup never has it.</summary>
+    public const int WithJournal = 5;
+
+    public const int Newest = WithJournal;
 
     private const string Prefix = "holdfast embedded store, format ";
 
@@ -26,6 +30,15 @@ internal sealed class FormatFile(string folder, ILogger logger)
 
     /// <summary>The number that was read or written last.</summary>
     public int Current { get; private set; }
+
+    /// <summary>The oldest format whose table files can hold an entry.</summary>
+    public static int NeededBy(KeyRange range, EntryHeader header) =>
+        header.Kind switch
+        {
+            EntryKind.Bytes when !header.NeedsVersion2 && range.Database is null or 0 => Encrypted,
+            EntryKind.Bytes or EntryKind.Hash or EntryKind.Set or EntryKind.List => WithCollections,
+            EntryKind.SortedSet => WithSortedSets,
+        };
 
     /// <exception cref="StoreOpenException">The file is not ours, or names a format that is too new.</exception>
     public int Read()
@@ -56,25 +69,5 @@ internal sealed class FormatFile(string folder, ILogger logger)
     {
         AtomicFile.Write(Path, Encoding.UTF8.GetBytes(Prefix + format + "\n"));
         Current = format;
-    }
-
-    /// <summary>Raises the format before the first entry that needs it. Until then, the operator can go back to an earlier version.</summary>
-    /// <returns>Null, or the result for the write that has to be refused.</returns>
-    public WriteResult? RaiseTo(int format)
-    {
-        try
-        {
-            if (Current < format)
-            {
-                Write(format);
-                Log.FormatRaised(logger, folder, format, format == WithCollections ? "0.2" : "0.3");
-            }
-
-            return null;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return WriteResult.Unavailable($"{Path} cannot be written: {error.Message}");
-        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.RocksDb;
@@ -21,12 +22,29 @@ internal readonly record struct KeyRange(int? Database)
 
     public int PrefixBytes => Database == 0 ? 0 : PrefixBytesMax;
 
+    /// <summary>From 0 to <see cref="Databases.Count"/>.</summary>
+    public int Number => Database ?? Databases.Count;
+
+    public static KeyRange Of(ReadOnlySpan<byte> storedKey)
+    {
+        int number = storedKey.Length == EntrySeal.NameBytes ? 0 : storedKey[PrefixBytesMax - 1];
+        return new(number == Databases.Count ? null : number);
+    }
+
+    /// <summary>The stored key whose hash is all zeros.</summary>
+    public byte[] FirstKey()
+    {
+        byte[] key = new byte[PrefixBytes + EntrySeal.NameBytes];
+        WritePrefix(key);
+        return key;
+    }
+
     public void WritePrefix(Span<byte> prefix)
     {
         if (Database != 0)
         {
             prefix[..PrefixBytesMax].Fill(0xFF);
-            prefix[PrefixBytesMax - 1] = (byte)(Database ?? Databases.Count);
+            prefix[PrefixBytesMax - 1] = (byte)Number;
         }
     }
 
@@ -35,7 +53,7 @@ internal readonly record struct KeyRange(int? Database)
     {
         if (position >= Positions)
         {
-            return [.. Enumerable.Repeat((byte)0xFF, PrefixBytesMax - 1), (byte)((Database ?? Databases.Count) + 1)];
+            return [.. Enumerable.Repeat((byte)0xFF, PrefixBytesMax - 1), (byte)(Number + 1)];
         }
 
         byte[] bound = new byte[PrefixBytes + sizeof(long)];

@@ -19,6 +19,18 @@ internal static unsafe partial class NativeMethods
     [LibraryImport(Library)]
     internal static partial void rocksdb_options_destroy(nint options);
 
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_block_based_options_create();
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_block_based_options_destroy(nint table);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_block_based_options_set_no_block_cache(nint table, byte value);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_block_based_table_factory(nint options, nint table);
+
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
     internal static partial void rocksdb_get_options_from_string(nint from, string settings, nint to, out nint error);
 
@@ -75,9 +87,6 @@ internal static unsafe partial class NativeMethods
     internal static partial void rocksdb_readoptions_destroy(nint options);
 
     [LibraryImport(Library)]
-    internal static partial void rocksdb_readoptions_set_fill_cache(nint options, byte value);
-
-    [LibraryImport(Library)]
     internal static partial void rocksdb_readoptions_set_iterate_lower_bound(nint options, byte* key, nuint keyLength);
 
     [LibraryImport(Library)]
@@ -90,7 +99,7 @@ internal static unsafe partial class NativeMethods
     internal static partial void rocksdb_writeoptions_destroy(nint options);
 
     [LibraryImport(Library)]
-    internal static partial void rocksdb_writeoptions_set_sync(nint options, byte value);
+    internal static partial void rocksdb_writeoptions_disable_WAL(nint options, int disables);
 
     [LibraryImport(Library)]
     internal static partial nint rocksdb_get_pinned(nint database, nint options, byte* key, nuint keyLength, out nint error);
@@ -150,16 +159,10 @@ internal static unsafe partial class NativeMethods
     internal static partial void rocksdb_write(nint database, nint options, nint batch, out nint error);
 
     [LibraryImport(Library)]
-    internal static partial void rocksdb_flush_wal(nint database, byte sync, out nint error);
-
-    [LibraryImport(Library)]
     internal static partial void rocksdb_flush(nint database, nint options, out nint error);
 
     [LibraryImport(Library)]
     internal static partial nint rocksdb_flushoptions_create();
-
-    [LibraryImport(Library)]
-    internal static partial void rocksdb_flushoptions_set_wait(nint options, byte wait);
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_flushoptions_destroy(nint options);

@@ -3,6 +3,7 @@ using System.Buffers;
 namespace Holdfast.Embedded.RocksDb;
 
 /// <summary>The entries in which a store keeps facts about itself. They are in the database, so that a backup has them too.</summary>
+/// <remarks>They are written before the journal begins, and reach the disk with its first merge.</remarks>
 internal static class OwnEntries
 {
     private static ReadOnlySpan<byte> EndlessByDefault => "\0holdfast-endless-by-default"u8;
@@ -15,7 +16,7 @@ internal static class OwnEntries
     {
         using WriteBatch batch = new();
         batch.Put(new EntryKey(EndlessByDefault, stackalloc byte[EntryKey.DigestBytes]), default, default);
-        database.Write(batch, sync: true);
+        database.Write(batch);
     }
 
     /// <exception cref="RocksDbException">The database cannot be read.</exception>
@@ -42,8 +43,8 @@ internal static class OwnEntries
                 default,
                 new ReadOnlySequence<byte>(old.Decrypt(entry.Bytes))
             );
-            batch.Delete(old);
-            database.Write(batch, sync: true);
+            batch.Delete(old.Stored);
+            database.Write(batch);
         }
     }
 }

@@ -4,62 +4,31 @@ using static Holdfast.Embedded.RocksDb.NativeMethods;
 
 namespace Holdfast.Embedded.RocksDb;
 
-/// <summary>
-/// One open RocksDB database with a reference count. The owner and each reader hold a reference. The last <see cref="Dispose"/> closes the
-/// database, so the owner can replace it while reads run.
-/// </summary>
-internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter expiry) : IDisposable
+/// <summary>Gets a stored key and its entry. Returns false to end the walk.</summary>
+internal delegate bool EntryVisitor(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry);
+
+/// <summary>One open RocksDB database. It writes no log: a write is on the disk only after <see cref="Flush"/>.</summary>
+internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter expiry) : SharedResource
 {
     private readonly nint _readOptions = rocksdb_readoptions_create();
     private readonly nint _memoryOnly = CreateMemoryOnlyOptions();
-    private readonly nint _syncWrite = CreateSyncOptions();
-    private readonly nint _plainWrite = rocksdb_writeoptions_create();
+    private readonly nint _writeOptions = CreateWriteOptions();
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private int _references = 1;
     private int _drops;
     private bool _isCompacting;
-    private volatile bool _hasUnsyncedWrites = true; // the log may have writes from before
 
     /// <summary>Opens or creates; throws <see cref="RocksDbException"/>.</summary>
     /// <param name="certainMs">Returns the time up to which compaction may drop expired entries.</param>
-    public static RocksDatabase Open(string path, Func<long> certainMs, bool create, bool compact = true) =>
-        Open(path, certainMs, create, compact, options => (rocksdb_open(options, path, out nint error), error));
+    /// <inheritdoc cref="RocksDatabaseSettings.Create" path="/param"/>
+    public static RocksDatabase Open(string path, Func<long> certainMs, bool create, bool compact = true, bool hasOwnLog = false) =>
+        Open(path, certainMs, create, compact, hasOwnLog, options => (rocksdb_open(options, path, out nint error), error));
 
     /// <summary>Opens for reads alone: writes fail, nothing on disk changes.</summary>
-    public static RocksDatabase OpenReadOnly(string path) =>
-        Open(path, () => 0, create: false, compact: false, options => (rocksdb_open_for_read_only(options, path, 0, out nint error), error));
-
-    /// <summary>Whether the log has writes that may not be on disk.</summary>
-    public bool HasUnsyncedWrites => _hasUnsyncedWrites;
+    public static RocksDatabase OpenReadOnly(string path, bool hasOwnLog = false) =>
+        Open(path, () => 0, create: false, compact: false, hasOwnLog, options => (rocksdb_open_for_read_only(options, path, 0, out nint error), error));
 
     /// <summary>Grows before each <see cref="DropFiles"/>. That ignores snapshots, so an older one may then show deleted entries.</summary>
     public int Drops => Volatile.Read(ref _drops);
-
-    /// <summary>False when the database is closing; true obliges the caller to <see cref="Dispose"/>.</summary>
-    public bool TryAcquire()
-    {
-        int references = Volatile.Read(ref _references);
-        while (references > 0)
-        {
-            int found = Interlocked.CompareExchange(ref _references, references + 1, references);
-            if (found == references)
-            {
-                return true;
-            }
-
-            references = found;
-        }
-
-        return false;
-    }
-
-    public void Dispose()
-    {
-        if (Interlocked.Decrement(ref _references) == 0)
-        {
-            Close();
-        }
-    }
 
     /// <summary>Gives up the owner's reference; completes when the last reader has left and the files are closed.</summary>
     public Task ReleaseAndCloseAsync()
@@ -72,7 +41,7 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     public RocksSnapshot TakeSnapshot() => new(database);
 
     /// <param name="snapshot">Null for the present state.</param>
-    public PinnedEntry Get(EntryKey key, RocksSnapshot? snapshot = null)
+    public PinnedEntry Get(scoped EntryKey key, RocksSnapshot? snapshot = null)
     {
         fixed (byte* pointer = key.Stored)
         {
@@ -114,7 +83,8 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     });
 
     /// <summary>Calls <paramref name="read"/> with the keys between two positions and their entries, until it returns false.</summary>
-    public void ReadRange(KeyRange range, long fromPosition, long toPosition, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> read)
+    /// <param name="snapshot">Null for the present state.</param>
+    public void ReadRange(KeyRange range, long fromPosition, long toPosition, EntryVisitor read, RocksSnapshot? snapshot = null)
     {
         byte[] from = range.BoundAt(fromPosition);
         byte[] to = range.BoundAt(toPosition);
@@ -123,7 +93,7 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         {
             fixed (byte* lower = from, upper = to)
             {
-                rocksdb_readoptions_set_fill_cache(options, 0);
+                rocksdb_readoptions_set_snapshot(options, snapshot?.Handle ?? 0);
                 rocksdb_readoptions_set_iterate_lower_bound(options, lower, (nuint)from.Length);
                 rocksdb_readoptions_set_iterate_upper_bound(options, upper, (nuint)to.Length);
                 Read(options, read);
@@ -168,11 +138,10 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         }
     }
 
-    public void Write(WriteBatch batch, bool sync)
+    public void Write(WriteBatch batch)
     {
-        rocksdb_write(database, sync ? _syncWrite : _plainWrite, batch.Handle, out nint error);
+        rocksdb_write(database, _writeOptions, batch.Handle, out nint error);
         ThrowOnError(error);
-        _hasUnsyncedWrites = true;
     }
 
     /// <summary>
@@ -190,25 +159,14 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         }
     }
 
-    public void SyncLog()
-    {
-        _hasUnsyncedWrites = false; // before the sync, because it may miss a write that begins now
-        rocksdb_flush_wal(database, 1, out nint error);
-        if (error != 0)
-        {
-            _hasUnsyncedWrites = true;
-            ThrowOnError(error);
-        }
-    }
-
-    /// <summary>Begins to write the memtable to a file, which ends its log. If this fails, the log still has the entries.</summary>
-    public void BeginFlush()
+    /// <summary>Returns when all writes are in table files on the disk.</summary>
+    /// <exception cref="RocksDbException">It failed, and RocksDB may refuse writes until it is reopened.</exception>
+    public void Flush()
     {
         nint options = rocksdb_flushoptions_create();
-        rocksdb_flushoptions_set_wait(options, 0);
         rocksdb_flush(database, options, out nint error);
         rocksdb_flushoptions_destroy(options);
-        rocksdb_free(error);
+        ThrowOnError(error);
     }
 
     /// <summary>Rewrites everything, so that expired entries are gone. Only for tests.</summary>
@@ -242,10 +200,10 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         rocksdb_property_int(database, name, out ulong value) == 0 ? (long)value : 0;
 
     private static RocksDatabase Open(
-        string path, Func<long> certainMs, bool create, bool compact, Func<nint, (nint Database, nint Error)> open)
+        string path, Func<long> certainMs, bool create, bool compact, bool hasOwnLog, Func<nint, (nint Database, nint Error)> open)
     {
         ExpiryCompactionFilter expiry = new(certainMs);
-        nint options = RocksDatabaseSettings.Create(path, expiry, create, compact);
+        nint options = RocksDatabaseSettings.Create(path, expiry, create, compact, hasOwnLog);
         (nint database, nint error) = open(options);
         rocksdb_options_destroy(options);
         if (error != 0)
@@ -265,14 +223,14 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         return options;
     }
 
-    private static nint CreateSyncOptions()
+    private static nint CreateWriteOptions()
     {
         nint options = rocksdb_writeoptions_create();
-        rocksdb_writeoptions_set_sync(options, 1);
+        rocksdb_writeoptions_disable_WAL(options, 1);
         return options;
     }
 
-    private void Read(nint options, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> read)
+    private void Read(nint options, EntryVisitor read)
     {
         nint iterator = rocksdb_create_iterator(database, options);
         try
@@ -296,50 +254,21 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         }
     }
 
-    private void Close()
+    protected override void Release()
     {
         rocksdb_cancel_all_background_work(database, 1);
         rocksdb_close(database);
         rocksdb_readoptions_destroy(_readOptions);
         rocksdb_readoptions_destroy(_memoryOnly);
-        rocksdb_writeoptions_destroy(_plainWrite);
-        rocksdb_writeoptions_destroy(_syncWrite);
+        rocksdb_writeoptions_destroy(_writeOptions);
         expiry.Dispose();
         _closed.SetResult();
     }
 }
 
-/// <summary>An entry in the memory of RocksDB, until it is disposed.</summary>
-internal readonly unsafe ref struct PinnedEntry(nint slice) : IDisposable
-{
-    /// <summary>Empty if there is no entry.</summary>
-    public ReadOnlySpan<byte> Bytes
-    {
-        get
-        {
-            byte* value = rocksdb_pinnableslice_value(slice, out nuint length);
-            return new ReadOnlySpan<byte>(value, checked((int)length));
-        }
-    }
-
-    public void Dispose() => rocksdb_pinnableslice_destroy(slice);
-}
-
 /// <summary>An error from RocksDB. Use <see cref="SafeMessage"/> in logs, because the message may contain a key.</summary>
 internal sealed class RocksDbException(string message) : Exception(message)
 {
-    /// <summary>As RocksDB names them on Linux, macOS and Windows.</summary>
-    private static readonly string[] SyncCalls = ["fsync", "fdatasync", "F_FULLFSYNC", "FlushFileBuffers"];
-
-    /// <summary>True when the cause is a full disk (or quota).</summary>
-    public bool IsNoSpace =>
-        Message.Contains("No space left on device", StringComparison.OrdinalIgnoreCase)
-        || Message.Contains("NoSpace", StringComparison.Ordinal)
-        || Message.Contains("quota exceeded", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>True when data did not reach the disk. Linux may have dropped the data.</summary>
-    public bool IsSyncFailure => SyncCalls.Any(call => Message.Contains(call, StringComparison.Ordinal));
-
     /// <summary>The result of a request that has met this error. Damage does not pass, unlike an error of the disk.</summary>
     public WriteResult ToResult() => Message == EntryKey.Damaged || Message.StartsWith("Corruption", StringComparison.Ordinal)
         ? WriteResult.Permanent(SafeMessage)

@@ -5,61 +5,84 @@ namespace Holdfast.Embedded.RocksDb;
 /// <summary>The options of RocksDB, with the reason for each choice.</summary>
 internal static class RocksDatabaseSettings
 {
-    // Small enough for a replay of the log within a second.
-    private const long MemtableMaxBytes = 32 * 1024 * 1024;
-    private const long MemtableMinBytes = 2 * 1024 * 1024;
+    // Small enough for a replay of the journal within a second.
+    private const long GenerationMaxBytes = 32 * 1024 * 1024;
+    private const long GenerationMinBytes = 2 * 1024 * 1024;
 
     /// <summary>Returns native options. Destroy them after the database is open.</summary>
     /// <param name="compact">Whether RocksDB compacts files in the background, which needs extra disk space.</param>
-    public static nint Create(string path, ExpiryCompactionFilter expiry, bool create, bool compact)
+    /// <param name="hasOwnLog">True for a format without the journal. RocksDB then refuses a database that lacks one of its logs.</param>
+    public static nint Create(string path, ExpiryCompactionFilter expiry, bool create, bool compact, bool hasOwnLog)
     {
-        string[] settings =
-        [
-            $"create_if_missing={(create ? 1 : 0)}",
-            $"error_if_exists={(create ? 1 : 0)}",
-            "paranoid_checks=1",
-            "wal_recovery_mode=kTolerateCorruptedTailRecords", // a torn last record was never acknowledged; other damage is refused
-            "track_and_verify_wals=1",
-            "track_and_verify_wals_in_manifest=1",
-            $"write_buffer_size={MemtableBytes(path)}",
-            $"target_file_size_base={MemtableBytes(path)}", // half of the reserve is then enough to rewrite any file
-            "max_write_buffer_number=3",
-            "memtable_max_range_deletions=256", // after each flush of a database, the next read sorts all of them again
-            "memtable_whole_key_filtering=1",
-            "memtable_prefix_bloom_size_ratio=0.05",
-            "manifest_preallocation_size=64K", // the default, 4 MiB, takes the last space of a full disk
-            $"disable_auto_compactions={(compact ? 0 : 1)}",
-            "compression=kNoCompression", // encrypted values cannot be compressed
-            "max_open_files=1024",
-            "max_background_jobs=2",
-            "bytes_per_sync=1M", // no burst of write-back in front of an fsync of the log
-            "keep_log_file_num=4",
-            "max_log_file_size=4M",
-            "info_log_level=WARN_LEVEL",
-            "stats_dump_period_sec=0",
-            "periodic_compaction_seconds=43200", // twice a day: otherwise expired entries would stay on disk while there are no writes
-            // A filter of 10 bits a key has 1 % false positives. 85 % of a production store's reads miss.
-            // No block cache: keys are hashes, so the neighbours of an entry are of no use, and ValueCache has what is read again.
-            "block_based_table_factory={filter_policy=bloomfilter:10:false;no_block_cache=true;block_size=4K}",
-        ];
         nint options = rocksdb_options_create();
-        rocksdb_get_options_from_string(options, string.Join(';', settings), options, out nint error);
+        DisableBlockCache(options);
+        rocksdb_get_options_from_string(
+            options,
+            string.Join(';', List(path, create, compact, hasOwnLog)),
+            options,
+            out nint error
+        );
         ThrowOnError(error);
         rocksdb_options_set_compaction_filter(options, expiry.Handle);
         DisableAutomaticResume(options, path);
         return options;
     }
 
-    /// <summary>
-    /// The size of the memtable. The log has at most three times this size, because RocksDB keeps up to three memtables. Opening the
-    /// database writes the log's entries to a file. On a small disk, the space of the reserve must be enough for this file.
-    /// </summary>
-    public static long MemtableBytes(string path) =>
-        Math.Clamp(DiskSpace.SizeBytes(DiskSpace.NearestExisting(path)) / 64, MemtableMinBytes, MemtableMaxBytes);
+    /// <summary>The options that a text can set, as RocksDB itself writes them.</summary>
+    /// <inheritdoc cref="Create" path="/param"/>
+    public static string[] List(string path, bool create, bool compact, bool hasOwnLog)
+    {
+        return
+        [
+            $"create_if_missing={Text(create)}",
+            $"error_if_exists={Text(create)}",
+            "paranoid_checks=true",
+            "wal_recovery_mode=kTolerateCorruptedTailRecords", // a torn last record was never acknowledged; other damage is refused
+            $"track_and_verify_wals={Text(hasOwnLog)}",
+            $"track_and_verify_wals_in_manifest={Text(hasOwnLog)}",
+            $"write_buffer_size={2 * GenerationBytes(path)}", // a merge makes one file
+            "avoid_flush_during_shutdown=true", // the journal still has what an unfinished merge has written
+            $"target_file_size_base={GenerationBytes(path)}", // half of the reserve is then enough to rewrite any file
+            "manifest_preallocation_size=65536", // the default, 4 MiB, takes the last space of a full disk
+            $"disable_auto_compactions={Text(!compact)}",
+            "compression=kNoCompression", // encrypted values cannot be compressed
+            "max_open_files=1024",
+            "max_background_jobs=2",
+            "bytes_per_sync=1048576", // no burst of write-back in front of a sync of the journal
+            "keep_log_file_num=4",
+            "max_log_file_size=4194304",
+            "info_log_level=WARN_LEVEL",
+            "stats_dump_period_sec=0",
+            "periodic_compaction_seconds=43200", // twice a day: otherwise expired entries would stay on disk while there are no writes
+            // A filter of 10 bits a key has 1 % false positives. 85 % of a production store's reads miss.
+            "block_based_table_factory={filter_policy=bloomfilter:10:false;block_size=4096}",
+        ];
+
+        static string Text(bool value) => value ? "true" : "false";
+    }
 
     /// <summary>
-    /// By default, RocksDB resumes writes when a full disk has space again. It can then record a wrong size for the failed log, and the
-    /// database cannot be opened any more. RocksDB does not resume if a path is set, even the path of the database.
+    /// The size of a generation of the journal, and of a table file. Opening the database merges up to two generations. On a small disk,
+    /// the space of the reserve must be enough for their files.
+    /// </summary>
+    public static long GenerationBytes(string path) =>
+        Math.Clamp(DiskSpace.SizeBytes(DiskSpace.NearestExisting(path)) / 64, GenerationMinBytes, GenerationMaxBytes);
+
+    /// <summary>
+    /// Keys are hashes, so the neighbours of an entry are of no use, and <see cref="ValueCache"/> has what is read again. In a text of
+    /// options, <c>no_block_cache</c> leaves the default cache in use.
+    /// </summary>
+    private static void DisableBlockCache(nint options)
+    {
+        nint table = rocksdb_block_based_options_create();
+        rocksdb_block_based_options_set_no_block_cache(table, 1);
+        rocksdb_options_set_block_based_table_factory(options, table);
+        rocksdb_block_based_options_destroy(table);
+    }
+
+    /// <summary>
+    /// By default, RocksDB resumes writes when a full disk has space again. It would then take the space that the reserve has released, and
+    /// with a log of its own it can leave a database that does not open. RocksDB does not resume if a path is set, even the path of the database.
     /// </summary>
     private static void DisableAutomaticResume(nint options, string path)
     {

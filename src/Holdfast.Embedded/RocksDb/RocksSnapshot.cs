@@ -6,19 +6,20 @@ namespace Holdfast.Embedded.RocksDb;
 internal sealed class RocksSnapshot : IDisposable
 {
     private readonly nint _database;
-    private readonly nint _snapshot;
 
     public RocksSnapshot(nint database)
     {
-        (_database, _snapshot) = (database, rocksdb_create_snapshot(database));
-        rocksdb_readoptions_set_snapshot(ReadOptions, _snapshot);
+        (_database, Handle) = (database, rocksdb_create_snapshot(database));
+        rocksdb_readoptions_set_snapshot(ReadOptions, Handle);
     }
+
+    public nint Handle { get; }
 
     public nint ReadOptions { get; } = rocksdb_readoptions_create();
 
     public void Dispose()
     {
         rocksdb_readoptions_destroy(ReadOptions);
-        rocksdb_release_snapshot(_database, _snapshot);
+        rocksdb_release_snapshot(_database, Handle);
     }
 }

@@ -4,37 +4,39 @@ using static Holdfast.Embedded.RocksDb.NativeMethods;
 
 namespace Holdfast.Embedded.RocksDb;
 
-/// <summary>A batch of writes that RocksDB applies as one, reused from commit to commit.</summary>
+/// <summary>A batch of writes that RocksDB applies as one.</summary>
 internal sealed unsafe class WriteBatch : IDisposable
 {
     public nint Handle { get; } = rocksdb_writebatch_create();
 
     public void Clear() => rocksdb_writebatch_clear(Handle);
 
-    /// <summary>Encrypts the value and adds the entry. Returns its <see cref="EntryKey.WriteIdOf"/>.</summary>
-    public long Put(EntryKey key, EntryHeader header, in ReadOnlySequence<byte> value, IdSeal? seal = null)
+    /// <summary>Encrypts the value and adds the entry.</summary>
+    public void Put(EntryKey key, EntryHeader header, in ReadOnlySequence<byte> value)
     {
         int length = EntryKey.EntryBytes(value.Length, header);
         byte[] entry = ArrayPool<byte>.Shared.Rent(length);
-        key.Encrypt(header, value, entry.AsSpan(0, length), seal);
+        key.Encrypt(header, value, entry.AsSpan(0, length));
+        Put(key.Stored, entry.AsSpan(0, length));
+        ArrayPool<byte>.Shared.Return(entry);
+    }
+
+    public void Put(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry)
+    {
         fixed (
-            byte* keyPointer = key.Stored,
+            byte* keyPointer = storedKey,
                 entryPointer = entry
         )
         {
-            rocksdb_writebatch_put(Handle, keyPointer, (nuint)key.Stored.Length, entryPointer, (nuint)length);
+            rocksdb_writebatch_put(Handle, keyPointer, (nuint)storedKey.Length, entryPointer, (nuint)entry.Length);
         }
-
-        long writeId = EntryKey.WriteIdOf(entry.AsSpan(0, length));
-        ArrayPool<byte>.Shared.Return(entry);
-        return writeId;
     }
 
-    public void Delete(EntryKey key)
+    public void Delete(ReadOnlySpan<byte> storedKey)
     {
-        fixed (byte* pointer = key.Stored)
+        fixed (byte* pointer = storedKey)
         {
-            rocksdb_writebatch_delete(Handle, pointer, (nuint)key.Stored.Length);
+            rocksdb_writebatch_delete(Handle, pointer, (nuint)storedKey.Length);
         }
     }
 

@@ -33,7 +33,7 @@ public sealed class ForeignOwnerTests : IDisposable
             using var stored = await client.PostAsync(new Uri(main, "/sessions/v1/key"), new ByteArrayContent([7]));
             Assert.Equal(HttpStatusCode.Created, stored.StatusCode);
         });
-        string[] paths = ["", "sessions/*.log", "FORMAT", "LOCK", "sessions", "sessions/CURRENT", "sessions/MANIFEST-*"];
+        string[] paths = ["", "journal/0.log", "journal/1.log", "journal", "FORMAT", "LOCK", "sessions", "sessions/CURRENT", "sessions/MANIFEST-*"];
         foreach (var what in paths.Take(TestRun.Count(2, whenLong: paths.Length)))
         {
             var path = Find(what);

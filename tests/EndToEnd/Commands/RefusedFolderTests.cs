@@ -12,7 +12,7 @@ public sealed class RefusedFolderTests(FilledFolder filled) : IClassFixture<Fill
 
     private string Database => Path.Combine(Data, "sessions");
 
-    private string Log => Directory.GetFiles(Database, "*.log").Order(StringComparer.Ordinal).Last();
+    private string Log => JournalFiles.Newest(Data);
 
     public async ValueTask InitializeAsync() => await filled.CopyToAsync(_folder);
 
@@ -48,7 +48,7 @@ public sealed class RefusedFolderTests(FilledFolder filled) : IClassFixture<Fill
 
     [Fact]
     public Task A_newer_format() => RefusesAsync(
-        () => File.WriteAllText(Path.Combine(Data, "FORMAT"), "holdfast embedded store, format 5\n"), Path.Combine(Data, "FORMAT"), "format 5");
+        () => File.WriteAllText(Path.Combine(Data, "FORMAT"), "holdfast embedded store, format 6\n"), Path.Combine(Data, "FORMAT"), "format 6");
 
     [Fact]
     public Task A_flipped_byte_in_the_log() => RefusesAsync(
@@ -56,14 +56,14 @@ public sealed class RefusedFolderTests(FilledFolder filled) : IClassFixture<Fill
         {
             var log = Log;
             var bytes = File.ReadAllBytes(log);
-            bytes[bytes.Length / 2] ^= 0x10;
+            bytes[JournalFiles.SectorsOf(bytes)[^1] + 20] ^= 0x10;
             File.WriteAllBytes(log, bytes);
         },
-        Database,
+        Log,
         "damaged or incomplete");
 
     [Fact]
-    public Task A_missing_log() => RefusesAsync(() => File.Delete(Log), Database, "damaged or incomplete");
+    public Task A_missing_log() => RefusesAsync(() => File.Delete(Log), Log, "damaged or incomplete");
 
     [Fact]
     public Task A_missing_CURRENT() => RefusesAsync(() => File.Delete(Path.Combine(Database, "CURRENT")), Database, "CURRENT is missing");

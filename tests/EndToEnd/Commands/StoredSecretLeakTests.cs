@@ -83,7 +83,7 @@ public sealed class StoredSecretLeakTests(StoredSecretLeakTests.Filled filled) :
     public async Task Not_when_the_folder_is_refused()
     {
         await filled.CopyLogToAsync(_folder);
-        var log = Directory.GetFiles(Database, "*.log").Order(StringComparer.Ordinal).Last();
+        var log = JournalFiles.Newest(_folder.Combine("holdfast-data"));
         FlipEvery64thByte(log);
         await FailAsync("serve");
         File.Delete(log);

@@ -30,9 +30,9 @@ public sealed class FailingLogTests : IDisposable
         using HttpClient http = new();
         await using (HoldfastProcess server = await HoldfastProcess.StartAsync(data, durability, environment: ("HOLDFAST__LOG_LEVEL", "debug")))
         {
-            await LimitAsync(server, "8192");
             for (int i = 0; i < 50; i++)
             {
+                await (i == 10 ? LimitAsync(server, "8192") : Task.CompletedTask);
                 string key = Marker + i.ToString(CultureInfo.InvariantCulture);
                 HttpStatusCode answer = await http.PostAsync(server, key, Value(key));
                 Assert.Contains(answer, new[] { HttpStatusCode.Created, HttpStatusCode.ServiceUnavailable });
@@ -42,7 +42,7 @@ public sealed class FailingLogTests : IDisposable
                 }
             }
 
-            Assert.InRange(acknowledged.Count, 1, 49);
+            Assert.InRange(acknowledged.Count, 10, 49);
             await server.UntilLoggedAsync("The log cannot be written (");
             await server.UntilLoggedAsync("The database could not be reopened (");
             await AssertAllThereAsync(http, server, acknowledged);

@@ -42,7 +42,7 @@ public sealed class StoresOfEachEngineTests
         await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
         Assert.Equal(afterBackup, await AskAsync(redis, "GETDEL after-backup"));
         await AssertLastingEntriesAsync(server);
-        Assert.EndsWith("format 3\n", File.ReadAllText(Path.Combine(data, "FORMAT")), StringComparison.Ordinal);
+        Assert.EndsWith("format 5\n", File.ReadAllText(Path.Combine(data, "FORMAT")), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
+using Xunit;
 
 namespace Holdfast.Embedded.Tests;
 
@@ -25,8 +26,37 @@ internal sealed class DataFolder : IDisposable
             options, time ?? TimeProvider.System, NullLogger<EmbeddedSessionStore>.Instance);
     }
 
-    /// <summary>The newest of RocksDB's logs.</summary>
-    public string NewestLog() => Directory.GetFiles(Database, "*.log").Order(StringComparer.Ordinal).Last();
+    /// <summary>The file of the journal that takes the writes.</summary>
+    public string NewestLog() => JournalFiles.Newest(Data);
+
+    /// <summary>A copy of the files of an open store, as a kill would leave them. No merge may run meanwhile.</summary>
+    public DataFolder Copy()
+    {
+        DataFolder copy = new();
+        foreach (string file in Directory.GetFiles(Data, "*", SearchOption.AllDirectories))
+        {
+            string target = System.IO.Path.Combine(copy.Data, System.IO.Path.GetRelativePath(Data, file));
+            Directory.CreateDirectory(System.IO.Path.GetDirectoryName(target)!);
+            if (System.IO.Path.GetFileName(file) is not ("LOCK" or "RESERVE" or "CLOCK.tmp"))
+            {
+                File.Copy(file, target);
+            }
+        }
+
+        return copy;
+    }
+
+    /// <summary>Asserts that the store does not open, that the message has a path and a reason, and that no file changes.</summary>
+    public void AssertRefused(string path, string reason = "damaged or incomplete")
+    {
+        Dictionary<string, string> before = Snapshot();
+
+        StoreOpenException refusal = Assert.Throws<StoreOpenException>(() => Open());
+
+        Assert.Contains(path, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(before, Snapshot());
+    }
 
     /// <summary>Names and contents of everything that holds data: to show that nothing was changed.</summary>
     public Dictionary<string, string> Snapshot() => Directory

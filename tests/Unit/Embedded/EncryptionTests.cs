@@ -26,7 +26,7 @@ public sealed class EncryptionTests : IDisposable
                 await store.Set($"KEYMARKER{i}", $"VALUEMARKER{i}", ttlSeconds: 100);
             }
 
-            store.CompactAll(); // some entries are in tables, and some in the log
+            await store.CompactAllAsync(); // some entries are in tables, and some in the log
             for (int i = 0; i < 100; i += 4)
             {
                 await store.Delete($"KEYMARKER{i}");
@@ -53,7 +53,8 @@ public sealed class EncryptionTests : IDisposable
         using (WriteBatch batch = new())
         {
             batch.Put(key, EntryHeader.For(0, 0), new ReadOnlySequence<byte>([1, 2, 3]));
-            database.Write(batch, sync: true);
+            database.Write(batch);
+            database.Flush();
         }
 
         database.Dispose();

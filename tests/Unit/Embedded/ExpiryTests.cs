@@ -40,14 +40,14 @@ public sealed class ExpiryTests : IDisposable
 
         await store.Set("long", "kept", ttlSeconds: 1_000);
         await store.Set("ever", "kept", ttlSeconds: 0);
-        store.CompactAll();
+        await store.CompactAllAsync();
         Assert.Equal(bulk, await store.Get("short7"));
         Assert.InRange(store.Property("rocksdb.estimate-num-keys"), 2_000, 2_100);
 
         _time.Advance(TimeSpan.FromMinutes(10));
         Assert.Null(await store.Get("short7"));
-        store.CompactAll();
-        store.CompactAll(); // the first leaves the newest level's files where they are; the second rewrites them
+        await store.CompactAllAsync();
+        await store.CompactAllAsync(); // the first leaves the newest level's files where they are; the second rewrites them
 
         Assert.InRange(store.Property("rocksdb.estimate-num-keys"), 0, 100);
         Assert.Equal("kept", await store.Get("long"));
@@ -66,8 +66,8 @@ public sealed class ExpiryTests : IDisposable
         await using EmbeddedSessionStore restarted = _folder.Open(clock);
         Assert.Null(await restarted.Get("key"));
         _time.Advance(TimeSpan.FromHours(1));
-        restarted.CompactAll();
-        restarted.CompactAll();
+        await restarted.CompactAllAsync();
+        await restarted.CompactAllAsync();
         clock.Ahead = TimeSpan.Zero;
 
         Assert.Equal("value", await restarted.Get("key"));
@@ -82,7 +82,7 @@ public sealed class ExpiryTests : IDisposable
             await store.Delete("key");
             _time.AdjustTime(_time.GetUtcNow().AddHours(-1));
             Assert.Null(await store.Get("key"));
-            store.CompactAll();
+            await store.CompactAllAsync();
             Assert.Null(await store.Get("key"));
         }
 

@@ -13,8 +13,6 @@ public sealed class KeyListingTests : IDisposable
 
     private readonly DataFolder _folder = new();
 
-    private string Format => File.ReadAllText(Path.Combine(_folder.Data, "FORMAT")).TrimEnd()[^1..];
-
     public void Dispose() => _folder.Dispose();
 
     [Fact]
@@ -65,7 +63,7 @@ public sealed class KeyListingTests : IDisposable
     [InlineData(1, EntryKind.Bytes, false, "3")]
     [InlineData(0, EntryKind.Bytes, true, "3")]
     [InlineData(0, EntryKind.SortedSet, false, "4")]
-    public async Task The_format_changes_with_the_first_entry_that_needs_it_and_a_backup_has_it(
+    public async Task A_backup_has_the_oldest_format_that_can_hold_its_entries(
         int database,
         EntryKind kind,
         bool lists,
@@ -77,17 +75,23 @@ public sealed class KeyListingTests : IDisposable
         await using var store = _folder.Open(change: options => options.ListingSecret = lists ? s_secret : default);
         await store.Commit(Put(new SessionKey("\0holdfast-canary"u8.ToArray()), "v"), Flush(0));
         await store.Commit(lists ? new Change(ChangeKind.Delete, Key("a")) : Put(Key("a"), "v"));
-        Assert.Equal("2", Format);
+        Assert.Equal("2", await BackUpAsync("first"));
 
         await store.Commit(Put(Key("b", database), "v", kind: kind));
 
-        Assert.Equal(format, Format);
+        Assert.Equal(format, await BackUpAsync("second"));
         await store.Commit(Put(Key("c"), "v", kind: EntryKind.List)); // it never goes down
         await store.BackupAsync(backup, new Progress<BackupProgress>(), CancellationToken.None);
         await StoreBackup.RestoreAsync(backup, restored.Options, CancellationToken.None);
         Assert.EndsWith($"{format}\n", File.ReadAllText(Path.Combine(restored.Data, "FORMAT")));
         await using var copy = restored.Open();
         Assert.Equal(("v", false), (await copy.Text(Key("b", database)), copy.KeepsDefaultLife));
+
+        async Task<string> BackUpAsync(string name)
+        {
+            await store.BackupAsync(Path.Combine(restored.Path, name), new Progress<BackupProgress>(), CancellationToken.None);
+            return File.ReadLines(Path.Combine(restored.Path, name, "BACKUP")).First()[^1..];
+        }
     }
 
     [Fact]
@@ -96,12 +100,12 @@ public sealed class KeyListingTests : IDisposable
         await using (var store = _folder.Open())
         {
             await store.Commit([.. Enumerable.Range(0, 1_000).Select(number => Put(Key($"k{number}"), new string('x', 10_000)))]);
-            store.CompactAll();
+            await store.CompactAllAsync();
             await store.Commit(Flush(0));
         }
 
         await using var reopened = _folder.Open();
-        reopened.CompactAll();
+        await reopened.CompactAllAsync();
         Assert.Equal((0, null), (await reopened.Count(0), await reopened.Text(Key("k1"))));
         Assert.InRange(new DirectoryInfo(_folder.Database).GetFiles("*.sst").Sum(file => file.Length), 0, 100_000);
     }

@@ -8,7 +8,7 @@ namespace Holdfast.Embedded.Tests;
 public sealed class ManyFlushesTests
 {
     [Fact]
-    public async Task Flushes_do_not_pile_up_in_the_memtable()
+    public async Task Flushes_do_not_pile_up_in_RocksDB()
     {
         using DataFolder folder = new();
         await using var store = folder.Open();
@@ -18,6 +18,8 @@ public sealed class ManyFlushesTests
             await store.Commit([.. Enumerable.Range(0, 16).Select(Flush)]);
         }
 
-        Assert.InRange(store.Property("rocksdb.num-entries-active-mem-table"), 0, 300);
+        await store.MergeAsync();
+
+        Assert.InRange(store.Property("rocksdb.live-sst-files-size"), 0, 50_000);
     }
 }

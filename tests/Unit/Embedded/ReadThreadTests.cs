@@ -28,7 +28,7 @@ public sealed class ReadThreadTests
         await using (var filled = folder.Open())
         {
             await filled.Commit([.. keys.Select(key => Put(key, new string('x', 5_000)))]);
-            filled.CompactAll();
+            await filled.CompactAllAsync();
         }
 
         await using var store = folder.Open();

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Holdfast.Embedded.RocksDb;
 using Holdfast.Systems;
 using Holdfast.Tests.Architecture;
 using Microsoft.Win32.SafeHandles;
@@ -90,12 +89,16 @@ public sealed partial class PlatformTests : IDisposable
         Assert.Throws<IOException>(() => Of(isMac).SyncFolder(_folder.Combine("absent")));
     }
 
-    [Theory]
-    [InlineData("IO error: While fdatasync: /data/000004.log: Input/output error")]
-    [InlineData("IO error: while fcntl(F_FULLFSYNC): /data/000004.log: Input/output error")]
-    [InlineData(@"IO error: FlushFileBuffers failed at Sync() for: C:\data/000004.log: The device is not ready.")]
-    public void A_failed_sync_of_RocksDB_is_recognised_on_each_system(string message) =>
-        Assert.True(new RocksDbException(message).IsSyncFailure);
+    [Fact]
+    public void A_failed_sync_of_data_is_reported()
+    {
+        using var file = File.OpenHandle(_folder.Combine("file"), FileMode.Create, FileAccess.Write);
+        using var device = File.OpenHandle("/dev/null", FileMode.Open, FileAccess.Write);
+
+        Platform.Current.SyncData(file, "file");
+
+        Assert.StartsWith("device: ", Assert.Throws<IOException>(() => Platform.Current.SyncData(device, "device")).Message);
+    }
 
     private static Platform Of(bool isMac) => isMac ? new MacPlatform() : new LinuxPlatform();
 

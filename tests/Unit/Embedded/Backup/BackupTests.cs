@@ -105,13 +105,13 @@ public sealed class BackupTests : IDisposable
         }
 
         await store.BackupAsync(Target, new Collected(), CancellationToken.None);
-        string log = Directory.GetFiles(Target, "*.log").Single();
-        byte[] bytes = File.ReadAllBytes(log);
+        string table = Directory.GetFiles(Target, "*.sst").Max()!;
+        byte[] bytes = File.ReadAllBytes(table);
         bytes[^20] ^= 1;
-        File.WriteAllBytes(log, bytes);
+        File.WriteAllBytes(table, bytes);
         IOException changed = await Assert.ThrowsAsync<IOException>(
             () => StoreBackup.RestoreAsync(Target, Elsewhere, CancellationToken.None));
-        Assert.Contains(log, changed.Message, StringComparison.Ordinal);
+        Assert.Contains(table, changed.Message, StringComparison.Ordinal);
         Assert.Throws<StoreOpenException>(() => _folder.Open(_time, options => options.Path = Elsewhere.Path));
 
         File.Delete(Path.Combine(Target, "BACKUP"));

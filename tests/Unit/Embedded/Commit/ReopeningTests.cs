@@ -1,145 +1,187 @@
-using System.Buffers;
-using System.Text;
-using Holdfast.Embedded.RocksDb;
-using Holdfast.Embedded.Files;
-using Holdfast.Embedded.Commit;
-using Holdfast.Sealing;
+using System.Runtime.InteropServices;
+using Holdfast.Embedded.Tests.Files;
 using Holdfast.Sessions;
-using Microsoft.Extensions.Logging.Abstractions;
+using Holdfast.Sessions.Contract;
+using Microsoft.Extensions.Logging;
 using Xunit;
+using static Holdfast.Sessions.Contract.EntryCalls;
 
 namespace Holdfast.Embedded.Tests.Commit;
 
-/// <summary>A database that is opened again in process, after its log has failed.</summary>
+/// <summary>The disk fails under an open store, and works again later.</summary>
 public sealed class ReopeningTests : IDisposable
 {
-    private static readonly TimeSpan Later = TimeSpan.FromHours(1);
+    /// <summary>It takes each write and loses it. A sync fails.</summary>
+    private const string LosingDisk = "/dev/null";
+    private const string FullDisk = "/dev/full";
 
     private readonly DataFolder _folder = new();
-    private readonly StoreMetrics _metrics = new(null, () => 0, () => 0, _ => 0);
+    private readonly LoggedLines _lines = new();
 
-    public void Dispose()
-    {
-        _folder.Dispose();
-    }
-
-    [Fact]
-    public async Task A_log_that_RocksDB_would_silently_cut_short_is_refused_and_nobody_is_told_not_found()
-    {
-        (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
-        using DataDirectory held = folder;
-        for (int i = 0; i < 50; i++)
-        {
-            Write(database, $"key{i}");
-        }
-
-        CurrentDatabase current = new(database);
-        string log = _folder.NewestLog();
-        byte[] whole = File.ReadAllBytes(log);
-        byte[] flipped = [.. whole];
-        flipped[5] ^= 4; // the first record's length: RocksDB takes the rest for a torn end
-        File.WriteAllBytes(log, flipped);
-        DatabaseRecovery recovery = Failed(new(
-            folder.Reopen, () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics,
-            () => long.MaxValue, () => { }, NullLogger.Instance));
-        Dictionary<string, string> before = _folder.Snapshot();
-
-        recovery.TryReopen(current, Later);
-
-        Assert.Null(current.TryAcquire());
-        Assert.Equal(StoreStatus.Unavailable, recovery.Fault?.Status);
-        Assert.Equal(before, _folder.Snapshot());
-
-        File.WriteAllBytes(log, whole);
-        recovery.TryReopen(current, Later + Later);
-
-        Assert.Null(recovery.Fault);
-        RocksDatabase? reopened = current.TryAcquire();
-        Assert.NotNull(reopened);
-        Assert.All(Enumerable.Range(0, 50), i => Assert.True(Holds(reopened, $"key{i}")));
-        reopened.Dispose();
-        await current.EmptyAsync();
-    }
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_log_that_the_disk_lost_after_a_failed_sync_is_restored_from_memory(bool isReadable)
+    [InlineData(ChangeKind.Put)]
+    [InlineData(ChangeKind.Delete)]
+    public async Task A_write_whose_sync_fails_is_never_shown_and_stays_in_doubt_until_it_is_void(ChangeKind kind)
     {
-        (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
-        using DataDirectory held = folder;
-        Write(database, "key");
-        CurrentDatabase current = new(database);
-        DatabaseRecovery recovery = Failed(new(
-            folder.Reopen, () => RocksDatabase.OpenReadOnly(folder.Database),
-            new LogCopies(folder.Database), _metrics, () => long.MaxValue, () => { }, NullLogger.Instance));
-        string log = _folder.NewestLog();
-        File.WriteAllBytes(log, new byte[new FileInfo(log).Length]);
-        if (!isReadable)
+        await using (var store = Open(Durability.Sync))
         {
-            File.Delete(log);
-            File.CreateSymbolicLink(log, "/proc/self/mem"); // a read of its first byte fails with EIO
+            await store.Commit(Put(Key("k"), "acknowledged"));
+            var obstacle = BlockRecovery();
+            ReplaceDisk(LosingDisk);
+
+            var failed = await store.CommitAsync(new[] { Put(Key("k"), "failed") with { Kind = kind } }, default);
+
+            await UntilLoggedAsync(LogLevel.Warning, "could not be reopened");
+            Assert.Equal("acknowledged", await ReadAsync(store, "k"));
+            Assert.NotNull((await failed.Resolve!(default)).Resolve);
+            Assert.Equal(StoreStatus.Unavailable, (await store.Delete("k")).Status);
+            Assert.False((await store.CheckHealthAsync(default)).IsHealthy);
+
+            obstacle.Delete();
+            await UntilWritableAsync(store);
+            var resolved = await failed.Resolve(default);
+            Assert.Equal((StoreStatus.Unavailable, null), (resolved.Status, resolved.Resolve));
         }
 
-        recovery.TryReopen(current, Later);
-
-        Assert.Null(recovery.Fault);
-        RocksDatabase? reopened = current.TryAcquire();
-        Assert.NotNull(reopened);
-        Assert.True(Holds(reopened, "key"));
-        reopened.Dispose();
-        await current.EmptyAsync();
+        await using var reopened = _folder.Open();
+        Assert.Equal("acknowledged", await reopened.Get("k"));
     }
 
     [Fact]
-    public async Task While_it_cannot_be_opened_for_writes_it_is_for_reads()
+    public async Task Relaxed_writes_that_the_disk_has_lost_are_written_again_though_nobody_writes()
     {
-        (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(_folder.Data, TimeProvider.System, NullLogger.Instance);
-        using DataDirectory held = folder;
-        Write(database, "key");
-        CurrentDatabase current = new(database);
-        bool mended = false;
-        DatabaseRecovery recovery = Failed(new(
-            () => mended ? folder.Reopen() : throw new RocksDbException("IO error: While appending to file: File too large"),
-            () => RocksDatabase.OpenReadOnly(folder.Database), new LogCopies(folder.Database), _metrics, () => long.MaxValue,
-            () => { }, NullLogger.Instance));
+        await using (var store = Open(Durability.Relaxed))
+        {
+            await store.Set("logged out", "value");
+            await store.MergeAsync();
+            ReplaceDisk(LosingDisk);
 
-        recovery.TryReopen(current, Later);
+            var written = await store.Commit(Put(Key("k"), "acknowledged"), new Change(ChangeKind.Delete, Key("logged out")));
 
-        RocksDatabase? forReads = current.TryAcquire();
-        Assert.NotNull(forReads);
-        Assert.True(Holds(forReads, "key"));
-        Assert.Throws<RocksDbException>(() => Write(forReads, "other"));
-        forReads.Dispose();
-        Assert.NotNull(recovery.Fault);
+            Assert.Equal(StoreStatus.Ok, written);
+            await UntilLoggedAsync(LogLevel.Information, "was reopened");
+            Assert.Contains("cannot be put on disk", Assert.Single(_lines.At(LogLevel.Error))); // no second sync was tried
+        }
 
-        mended = true;
-        recovery.TryReopen(current, Later + Later);
-
-        Assert.Null(recovery.Fault);
-        RocksDatabase? reopened = current.TryAcquire();
-        Assert.NotNull(reopened);
-        Write(reopened, "other");
-        reopened.Dispose();
-        await current.EmptyAsync();
+        await using var reopened = _folder.Open();
+        Assert.Equal(("acknowledged", null), (await reopened.Get("k"), await reopened.Get("logged out")));
     }
 
-    private static DatabaseRecovery Failed(DatabaseRecovery recovery)
+    [Fact]
+    public async Task No_write_succeeds_after_a_failed_sync_in_the_background_until_the_database_is_open_again()
     {
-        recovery.Failed(new RocksDbException("IO error: While fsync: Input/output error"), TimeSpan.Zero);
-        return recovery;
+        await using var store = Open(Durability.Relaxed);
+        var obstacle = BlockRecovery();
+        ReplaceDisk(LosingDisk);
+        await store.Set("k", "acknowledged");
+        await Eventually.TrueAsync(async () => !(await store.CheckHealthAsync(default)).IsHealthy, "a failed sync");
+
+        Assert.Equal(StoreStatus.Unavailable, (await store.Delete("k")).Status);
+        Assert.Equal("acknowledged", await ReadAsync(store, "k"));
+
+        obstacle.Delete();
+        await UntilWritableAsync(store);
+        Assert.Equal("acknowledged", await store.Get("k"));
     }
 
-    private static void Write(RocksDatabase database, string key)
+    [Fact]
+    public async Task A_file_of_the_journal_that_cannot_be_read_any_more_is_replaced()
     {
-        using WriteBatch batch = new();
-        batch.Put(new EntryKey(Encoding.UTF8.GetBytes(key), new byte[EntryKey.DigestBytes]), EntryHeader.For(0, 0), new ReadOnlySequence<byte>(new byte[300]));
-        database.Write(batch, sync: true);
+        await using (var store = Open(Durability.Sync))
+        {
+            await store.Set("k", "acknowledged");
+            var log = ReplaceDisk(LosingDisk);
+            File.Delete(log);
+            File.CreateSymbolicLink(log, "/proc/self/mem"); // a read of its first byte fails with EIO
+            await store.Set("other", "failed");
+
+            await UntilWritableAsync(store);
+        }
+
+        await using var reopened = _folder.Open();
+        Assert.Equal("acknowledged", await reopened.Get("k"));
     }
 
-    private static bool Holds(RocksDatabase database, string key)
+    [Fact]
+    public async Task A_logout_that_finds_no_space_in_the_journal_gets_it_from_the_reserve()
     {
-        using PinnedEntry entry = database.Get(new EntryKey(Encoding.UTF8.GetBytes(key), new byte[EntryKey.DigestBytes]));
-        return !entry.Bytes.IsEmpty;
+        await using var store = Open(Durability.Sync);
+        await store.Set("k", "value");
+        ReplaceDisk(FullDisk);
+
+        Assert.Equal(StoreStatus.Ok, (await store.Delete("k")).Status);
+        Assert.Null(await store.Get("k"));
     }
+
+    [Fact]
+    public async Task A_manifest_that_RocksDB_would_silently_cut_short_is_refused_and_nobody_is_told_not_found()
+    {
+        await using var store = Open(Durability.Sync);
+        await store.Set("k", "merged");
+        await store.MergeAsync();
+        var manifest = Directory.GetFiles(_folder.Database, "MANIFEST-*").Single();
+        var at = EarlierStore.RecordsOf(File.ReadAllBytes(manifest))[^1] + 5; // its length: RocksDB takes the record for a torn end
+        Flip();
+        ReplaceDisk(LosingDisk);
+        await store.Set("other", "failed");
+
+        await UntilLoggedAsync(LogLevel.Critical, manifest);
+        Assert.Equal(StoreStatus.Unavailable, (await store.ReadAsync(Key("k"), default)).Status);
+
+        Flip();
+        await UntilWritableAsync(store);
+        Assert.Equal("merged", await store.Get("k"));
+
+        void Flip()
+        {
+            using var file = File.OpenHandle(manifest, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            var one = new byte[1];
+            RandomAccess.Read(file, one, at);
+            RandomAccess.Write(file, [(byte)(one[0] ^ 4)], at);
+        }
+    }
+
+    private static Task UntilWritableAsync(EmbeddedSessionStore store) =>
+        Eventually.TrueAsync(async () => (await store.Set("again", "v")).Status == StoreStatus.Ok, "a write after the recovery");
+
+    /// <summary>On a slow machine, reopening takes longer than a read waits.</summary>
+    private static async Task<string?> ReadAsync(EmbeddedSessionStore store, string key)
+    {
+        EntryResult read = default;
+        await Eventually.TrueAsync(
+            async () => (read = await store.ReadAsync(Key(key), default)).Status != StoreStatus.Unavailable,
+            "a read that is answered"
+        );
+        using var value = read.Entry?.Value;
+        return value is null ? null : System.Text.Encoding.UTF8.GetString(value.ToMemory().Span);
+    }
+
+    [DllImport("libc", EntryPoint = "dup2")]
+    private static extern int Redirect(int to, int descriptor);
+
+    private EmbeddedSessionStore Open(Durability durability)
+    {
+        var options = _folder.Options;
+        options.Durability = durability;
+        return EmbeddedSessionStore.Open(options, TimeProvider.System, _lines);
+    }
+
+    /// <summary>Sends what the store writes to its open file to a device. Returns the path of that file.</summary>
+    private string ReplaceDisk(string device)
+    {
+        var log = _folder.NewestLog();
+        var descriptor = new DirectoryInfo("/proc/self/fd").EnumerateFileSystemInfos().Single(link => link.LinkTarget == log);
+        using var other = File.OpenHandle(device, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+        var number = int.Parse(descriptor.Name, System.Globalization.CultureInfo.InvariantCulture);
+        Assert.Equal(number, Redirect((int)other.DangerousGetHandle(), number));
+        return log;
+    }
+
+    /// <summary>Returns a folder that stands where the next file of the journal is made.</summary>
+    private DirectoryInfo BlockRecovery() => Directory.CreateDirectory(JournalFiles.Older(_folder.Data) + ".tmp");
+
+    private Task UntilLoggedAsync(LogLevel level, string part) =>
+        Eventually.TrueAsync(() => _lines.At(level).Any(line => line.Contains(part, StringComparison.Ordinal)), $"'{part}'");
 }

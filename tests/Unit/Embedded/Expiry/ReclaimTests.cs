@@ -24,7 +24,7 @@ public sealed class ReclaimTests : IDisposable
         {
             await store.Set("bulk0", "older", ttlSeconds: 0);
             await store.Set("logged out", "older", ttlSeconds: 0);
-            store.CompactAll();
+            await store.CompactAllAsync();
             await store.Delete("logged out");
         }
 
@@ -49,8 +49,8 @@ public sealed class ReclaimTests : IDisposable
         await using EmbeddedSessionStore full = OpenShortOfSpace(clock);
         _time.Advance(TimeSpan.FromHours(12));
         await UntilLoggedAsync(LogLevel.Warning, "the clock may be ahead");
-        full.CompactAll();
-        full.CompactAll();
+        await full.CompactAllAsync();
+        await full.CompactAllAsync();
         clock.Ahead = TimeSpan.Zero;
 
         Assert.Equal(Bulk, await full.Get("bulk0"));

@@ -1,12 +1,9 @@
-using System.Buffers.Binary;
-using Holdfast.Embedded.Files;
 using Xunit;
 
 namespace Holdfast.Embedded.Tests.Files;
 
 /// <summary>
-/// The store refuses to open a damaged folder. The message names the path, and the folder stays unchanged. The only accepted damage is an
-/// unfinished record at the end of the log.
+/// The store refuses to open a damaged folder. The message names the path, and the folder stays unchanged.
 /// </summary>
 public sealed class OpeningTests : IDisposable
 {
@@ -94,9 +91,9 @@ public sealed class OpeningTests : IDisposable
     public async Task A_newer_format_is_refused()
     {
         await Fill(1);
-        File.WriteAllText(Path.Combine(_folder.Data, "FORMAT"), "holdfast embedded store, format 5\n");
+        File.WriteAllText(Path.Combine(_folder.Data, "FORMAT"), "holdfast embedded store, format 6\n");
 
-        RefusesAndChangesNothing(Path.Combine(_folder.Data, "FORMAT"), "format 5");
+        RefusesAndChangesNothing(Path.Combine(_folder.Data, "FORMAT"), "format 6");
     }
 
     [Theory]
@@ -121,66 +118,17 @@ public sealed class OpeningTests : IDisposable
     }
 
     [Fact]
-    public async Task A_flipped_byte_in_the_log_is_refused_wherever_it_is()
-    {
-        await Fill(200);
-        string log = _folder.NewestLog();
-        byte[] whole = File.ReadAllBytes(log);
-        Assert.True(whole.Length > 10_000);
-        foreach (double where in new[] { 0.01, 0.1, 0.3, 0.5, 0.7, 0.9 })
-        {
-            byte[] flipped = [.. whole];
-            flipped[(int)(whole.Length * where)] ^= 0x10;
-            File.WriteAllBytes(log, flipped);
-
-            RefusesAndChangesNothing(log, "damaged or incomplete");
-        }
-
-        File.WriteAllBytes(log, whole);
-        await using EmbeddedSessionStore store = _folder.Open();
-        Assert.Equal(Value(199), await store.Get("key199"));
-    }
-
-    [Fact]
-    public async Task A_flipped_bit_in_the_header_of_a_record_is_refused_wherever_it_is()
-    {
-        await Fill(50);
-        string log = _folder.NewestLog();
-        byte[] whole = File.ReadAllBytes(log);
-        List<int> records = RecordsOf(whole);
-        Assert.True(records.Count >= 50);
-        foreach (int record in new[] { records[0], records[1], records[records.Count / 2], records[^2], records[^1] })
-        {
-            for (int at = 0; at < 7; at++)
-            {
-                foreach (byte bit in new byte[] { 1, 4, 0x80 })
-                {
-                    byte[] flipped = [.. whole];
-                    flipped[record + at] ^= bit;
-                    File.WriteAllBytes(log, flipped);
-
-                    RefusesAndChangesNothing(log, "damaged or incomplete");
-                }
-            }
-        }
-
-        File.WriteAllBytes(log, whole);
-        await using EmbeddedSessionStore store = _folder.Open();
-        Assert.Equal(Value(49), await store.Get("key49"));
-    }
-
-    [Fact]
     public async Task A_flipped_bit_in_the_manifest_is_refused_wherever_it_is()
     {
         await using (EmbeddedSessionStore store = _folder.Open())
         {
             await FillAsync(store, 20);
-            store.CompactAll();
+            await store.CompactAllAsync();
         }
 
         string manifest = Directory.GetFiles(_folder.Database, "MANIFEST-*").Single();
         byte[] whole = File.ReadAllBytes(manifest);
-        List<int> records = RecordsOf(whole);
+        List<int> records = EarlierStore.RecordsOf(whole);
         Assert.True(records.Count > 2);
         foreach (int at in records.SelectMany(record => Enumerable.Range(record, 8))) // each header, and a byte of what it heads
         {
@@ -209,34 +157,6 @@ public sealed class OpeningTests : IDisposable
     }
 
     [Fact]
-    public async Task A_log_cut_anywhere_in_its_last_record_loses_that_one_alone()
-    {
-        await Fill(20);
-        byte[] whole = File.ReadAllBytes(_folder.NewestLog());
-        int last = RecordsOf(whole)[^1];
-        string cut = Path.Combine(_folder.Path, "cut.log");
-        for (int length = last; length <= whole.Length; length++)
-        {
-            File.WriteAllBytes(cut, whole[..length]);
-            Assert.Null(WalVerifier.FindDamage(cut));
-        }
-
-        File.WriteAllBytes(cut, [.. whole, .. new byte[40_000]]); // room that was never written
-        Assert.Null(WalVerifier.FindDamage(cut));
-        File.WriteAllBytes(cut, [.. whole, .. new byte[40_000], 1]);
-        Assert.NotNull(WalVerifier.FindDamage(cut));
-    }
-
-    [Fact]
-    public async Task A_missing_log_is_refused()
-    {
-        await Fill(200);
-        File.Delete(_folder.NewestLog());
-
-        RefusesAndChangesNothing(_folder.Database, "damaged or incomplete");
-    }
-
-    [Fact]
     public async Task A_missing_CURRENT_is_refused_again_and_again()
     {
         await Fill(10);
@@ -252,33 +172,12 @@ public sealed class OpeningTests : IDisposable
         await using (EmbeddedSessionStore store = _folder.Open())
         {
             await FillAsync(store, 200);
-            store.CompactAll();
+            await store.CompactAllAsync();
         }
 
         File.Delete(Directory.GetFiles(_folder.Database, "*.sst").First());
 
         RefusesAndChangesNothing(_folder.Database, "damaged or incomplete");
-    }
-
-    [Fact]
-    public async Task A_torn_tail_of_the_log_loses_only_the_write_that_was_torn()
-    {
-        await Fill(200);
-        string log = _folder.NewestLog();
-        using (FileStream stream = new(log, FileMode.Open))
-        {
-            stream.SetLength(stream.Length - 5);
-        }
-
-        await using EmbeddedSessionStore store = _folder.Open();
-        for (int i = 0; i < 199; i++)
-        {
-            Assert.Equal(Value(i), await store.Get($"key{i}"));
-        }
-
-        Assert.Null(await store.Get("key199"));
-        await store.Set("key199", "again");
-        Assert.Equal("again", await store.Get("key199"));
     }
 
     [Fact]
@@ -343,34 +242,5 @@ public sealed class OpeningTests : IDisposable
         }
     }
 
-    /// <summary>Where the records of a log begin: 32 KiB blocks; a checksum (4), a length (2), a type (1), the payload.</summary>
-    private static List<int> RecordsOf(byte[] log)
-    {
-        List<int> records = [];
-        for (int at = 0; at + 7 <= log.Length;)
-        {
-            int left = 32_768 - (at % 32_768);
-            if (left < 7)
-            {
-                at += left;
-                continue;
-            }
-
-            records.Add(at);
-            at += 7 + BinaryPrimitives.ReadUInt16LittleEndian(log.AsSpan(at + 4));
-        }
-
-        return records;
-    }
-
-    private void RefusesAndChangesNothing(string path, string reason)
-    {
-        Dictionary<string, string> before = _folder.Snapshot();
-
-        StoreOpenException refusal = Assert.Throws<StoreOpenException>(() => _folder.Open());
-
-        Assert.Contains(path, refusal.Message, StringComparison.Ordinal);
-        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(before, _folder.Snapshot());
-    }
+    private void RefusesAndChangesNothing(string path, string reason) => _folder.AssertRefused(path, reason);
 }

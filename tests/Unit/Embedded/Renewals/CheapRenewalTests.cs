@@ -23,7 +23,7 @@ public sealed class CheapRenewalTests : IDisposable
     {
         await using var store = _folder.Open(_time);
         await store.Commit(Put(s_key, new string('x', 10_000), store.NowMs + LifeMs));
-        var logBytes = new FileInfo(_folder.NewestLog()).Length;
+        var logBytes = JournalFiles.WrittenBytes(_folder.Data);
 
         for (var renewal = 0; renewal < 1_000; renewal++)
         {
@@ -31,7 +31,7 @@ public sealed class CheapRenewalTests : IDisposable
             Assert.Equal(StoreStatus.Ok, await store.Renew(s_key, LifeMs));
         }
 
-        Assert.InRange(new FileInfo(_folder.NewestLog()).Length - logBytes, 10_000, 19_999);
+        Assert.InRange(JournalFiles.WrittenBytes(_folder.Data) - logBytes, 10_000, 19_999);
         await AssertEndsAfterAsync(store, LifeMs);
     }
 
@@ -127,10 +127,14 @@ public sealed class CheapRenewalTests : IDisposable
         {
             await store.Commit(Put(s_key, "v"));
             await store.Renew(s_key, LifeMs);
+            var tableBytes = store.Property("rocksdb.live-sst-files-size");
 
             store.PrepareToStop(drain: TimeSpan.Zero);
 
-            await Eventually.TrueAsync(() => store.Property("rocksdb.live-sst-files-size") > 0, "a flush of the memtable");
+            await Eventually.TrueAsync(
+                () => store.Property("rocksdb.live-sst-files-size") > tableBytes,
+                "a merge of the journal"
+            );
         }
 
         await using var reopened = _folder.Open(_time);

@@ -65,12 +65,9 @@ public sealed class AfterCrashTests : IAsyncLifetime
 
         await AskAsync([.. Enumerable.Range(0, 500).Select(number => $"DEL k{number}")]);
 
-        Assert.InRange(LogBytes() - before, 0, 5_000); // the canary may write meanwhile
+        Assert.InRange(LogBytes() - before, 0, 50_000); // each would take 512 bytes, and the canary may write meanwhile
 
-        long LogBytes() =>
-            Directory
-                .GetFiles(_folder.Combine("data"), "*.log", SearchOption.AllDirectories)
-                .Sum(log => new FileInfo(log).Length);
+        long LogBytes() => JournalFiles.WrittenBytes(_folder.Combine("data"));
     }
 
     private async Task AskAsync(params string[] commands)

@@ -1,3 +1,5 @@
+using Holdfast.Embedded.Files;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.RocksDb;
 
 namespace Holdfast.Embedded.Commit;
@@ -6,7 +8,8 @@ namespace Holdfast.Embedded.Commit;
 /// For <see cref="Durability.Relaxed"/>: syncs the log to disk at a fixed interval, on a separate thread. After a failed sync, the commit thread
 /// reopens the database. Until then, the log is not synced again.
 /// </summary>
-internal sealed class WalSyncer(
+internal sealed class JournalSyncer(
+    Journal journal,
     CurrentDatabase current,
     DatabaseRecovery recovery,
     TimeSpan interval,
@@ -34,7 +37,7 @@ internal sealed class WalSyncer(
     internal void SyncOnce()
     {
         using RocksDatabase? database = current.TryAcquire(); // until a failure is reported
-        if (database is not { HasUnsyncedWrites: true } || recovery.IsBroken)
+        if (database is null || !journal.HasUnsyncedWrites || recovery.IsBroken)
         {
             return;
         }
@@ -42,10 +45,10 @@ internal sealed class WalSyncer(
         try
         {
             long began = time.GetTimestamp();
-            database.SyncLog();
+            journal.Sync();
             metrics.Synced(time.GetElapsedTime(began));
         }
-        catch (RocksDbException error)
+        catch (Exception error) when (error.IsDiskError())
         {
             recovery.ReportSyncFailure(error);
         }

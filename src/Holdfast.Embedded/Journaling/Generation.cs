@@ -1,0 +1,140 @@
+using System.Buffers;
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sessions;
+
+namespace Holdfast.Embedded.Journaling;
+
+/// <summary>The records of one journal file, in memory. One thread adds to it, and all others read it without a lock.</summary>
+/// <remarks>
+/// Keys are hashes, so buckets by their first bits are both a hash table and an order. A record keeps the one that it replaces. So the
+/// number of records at one moment is a snapshot.
+/// </remarks>
+internal sealed class Generation(long number) : SharedResource
+{
+    private const int BucketBits = 16;
+    private const int ChunkBytes = 1024 * 1024;
+
+    /// <summary>The object of a record. RocksDB needs less than this for an entry, in memory and in a file.</summary>
+    private const int RecordOverheadBytes = 96;
+
+    private readonly JournalRecord?[] _buckets = new JournalRecord?[1 << BucketBits];
+    private readonly JournalRecord?[] _flushes = new JournalRecord?[Databases.Count + 1];
+    private readonly List<byte[]> _chunks = [];
+    private Memory<byte> _free;
+    private long _costBytes;
+    private volatile int _count;
+    private volatile int _usedRanges; // a bit for each
+
+    public long Number => number;
+
+    /// <summary>The records that are published.</summary>
+    public int Count => _count;
+
+    /// <summary>The memory of its records.</summary>
+    public long CostBytes => Volatile.Read(ref _costBytes);
+
+    /// <summary>Returns memory for a record. It is valid until the last user has left.</summary>
+    public Memory<byte> Allocate(int bytes)
+    {
+        if (_free.Length < bytes)
+        {
+            _chunks.Add(ArrayPool<byte>.Shared.Rent(Math.Max(bytes, ChunkBytes)));
+            _free = _chunks[^1];
+        }
+
+        Memory<byte> memory = _free[..bytes];
+        _free = _free[bytes..];
+        Volatile.Write(ref _costBytes, _costBytes + bytes + RecordOverheadBytes);
+        return memory;
+    }
+
+    /// <summary>Shows records to the readers, all at one moment.</summary>
+    public void Publish(List<JournalRecord> records)
+    {
+        int count = _count;
+        foreach (JournalRecord record in records)
+        {
+            KeyRange range = KeyRange.Of(record.Key);
+            record.Sequence = count++;
+            _usedRanges |= 1 << range.Number;
+            if (record.Kind == RecordKind.Flush)
+            {
+                record.Older = _flushes[range.Number];
+                Volatile.Write(ref _flushes[range.Number], record);
+            }
+            else
+            {
+                Insert(record, BucketOf(range.PositionOf(record.Key)));
+            }
+        }
+
+        _count = count;
+    }
+
+    /// <summary>The record that decides about a key, which can be a flush. Null if there is none.</summary>
+    /// <param name="count">A <see cref="Count"/> from before this call. Later records are ignored.</param>
+    public JournalRecord? Find(ReadOnlySpan<byte> key, int count)
+    {
+        KeyRange range = KeyRange.Of(key);
+        JournalRecord? last = Volatile.Read(ref _buckets[BucketOf(range.PositionOf(key))]);
+        while (last is not null && !last.Key.SequenceEqual(key))
+        {
+            last = last.Next;
+        }
+
+        (JournalRecord? record, JournalRecord? flush) = (last?.AsOf(count), FindFlush(range, count));
+        return record is null || flush?.Sequence > record.Sequence ? flush : record;
+    }
+
+    /// <inheritdoc cref="Find" path="/param"/>
+    public JournalRecord? FindFlush(KeyRange range, int count) => Volatile.Read(ref _flushes[range.Number])?.AsOf(count);
+
+    /// <summary>The last put or delete of each key from a position on, in the order of the keys. A later flush hides them.</summary>
+    /// <inheritdoc cref="Find" path="/param"/>
+    public IEnumerable<JournalRecord> Walk(KeyRange range, long fromPosition, int count)
+    {
+        int flushedAt = FindFlush(range, count)?.Sequence ?? -1;
+        int buckets = (_usedRanges & (1 << range.Number)) == 0 ? 0 : _buckets.Length;
+        for (int bucket = BucketOf(fromPosition); bucket < buckets; bucket++)
+        {
+            for (JournalRecord? last = Volatile.Read(ref _buckets[bucket]); last is not null; last = last.Next)
+            {
+                if (
+                    KeyRange.Of(last.Key) == range
+                    && range.PositionOf(last.Key) >= fromPosition
+                    && last.AsOf(count) is { } record
+                    && record.Sequence > flushedAt
+                )
+                {
+                    yield return record;
+                }
+            }
+        }
+    }
+
+    protected override void Release() => _chunks.ForEach(chunk => ArrayPool<byte>.Shared.Return(chunk));
+
+    private static int BucketOf(long position) => (int)(position / (KeyRange.Positions >> BucketBits));
+
+    /// <summary>A reader that stands on a replaced record goes on by its old links. They lead to all that this reader may see.</summary>
+    private void Insert(JournalRecord record, int bucket)
+    {
+        JournalRecord? before = null;
+        JournalRecord? after = _buckets[bucket];
+        while (after is not null && after.Key.SequenceCompareTo(record.Key) < 0)
+        {
+            (before, after) = (after, after.Next);
+        }
+
+        bool replaces = after is not null && after.Key.SequenceEqual(record.Key);
+        (record.Older, record.Next) = replaces ? (after, after!.Next) : (null, after);
+        if (before is null)
+        {
+            Volatile.Write(ref _buckets[bucket], record);
+        }
+        else
+        {
+            before.Next = record;
+        }
+    }
+}

@@ -1,0 +1,133 @@
+using Holdfast.Embedded.Files;
+using Holdfast.Embedded.RocksDb;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Embedded.Journaling;
+
+/// <summary>
+/// The log of the store. A commit is one frame in the file of the active generation. When that is full, the other file takes over, and
+/// RocksDB gets the records in the background (docs/internals/decisions/journal.md).
+/// </summary>
+/// <remarks>
+/// Only the commit thread may use it, except for the members that are marked as thread-safe. It takes no commit before
+/// <see cref="Restart"/>, nor after a failure until the next one. Failures are those of <see cref="DiskErrors"/>.
+/// </remarks>
+internal sealed class Journal : IDisposable
+{
+    private readonly Lock _merging = new();
+    private readonly JournalFolder _folder;
+    private readonly long _fullBytes;
+    private volatile JournalFile? _file;
+    private MergeMark _mark;
+    private long _merged; // the generation of the mark, for threads without the lock
+
+    private Journal(JournalFolder folder, long fullBytes, Generations generations, MergeMark mark)
+    {
+        (_folder, _fullBytes, _mark, _merged) = (folder, fullBytes, mark, mark.Generation);
+        Recent = new RecentWrites(generations);
+    }
+
+    /// <summary>Thread-safe.</summary>
+    public RecentWrites Recent { get; }
+
+    public bool IsFull => Math.Max(_file!.End, Recent.Active.CostBytes) >= _fullBytes;
+
+    /// <summary>Whether RocksDB has the previous generation. Thread-safe.</summary>
+    public bool IsPreviousMerged => Volatile.Read(ref _merged) >= Recent.Active.Number - 1;
+
+    /// <summary>Thread-safe.</summary>
+    public bool HasUnsyncedWrites => _file is { HasUnsyncedWrites: true };
+
+    /// <summary>The most that merging all of it adds to the table files. Thread-safe.</summary>
+    public long UnmergedBytes
+    {
+        get
+        {
+            using Generations both = Recent.Acquire();
+            return both.Active.CostBytes + (IsPreviousMerged ? 0 : both.Previous.CostBytes);
+        }
+    }
+
+    /// <summary>The journal of a store that has none yet. <see cref="Restart"/> makes its files.</summary>
+    /// <param name="fullBytes">The size of a generation.</param>
+    /// <inheritdoc cref="MergeMark" path="/param"/>
+    public static Journal Empty(JournalFolder folder, long fullBytes, int tablesFormat) =>
+        new(folder, fullBytes, new Generations(new Generation(0), new Generation(-1)), new MergeMark(-1, tablesFormat));
+
+    /// <inheritdoc cref="JournalFolder.Read(long, ILogger)"/>
+    public static Journal Read(JournalFolder folder, long fullBytes, MergeMark mark, ILogger logger) =>
+        new(folder, fullBytes, folder.Read(mark.Generation, logger), mark);
+
+    /// <summary>Writes records of the active generation, and only then shows them to the readers.</summary>
+    /// <inheritdoc cref="JournalFile.Append" path="/param"/>
+    public void Commit(List<JournalRecord> records, bool sync)
+    {
+        _file!.Append(records, sync);
+        Recent.Active.Publish(records);
+    }
+
+    /// <summary>Thread-safe, unless <see cref="Restart"/> runs.</summary>
+    public void Sync() => _file?.Sync();
+
+    /// <summary>Ends the active generation. If the previous one is not merged yet, this waits for that, or does it.</summary>
+    public void Rotate(RocksDatabase database)
+    {
+        MergePrevious(database);
+        JournalFile full = _file!;
+        full.Sync();
+        Begin(new JournalHeader(Recent.Active.Number + 1, full.End));
+        full.Dispose();
+    }
+
+    /// <summary>Does nothing if RocksDB has the previous generation. Thread-safe.</summary>
+    /// <param name="then">Gets the mark, and runs before the next merge can begin.</param>
+    public void MergePrevious(RocksDatabase database, Action<MergeMark>? then = null)
+    {
+        lock (_merging)
+        {
+            using Generations both = Recent.Acquire();
+            MergeIfNew(both.Previous, database);
+            then?.Invoke(_mark);
+        }
+    }
+
+    /// <summary>
+    /// Gives RocksDB all that readers can see, and begins again in new files. So nothing depends on a file that may have failed, and a
+    /// frame in doubt is void. After a failure, it can be called again.
+    /// </summary>
+    /// <param name="database">No other thread may have it.</param>
+    public void Restart(RocksDatabase database)
+    {
+        Dispose();
+        MergePrevious(database);
+
+        // A start needs the file after the last merged generation. So that file comes first.
+        Generation last = Recent.Active;
+        _folder.Renew(last.Number + 1);
+        MergeIfNew(last, database);
+        _folder.Renew(last.Number);
+        Begin(new JournalHeader(last.Number + 1, PreviousEnd: 0));
+    }
+
+    /// <summary>Closes the file without a sync. Reads can go on.</summary>
+    public void Dispose()
+    {
+        _file?.Dispose();
+        _file = null;
+    }
+
+    private void Begin(JournalHeader header)
+    {
+        _file = JournalFile.Begin(_folder.FileOf(header.Generation), header, _fullBytes);
+        Recent.Begin(new Generation(header.Generation));
+    }
+
+    private void MergeIfNew(Generation generation, RocksDatabase database)
+    {
+        if (generation.Number > _mark.Generation)
+        {
+            _mark = Merge.Run(generation, database, _mark);
+            Volatile.Write(ref _merged, generation.Number);
+        }
+    }
+}

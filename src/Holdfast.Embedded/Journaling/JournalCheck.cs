@@ -1,0 +1,59 @@
+using System.Buffers.Binary;
+
+namespace Holdfast.Embedded.Journaling;
+
+/// <summary>What a journal file has of one generation.</summary>
+/// <param name="End">The position behind the whole frames at its start.</param>
+/// <param name="TornBytes">How far the sectors of unfinished writes reach beyond that.</param>
+/// <param name="Damage">The kind and the position of what no power cut explains, or null.</param>
+internal readonly record struct JournalCheck(long End, long TornBytes, string? Damage)
+{
+    /// <summary>
+    /// A frame that lacks a sector was torn by a power cut, unless a later sector says that it was on the disk. Without a sync for each
+    /// frame, several can be torn, and whole ones can follow them.
+    /// </summary>
+    /// <param name="file">At its start.</param>
+    public static JournalCheck Of(Stream file, long generation)
+    {
+        (long end, long frameEnd, long writtenEnd, bool hasGap) = (Sector.PageBytes, 0, 0, false);
+        Span<byte> sector = stackalloc byte[Sector.Bytes];
+        for (long at = 0; file.ReadAtLeast(sector, Sector.Bytes, throwOnEndOfStream: false) == Sector.Bytes; at += Sector.Bytes)
+        {
+            SectorState state = Sector.StateOf(sector, at, generation);
+            if (state == SectorState.Damaged)
+            {
+                return new(end, 0, $"a damaged sector at byte {at}");
+            }
+
+            if (at < end)
+            {
+                continue; // the header, or the zeros that fill a page
+            }
+
+            if (state == SectorState.Unwritten)
+            {
+                hasGap = true;
+                continue;
+            }
+
+            if (Sector.SyncedEndOf(sector) > end)
+            {
+                return new(end, 0, $"a lost write at byte {end}, before later ones");
+            }
+
+            writtenEnd = at + Sector.Bytes;
+            if (at == end)
+            {
+                long recordBytes = BinaryPrimitives.ReadInt64LittleEndian(sector[Sector.PayloadAt..]);
+                frameEnd = at + Sector.BytesFor(FrameWriter.HeaderBytes + recordBytes);
+            }
+
+            if (!hasGap && writtenEnd == frameEnd)
+            {
+                end = Sector.RoundUpToPage(frameEnd);
+            }
+        }
+
+        return new(end, Math.Max(0, writtenEnd - end), Damage: null);
+    }
+}

@@ -1,0 +1,36 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using Holdfast.Embedded.RocksDb;
+
+namespace Holdfast.Embedded.Journaling;
+
+/// <summary>The entry in which RocksDB says how much of the journal it has. Each merge writes it last.</summary>
+/// <param name="Generation">The last one that it has whole.</param>
+/// <param name="TablesFormat">The oldest format that can hold its entries. A backup has no journal, so it has this format.</param>
+internal readonly record struct MergeMark(long Generation, int TablesFormat)
+{
+    private static ReadOnlySpan<byte> Id => "\0holdfast-journal"u8;
+
+    /// <summary>Returns null if there is none.</summary>
+    /// <exception cref="RocksDbException">The database cannot be read.</exception>
+    public static MergeMark? Read(RocksDatabase database)
+    {
+        EntryKey key = new(Id, stackalloc byte[EntryKey.DigestBytes]);
+        using PinnedEntry entry = database.Get(key);
+        if (entry.Bytes.IsEmpty)
+        {
+            return null;
+        }
+
+        byte[] value = key.Decrypt(entry.Bytes);
+        return new(BinaryPrimitives.ReadInt64LittleEndian(value), value[sizeof(long)]);
+    }
+
+    public void AddTo(WriteBatch batch)
+    {
+        byte[] value = new byte[sizeof(long) + 1];
+        BinaryPrimitives.WriteInt64LittleEndian(value, Generation);
+        value[sizeof(long)] = (byte)TablesFormat;
+        batch.Put(new EntryKey(Id, stackalloc byte[EntryKey.DigestBytes]), default, new ReadOnlySequence<byte>(value));
+    }
+}

@@ -1,0 +1,150 @@
+using Xunit;
+using static Holdfast.Testing.JournalFiles;
+
+namespace Holdfast.Embedded.Tests.Journaling;
+
+/// <summary>What no power cut explains is refused. The message names the file, and the folder stays unchanged.</summary>
+public sealed class DamagedJournalTests : IDisposable
+{
+    private const int Count = 20;
+
+    private readonly DataFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_flipped_bit_is_refused_wherever_it_is_even_in_the_last_write()
+    {
+        var log = await FillAsync();
+        var whole = File.ReadAllBytes(log);
+        var sectors = SectorsOf(whole);
+        int[] places =
+        [
+            0,
+            sectors[0],
+            sectors[sectors.Count / 2],
+            sectors[^2],
+            sectors[^1],
+            sectors[^1] + Sector,
+            whole.Length - Sector,
+        ];
+        foreach (var at in places.SelectMany(sector => (int[])[0, 4, 8, 12, 20, Sector - 1], (sector, offset) => sector + offset))
+        {
+            byte[] flipped = [.. whole];
+            flipped[at] ^= 4;
+            File.WriteAllBytes(log, flipped);
+
+            _folder.AssertRefused(log);
+        }
+
+        File.WriteAllBytes(log, whole);
+        await AssertAllThereAsync();
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(-4)] // the last sector of the write before the last
+    public async Task Zeros_before_a_later_write_are_refused(int sector)
+    {
+        var log = await FillAsync();
+        var bytes = File.ReadAllBytes(log);
+        var sectors = SectorsOf(bytes);
+        bytes.AsSpan(sectors[(sectors.Count + sector) % sectors.Count], Sector).Clear();
+        File.WriteAllBytes(log, bytes);
+
+        _folder.AssertRefused(log);
+    }
+
+    [Fact]
+    public async Task Zeros_that_fill_no_sector_are_refused()
+    {
+        var log = await FillAsync();
+        var bytes = File.ReadAllBytes(log);
+        bytes.AsSpan(SectorsOf(bytes)[^1] + 20).Clear();
+        File.WriteAllBytes(log, bytes);
+
+        _folder.AssertRefused(log);
+    }
+
+    [Fact]
+    public async Task A_sector_in_the_place_of_another_is_refused()
+    {
+        var log = await FillAsync();
+        var bytes = File.ReadAllBytes(log);
+        var sectors = SectorsOf(bytes);
+        bytes.AsSpan(sectors[^2], Sector).CopyTo(bytes.AsSpan(sectors[^1]));
+        File.WriteAllBytes(log, bytes);
+
+        _folder.AssertRefused(log);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_missing_or_empty_file_is_refused(bool isNewest)
+    {
+        await FillAsync();
+        var log = isNewest ? Newest(_folder.Data) : Older(_folder.Data);
+
+        File.WriteAllBytes(log, []);
+        _folder.AssertRefused(log);
+        File.Delete(log);
+        _folder.AssertRefused(log);
+    }
+
+    [Fact]
+    public async Task A_journal_from_an_earlier_time_is_refused()
+    {
+        var log = await FillAsync();
+        var earlier = File.ReadAllBytes(log);
+        await AssertAllThereAsync();
+        await AssertAllThereAsync();
+        File.WriteAllBytes(log, earlier);
+
+        _folder.AssertRefused(Path.GetDirectoryName(log)!);
+    }
+
+    [Fact]
+    public async Task A_manifest_that_has_lost_a_merge_is_refused_and_its_table_file_is_kept()
+    {
+        string manifest;
+        long length;
+        await using (var store = _folder.Open())
+        {
+            manifest = Directory.GetFiles(_folder.Database, "MANIFEST-*").Single();
+            length = new FileInfo(manifest).Length;
+            for (var round = 0; round < 2; round++)
+            {
+                await store.Set($"key{round}", "value");
+                await store.MergeAsync();
+            }
+        }
+
+        File.WriteAllBytes(manifest, File.ReadAllBytes(manifest)[..(int)length]);
+
+        _folder.AssertRefused(_folder.Data);
+    }
+
+    private static string Value(int number) => $"value {number} {new string('x', 1_200)}"; // three sectors
+
+    private async Task<string> FillAsync()
+    {
+        await using var store = _folder.Open();
+        for (var number = 0; number < Count; number++)
+        {
+            await store.Set($"key{number}", Value(number));
+        }
+
+        return _folder.NewestLog();
+    }
+
+    private async Task AssertAllThereAsync()
+    {
+        await using var store = _folder.Open();
+        for (var number = 0; number < Count; number++)
+        {
+            Assert.Equal(Value(number), await store.Get($"key{number}"));
+        }
+    }
+}
