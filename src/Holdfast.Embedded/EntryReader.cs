@@ -21,7 +21,7 @@ internal sealed class EntryReader(
     ILogger logger
 )
 {
-    /// <summary>Values from this size on use pooled arrays and are not cached, because .NET frees large arrays late.</summary>
+    /// <summary>Values from this size on use pooled arrays and a read does not cache them, because .NET frees large arrays late.</summary>
     private const int PooledBytesMin = 80 * 1024;
 
     private const long NotCached = -1; // no version of the cache
@@ -41,7 +41,7 @@ internal sealed class EntryReader(
         cancellationToken.ThrowIfCancellationRequested();
         if (cache.ShardOf(key).Find(key, out long version) is { } cached)
         {
-            return new(StoredSessionValue.ResultOf(cached.State, cached.Value, cached.Value.Length, isPooled: false, NowMs));
+            return cached.Value.Length < PooledBytesMin ? new(ResultOf(cached)) : ResultOnPoolAsync(cached);
         }
 
         bool mayWait = Thread.CurrentThread.IsThreadPoolThread;
@@ -75,6 +75,18 @@ internal sealed class EntryReader(
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         cancellationToken.ThrowIfCancellationRequested();
         return current.TryAcquire();
+    }
+
+    private EntryResult ResultOf(CacheEntry cached) =>
+        StoredSessionValue.ResultOf(cached.State, cached.Value, cached.Value.Length, isPooled: false, NowMs);
+
+    /// <summary>The caller's work on a large value is long.</summary>
+    private async ValueTask<EntryResult> ResultOnPoolAsync(CacheEntry cached)
+    {
+        await Task.CompletedTask.ConfigureAwait(
+            Thread.CurrentThread.IsThreadPoolThread ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.ForceYielding
+        );
+        return ResultOf(cached);
     }
 
     private async ValueTask<EntryResult> ReadOnPoolAsync(SessionKey key, long cacheVersion, CancellationToken cancellationToken)

@@ -18,7 +18,7 @@ internal sealed class ValueCacheShard(long capacityBytes)
     private long _version;
 
     /// <summary>Larger entries are not cached, because one of them would displace many small ones.</summary>
-    public long EntryMaxBytes => capacityBytes / 8;
+    public long EntryMaxBytes => capacityBytes / 4;
 
     public long Bytes => Volatile.Read(ref _bytes);
 

@@ -6,7 +6,7 @@ namespace Holdfast.Sealing;
 /// <summary>The readable start of each stored entry.</summary>
 /// <remarks>
 /// Version 1 is a byte for the version and eight for the expiry. It is written whenever it is enough. Version 2 adds a byte for the kind, two
-/// for the length of the sealed id, and that id.
+/// for the length of the sealed id, and that id. Version 3 has the same, and begins an <see cref="EditedEntry"/>.
 /// </remarks>
 /// <param name="ExpiresAtMs">Milliseconds since the Unix epoch; 0 for never.</param>
 /// <param name="SealedIdBytes">0 if the id is not stored.</param>
@@ -16,6 +16,9 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     public const int Length = 1 + sizeof(long);
 
     private const int SealedIdAt = Length + 1 + sizeof(ushort);
+
+    /// <summary>True for version 3, which only a collection can have.</summary>
+    public bool IsEdit { get; init; }
 
     public bool NeedsVersion2 => Kind != EntryKind.Bytes || SealedIdBytes > 0;
 
@@ -47,13 +50,14 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
         }
 
         header = new EntryHeader(BinaryPrimitives.ReadInt64LittleEndian(entry[1..]));
-        if (entry[0] != 2 || entry.Length < SealedIdAt)
+        if (entry[0] is not (2 or 3) || entry.Length < SealedIdAt)
         {
             return entry[0] == 1;
         }
 
         header = header with
         {
+            IsEdit = entry[0] == 3,
             Kind = (EntryKind)entry[Length],
             SealedIdBytes = BinaryPrimitives.ReadUInt16LittleEndian(entry[(Length + 1)..]),
         };
@@ -68,7 +72,7 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <summary>Writes all but the sealed id.</summary>
     public void Write(Span<byte> destination)
     {
-        destination[0] = NeedsVersion2 ? (byte)2 : (byte)1;
+        destination[0] = (byte)(IsEdit ? 3 : NeedsVersion2 ? 2 : 1);
         BinaryPrimitives.WriteInt64LittleEndian(destination[1..], ExpiresAtMs);
         if (NeedsVersion2)
         {

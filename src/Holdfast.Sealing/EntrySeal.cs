@@ -43,12 +43,22 @@ internal readonly ref struct EntrySeal
         checked((int)valueBytes + header.Bytes + NonceBytes + TagBytes);
 
     /// <summary>The length of the value in an entry; negative if the entry is damaged.</summary>
-    public static int ValueLength(ReadOnlySpan<byte> entry) =>
-        EntryHeader.TryRead(entry, out EntryHeader header) ? entry.Length - EntryBytes(0, header) : -1;
+    public static int ValueLength(ReadOnlySpan<byte> entry)
+    {
+        if (!EntryHeader.TryRead(entry, out EntryHeader header))
+        {
+            return -1;
+        }
+
+        return header.IsEdit ? EditedEntry.ValueLength(entry, header) : entry.Length - EntryBytes(0, header);
+    }
 
     /// <summary>A number that is new for each write of an entry: the start of its nonce. The entry must not be damaged.</summary>
-    public static long WriteIdOf(ReadOnlySpan<byte> entry) =>
-        BinaryPrimitives.ReadInt64LittleEndian(entry[^(ValueLength(entry) + NonceBytes + TagBytes)..]);
+    public static long WriteIdOf(ReadOnlySpan<byte> entry)
+    {
+        _ = EntryHeader.TryRead(entry, out EntryHeader header);
+        return BinaryPrimitives.ReadInt64LittleEndian(entry[header.Bytes..]);
+    }
 
     /// <summary>Writes the entry with the encrypted value.</summary>
     /// <param name="header">Stays readable.</param>
@@ -56,23 +66,29 @@ internal readonly ref struct EntrySeal
     /// <param name="ids">Needed if the header has room for the id.</param>
     public void Encrypt(EntryHeader header, in ReadOnlySequence<byte> value, Span<byte> entry, IdSeal? ids = null)
     {
-        header.Write(entry);
-        if (header.SealedIdBytes > 0)
-        {
-            ids!.Seal(_digest, _id, entry[header.SealedId]);
-        }
-
-        Span<byte> nonce = entry.Slice(header.Bytes, NonceBytes);
-        Nonces.Draw(nonce);
+        Span<byte> nonce = WriteStart(header, entry, ids);
         Span<byte> text = entry[(header.Bytes + NonceBytes)..^TagBytes];
         value.CopyTo(text);
         Cipher.Fastest.Encrypt(Secret, nonce, entry[..header.Bytes], text, entry[^TagBytes..]);
+    }
+
+    /// <summary>Writes what stands before an entry to give it another value.</summary>
+    /// <param name="part">Exactly <see cref="EditedEntry.PartBytes"/> long.</param>
+    public void EncryptEdit(EntryHeader header, long editedWriteId, ValueEdit edit, ReadOnlySpan<byte> value, Span<byte> part, IdSeal? ids)
+    {
+        WriteStart(header, part, ids);
+        EditedEntry.Encrypt(Secret, header, editedWriteId, edit, value, part);
     }
 
     /// <summary>Returns false if a bit of the entry has changed.</summary>
     /// <param name="value">Gets the value. Exactly <see cref="ValueLength"/> long.</param>
     public bool TryDecrypt(ReadOnlySpan<byte> entry, Span<byte> value)
     {
+        if (EntryHeader.TryRead(entry, out EntryHeader header) && header.IsEdit)
+        {
+            return EditedEntry.TryDecrypt(this, Secret, entry, value);
+        }
+
         int nonceAt = entry.Length - TagBytes - value.Length - NonceBytes;
         ReadOnlySpan<byte> text = entry[(nonceAt + NonceBytes)..^TagBytes];
         return Cipher.Fastest.TryDecrypt(
@@ -83,5 +99,19 @@ internal readonly ref struct EntrySeal
             entry[^TagBytes..],
             value
         );
+    }
+
+    /// <summary>Writes the header and a new nonce. Returns the nonce.</summary>
+    private Span<byte> WriteStart(EntryHeader header, Span<byte> entry, IdSeal? ids)
+    {
+        header.Write(entry);
+        if (header.SealedIdBytes > 0)
+        {
+            ids!.Seal(_digest, _id, entry[header.SealedId]);
+        }
+
+        Span<byte> nonce = entry.Slice(header.Bytes, NonceBytes);
+        Nonces.Draw(nonce);
+        return nonce;
     }
 }

@@ -42,4 +42,10 @@ internal enum Operation
 
     /// <summary>Redis only. Changes one field of that hash.</summary>
     FieldChange,
+
+    /// <summary>Redis only. Writes one set that has a member for every session.</summary>
+    FillMembers,
+
+    /// <summary>Redis only. A login and a logout in that set: SADD of a new member, then SREM of it.</summary>
+    MemberChange,
 }

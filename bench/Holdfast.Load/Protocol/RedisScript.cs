@@ -7,11 +7,15 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
 {
     private const int LifeSeconds = 86_400;
 
+    // Each new member differs from all others, because a round can end between its SADD and its SREM.
+    private static int s_lastMember;
+
     private readonly RespBuffer _request = new();
     private readonly RespBuffer _reply = new();
     private readonly byte[] _key = new byte[SessionSet.KeyLength];
     private int _session;
     private int _prepared;
+    private int _member;
 
     // Servers return the fields of a hash in different orders.
     private bool _anyOrder;
@@ -19,12 +23,14 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
     public int Steps =>
         operation switch
         {
-            Operation.Page => 2,
+            Operation.Page or Operation.MemberChange => 2,
             Operation.HashPage => 3,
             _ => 1,
         };
 
     public ReadOnlySpan<byte> Request => _request.Bytes;
+
+    private static ReadOnlySpan<byte> SetName => "members"u8;
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -84,6 +90,14 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
                 _request.Array(4).Text("HSET"u8).Text(sessions.Count).Text(Key(session)).Text(sessions.Value(-_prepared));
                 _reply.Integer(0);
                 break;
+            case (Operation.FillMembers, _):
+                AddMembers(session, Math.Min(batch, sessions.Count - session));
+                break;
+            case (Operation.MemberChange, _):
+                _member = step == 0 ? Interlocked.Decrement(ref s_lastMember) : _member;
+                _request.Array(3).Text(step == 0 ? "SADD"u8 : "SREM"u8).Text(SetName).Text(Key(_member));
+                _reply.Integer(1);
+                break;
         }
     }
 
@@ -124,6 +138,17 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
         }
 
         _reply.Ok();
+    }
+
+    private void AddMembers(int first, int count)
+    {
+        _request.Array(2 + count).Text("SADD"u8).Text(SetName);
+        for (var member = first; member < first + count; member++)
+        {
+            _request.Text(Key(member));
+        }
+
+        _reply.Integer(count);
     }
 
     private void SpringFields(RespBuffer buffer)

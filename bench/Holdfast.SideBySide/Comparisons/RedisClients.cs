@@ -60,6 +60,11 @@ internal static class RedisClients
             Measure($"One field of {count:N0}", Generator.Of(fields, Operation.FieldChange, clients: 1));
         }
 
+        var members = new SessionSet(10_000, FieldBytes, seed: 1);
+        all.ForEach(contestant => Generator.Fill(contestant, members, Operation.FillMembers, batch: members.Count));
+        Measure("One member of 10,000, one client", Generator.Of(members, Operation.MemberChange, clients: 1));
+        Measure("One member of 10,000, 32 clients", Generator.Of(members, Operation.MemberChange));
+
         var document = run.Begin("Redis clients", settings, Method(run, string.Join(' ', versions)));
         document.Ratios(Starter.Redis, loads);
         loads.ForEach(load => document.Figures(load.Title, load.Rounds));
@@ -80,5 +85,6 @@ internal static class RedisClients
             - *A page with a Spring-like hash* is `HGETALL` of four fields, `HMSET` of a changed one, and `PEXPIREAT`.
             - Pages have 32 clients. Each command waits for the reply before it, and a whole page counts as one request.
             - *One field* is `HSET` of a new value by one client, in a hash with names of 32 bytes and values of {FieldBytes}.
+            - *One member* is `SADD` of a new member and then `SREM` of it, in a set with members of 32 bytes. Both count as one request.
             """;
 }

@@ -14,9 +14,10 @@ namespace Holdfast.Embedded.Commit;
 /// <param name="seal">Null to store no ids.</param>
 internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent, ValueCache cache, RenewalTable renewals, IdSeal? seal)
 {
-    /// <summary>The state of each key that this batch has read or changed. The value is there if it was written, or read for a renewal.</summary>
+    /// <summary>The state of each key that this batch has read or changed. The value is there if it was written, cached, or read for a renewal.</summary>
     private readonly Dictionary<SessionKey, (EntryState State, ReadOnlySequence<byte>? Value)> _entries = [];
     private readonly List<SessionKey> _changed = [];
+    private readonly HashSet<SessionKey> _editable = [];
     private readonly HashSet<KeyRange> _flushed = [];
     private readonly HashSet<Renewal> _frozen = [];
     private readonly List<Renewal> _replaced = [];
@@ -116,13 +117,36 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
             cache.SetSuspended(false);
         }
 
+        if (isCommitted)
+        {
+            CacheEditable();
+        }
+
         Records.Clear();
+        _editable.Clear();
         _entries.Clear();
         _changed.Clear();
         _flushed.Clear();
         _frozen.Clear();
         _replaced.Clear();
         Bytes = 0;
+    }
+
+    /// <summary>The next change of a large collection then needs no decryption, and can be an edit.</summary>
+    private void CacheEditable()
+    {
+        foreach (SessionKey key in _editable)
+        {
+            ValueCacheShard shard = cache.ShardOf(key);
+            (EntryState state, ReadOnlySequence<byte>? last) = _entries.GetValueOrDefault(key);
+            if (last is { } value && CollectionEdits.Suits(state.Kind, value.Length) && value.Length < shard.EntryMaxBytes)
+            {
+                byte[] copy = GC.AllocateUninitializedArray<byte>((int)value.Length);
+                value.CopyTo(copy);
+                shard.Find(key, out long version);
+                shard.AddIfUnchanged(new CacheEntry(new SessionKey(key.Utf8.ToArray()), copy, state), version);
+            }
+        }
     }
 
     /// <summary>The result of a request that must change nothing, or null. All reads of the request happen here.</summary>
@@ -177,26 +201,47 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
             return (EntryState.Absent, null);
         }
 
-        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
-        using RocksDatabase database = databases.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
-        using PinnedEntry pinned = recent.Get(database, key);
-        EntryState state = EntryState.Of(pinned.Bytes, renewals);
-        if (state.Renewal is { } renewal && _frozen.Add(renewal))
+        known = cache.ShardOf(id).Find(id, out _) is { } cached
+            ? (cached.State with { Renewal = renewals.Find(cached.State.WriteId) }, new ReadOnlySequence<byte>(cached.Value))
+            : Read(id, needsValue);
+        if (known.State.Renewal is { } renewal && _frozen.Add(renewal))
         {
             renewal.SetFrozen(true);
         }
 
-        return _entries[id] = (state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
+        return _entries[id] = known;
+    }
+
+    private (EntryState State, ReadOnlySequence<byte>? Value) Read(SessionKey id, bool needsValue)
+    {
+        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+        using RocksDatabase database = databases.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
+        using PinnedEntry pinned = recent.Get(database, key);
+        EntryState state = EntryState.Of(pinned.Bytes, renewals);
+        return (state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
     }
 
     private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs)
     {
         EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal);
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
-        JournalRecord record = JournalRecord.Create(recent.Active, RecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length, header));
-        key.Encrypt(header, value, record.Entry, seal);
+        JournalRecord? record = null;
+        if (CollectionEdits.Suits(kind, value.Length))
+        {
+            _editable.Add(id);
+            record = value.IsSingleSegment && cache.ShardOf(id).Find(id, out _) is { } cached
+                ? CollectionEdits.TryCreate(recent.Active, key, cached, header, value.FirstSpan, seal)
+                : null;
+        }
+
+        if (record is null)
+        {
+            record = JournalRecord.Create(recent.Active, RecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length, header));
+            key.Encrypt(header, value, record.Payload, seal);
+        }
+
         Records.Add(record);
-        EntryState state = new(header, EntryKey.WriteIdOf(record.Entry));
+        EntryState state = new(header, EntrySeal.WriteIdOf(record.Payload));
         Bytes += value.Length;
         Replace(id, state, value);
         return state;

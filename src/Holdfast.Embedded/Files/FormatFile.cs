@@ -16,7 +16,7 @@ internal sealed class FormatFile(string folder)
     /// <summary>The same files with hashes, sets or lists, with stored ids, or with other databases. Version 0.3 can read it.</summary>
     public const int WithCollections = 3;
 
-    /// <summary>The same files with sorted sets.</summary>
+    /// <summary>The same files with sorted sets, or with edits of large collections.</summary>
     public const int WithSortedSets = 4;
 
     /// <summary>The journal takes the place of RocksDB's log. Each start gives a store this format. A backup never has it.</summary>
@@ -36,7 +36,7 @@ internal sealed class FormatFile(string folder)
         header.Kind switch
         {
             EntryKind.Bytes when !header.NeedsVersion2 && range.Database is null or 0 => Encrypted,
-            EntryKind.Bytes or EntryKind.Hash or EntryKind.Set or EntryKind.List => WithCollections,
+            EntryKind.Bytes or EntryKind.Hash or EntryKind.Set or EntryKind.List => header.IsEdit ? WithSortedSets : WithCollections,
             EntryKind.SortedSet => WithSortedSets,
         };
 

@@ -89,7 +89,7 @@ internal sealed class Generation(long number) : SharedResource
     /// <inheritdoc cref="Find" path="/param"/>
     public JournalRecord? FindFlush(KeyRange range, int count) => Volatile.Read(ref _flushes[range.Number])?.AsOf(count);
 
-    /// <summary>The last put or delete of each key from a position on, in the order of the keys. A later flush hides them.</summary>
+    /// <summary>The last record of each key from a position on, in the order of the keys. A later flush hides them.</summary>
     /// <inheritdoc cref="Find" path="/param"/>
     public IEnumerable<JournalRecord> Walk(KeyRange range, long fromPosition, int count)
     {

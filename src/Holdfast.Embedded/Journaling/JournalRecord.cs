@@ -11,10 +11,13 @@ internal enum RecordKind : byte
 
     /// <summary>Deletes all entries in the range of its key.</summary>
     Flush = 3,
+
+    /// <summary>Has only the first part of its entry. The entry of the key's record before it, in the same generation, is the rest.</summary>
+    Edit = 4,
 }
 
 /// <summary>One change, as the journal stores it and as reads find it.</summary>
-/// <param name="bytes">Its kind (1 byte), the lengths of its stored key (1) and of its sealed entry (4), that key, and that entry.</param>
+/// <param name="bytes">Its kind (1 byte), the lengths of its stored key (1) and of its payload (4), that key, and that payload.</param>
 internal sealed class JournalRecord(Memory<byte> bytes)
 {
     public const int HeaderBytes = 2 + sizeof(int);
@@ -27,8 +30,10 @@ internal sealed class JournalRecord(Memory<byte> bytes)
 
     public ReadOnlySpan<byte> Key => Bytes.Slice(HeaderBytes, Bytes[1]);
 
-    /// <summary>Empty unless it is a put.</summary>
-    public Span<byte> Entry => bytes.Span[(HeaderBytes + Bytes[1])..];
+    public Span<byte> Payload => bytes.Span[(HeaderBytes + Bytes[1])..];
+
+    /// <summary>The sealed entry of a published record; empty for a delete or a flush.</summary>
+    public ReadOnlySpan<byte> Entry => Kind == RecordKind.Edit ? JoinParts() : Payload;
 
     /// <summary>The number of records before it in its generation.</summary>
     public int Sequence { get; set; }
@@ -47,13 +52,13 @@ internal sealed class JournalRecord(Memory<byte> bytes)
     public static int SizeOf(ReadOnlySpan<byte> header) =>
         HeaderBytes + header[1] + BinaryPrimitives.ReadInt32LittleEndian(header[2..]);
 
-    /// <summary>Makes a record in the memory of a generation. The caller fills its entry.</summary>
-    public static JournalRecord Create(Generation generation, RecordKind kind, ReadOnlySpan<byte> key, int entryBytes = 0)
+    /// <summary>Makes a record in the memory of a generation. The caller fills its payload.</summary>
+    public static JournalRecord Create(Generation generation, RecordKind kind, ReadOnlySpan<byte> key, int payloadBytes = 0)
     {
-        Memory<byte> memory = generation.Allocate(checked(HeaderBytes + key.Length + entryBytes));
+        Memory<byte> memory = generation.Allocate(checked(HeaderBytes + key.Length + payloadBytes));
         Span<byte> bytes = memory.Span;
         (bytes[0], bytes[1]) = ((byte)kind, (byte)key.Length);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes[2..], entryBytes);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[2..], payloadBytes);
         key.CopyTo(bytes[HeaderBytes..]);
         return new(memory);
     }
@@ -71,5 +76,24 @@ internal sealed class JournalRecord(Memory<byte> bytes)
         }
 
         return record;
+    }
+
+    private byte[] JoinParts()
+    {
+        List<JournalRecord> parts = [this];
+        while (parts[^1].Kind == RecordKind.Edit)
+        {
+            parts.Add(parts[^1].Older!);
+        }
+
+        byte[] entry = GC.AllocateUninitializedArray<byte>(parts.Sum(part => part.Payload.Length));
+        int at = 0;
+        foreach (JournalRecord part in parts)
+        {
+            part.Payload.CopyTo(entry.AsSpan(at));
+            at += part.Payload.Length;
+        }
+
+        return entry;
     }
 }

@@ -32,7 +32,7 @@ internal static class Merge
                 else
                 {
                     batch.Put(record.Key, record.Entry);
-                    format = Math.Max(format, FormatFile.NeededBy(range, EntryKey.HeaderOf(record.Entry)));
+                    format = Math.Max(format, FormatFile.NeededBy(range, EntryKey.HeaderOf(record.Payload)));
                 }
 
                 if ((batchBytes += record.Bytes.Length) > BatchBytes)

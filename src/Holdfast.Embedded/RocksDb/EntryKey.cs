@@ -55,6 +55,10 @@ internal readonly ref struct EntryKey
     public void Encrypt(EntryHeader header, in ReadOnlySequence<byte> value, Span<byte> entry, IdSeal? ids = null) =>
         _seal.Encrypt(header, value, entry, ids);
 
+    /// <inheritdoc cref="EntrySeal.EncryptEdit"/>
+    public void EncryptEdit(EntryHeader header, long editedWriteId, ValueEdit edit, ReadOnlySpan<byte> value, Span<byte> part, IdSeal? ids) =>
+        _seal.EncryptEdit(header, editedWriteId, edit, value, part, ids);
+
     /// <summary>Returns the value of an entry.</summary>
     /// <exception cref="RocksDbException">A bit of the entry has changed.</exception>
     public byte[] Decrypt(ReadOnlySpan<byte> entry)

@@ -58,7 +58,7 @@ internal sealed class HashValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter)
         NoteEdit();
         if (_rows.Find(field.Span) is { } position)
         {
-            _rows.Replace(position, 1, value);
+            _rows.ReplaceValue(position, value);
             return false;
         }
 

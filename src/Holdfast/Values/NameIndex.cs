@@ -3,8 +3,8 @@ namespace Holdfast.Values;
 /// <summary>Finds the number by which a collection refers to a field or member. It holds only these numbers.</summary>
 internal sealed class NameIndex
 {
-    /// <summary>A few searches cost less than an index.</summary>
-    public const int SearchesWithout = 8;
+    /// <summary>So many searches cost less than an index.</summary>
+    public const int SearchesWithout = 32;
 
     private const int BytesPerName = 16;
 

@@ -6,15 +6,24 @@ namespace Holdfast.Values;
 /// The rows of a hash or set, in the order in which they were added. The first item of a row is its name, and no two rows have the same.
 /// Finding, adding and removing a row take constant time on average.
 /// </summary>
-/// <remarks>A row is known by its position, until the next removal.</remarks>
-/// <param name="width">The number of items in a row.</param>
+/// <remarks>
+/// It never unpacks the stored rows: it searches their bytes, notes the edits, and copies what lies between them. The position of a row is
+/// the handle of its name.
+/// </remarks>
+/// <param name="width">The number of items in a row: 1, or 2 for a name with a value.</param>
 internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryMeter meter)
 {
+    /// <summary>An edit's place in the dictionary, which doubles when it grows.</summary>
+    private const int EditBytes = 48;
+
     private readonly PackedItems _items = new(stored, meter);
 
-    /// <summary>A removed row leaves a gap, so that no other row moves. At most half of the used places are gaps.</summary>
-    private int[]? _handles;
-    private int _used;
+    /// <summary>The handle of the new value by position, or <see cref="PackedItems.NoHandle"/> for a removed row.</summary>
+    private Dictionary<int, int>? _edits;
+    private List<int>? _added;
+
+    /// <summary>The positions from which random rows are drawn. At most half of them are of removed rows.</summary>
+    private List<int>? _drawable;
     private NameIndex? _index;
     private int _searches;
 
@@ -26,61 +35,63 @@ internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryM
     {
         get
         {
-            Unpack();
-            for (var position = 0; position < _used; position += width)
+            for (var position = PackedItems.FirstHandle; position < stored.Length; position = _items.Skip(position, width))
             {
                 if (IsRow(position))
                 {
                     yield return position;
                 }
             }
+
+            for (var index = 0; index < _added?.Count; index++)
+            {
+                if (IsRow(_added[index]))
+                {
+                    yield return _added[index];
+                }
+            }
         }
     }
 
-    public ReadOnlyMemory<byte> this[int position, int column] => _items[_handles![position + column]];
+    public ReadOnlyMemory<byte> this[int position, int column] => _items[HandleOf(position, column)];
 
     /// <summary>Returns the position of the row with a name, or null.</summary>
     public int? Find(ReadOnlySpan<byte> name)
     {
-        Unpack();
         if (++_searches > NameIndex.SearchesWithout)
         {
-            return (_index ??= new(Positions, Count, position => this[position, 0], meter)).Find(name);
+            return (_index ??= new(Positions, Count, position => _items[position], meter)).Find(name);
         }
 
-        for (var position = 0; position < _used; position += width)
+        for (var index = 0; index < _added?.Count; index++)
         {
-            if (IsRow(position) && name.SequenceEqual(this[position, 0].Span))
+            if (IsRow(_added[index]) && name.SequenceEqual(_items[_added[index]].Span))
             {
-                return position;
+                return _added[index];
             }
         }
 
-        return null;
+        return _items.FindStored(name, width) is { } found && IsRow(found) ? found : null;
     }
 
     /// <summary>Adds a row whose name <see cref="Find"/> has not found.</summary>
     public void Add(params ReadOnlySpan<ReadOnlyMemory<byte>> row)
     {
-        if (_used == _handles!.Length)
+        var position = _items.Add(row[0]);
+        foreach (var item in row[1..])
         {
-            meter.Hold(2L * _used * sizeof(int));
-            Array.Resize(ref _handles, 2 * _used);
+            _items.Add(item);
         }
 
-        foreach (var item in row)
-        {
-            _handles[_used++] = _items.Add(item);
-        }
-
-        _index?.Add(_used - width);
+        (_added ??= []).Add(position);
+        _drawable?.Add(position);
+        _index?.Add(position);
     }
 
-    /// <param name="column">Not that of the name.</param>
-    public void Replace(int position, int column, ReadOnlyMemory<byte> item)
+    public void ReplaceValue(int position, ReadOnlyMemory<byte> value)
     {
-        _items.Drop(_handles![position + column]);
-        _handles[position + column] = _items.Add(item);
+        _items.Drop(HandleOf(position, column: 1));
+        NoteEdit(position, _items.Add(value));
     }
 
     /// <summary>Returns whether there was a row with the name.</summary>
@@ -92,17 +103,12 @@ internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryM
         }
 
         _index?.Remove(position);
-        foreach (ref var handle in _handles.AsSpan(position, width))
+        for (var column = 0; column < width; column++)
         {
-            _items.Drop(handle);
-            handle = PackedItems.NoHandle;
+            _items.Drop(HandleOf(position, column));
         }
 
-        if (_used > 2 * _items.Count)
-        {
-            CloseGaps();
-        }
-
+        NoteEdit(position, PackedItems.NoHandle);
         return true;
     }
 
@@ -110,7 +116,13 @@ internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryM
     /// <param name="count">So many different ones at most; or, below 0, exactly so many that may repeat.</param>
     public int[] Draw(long count)
     {
-        Unpack();
+        if (_drawable is null || _drawable.Count > 2 * Count)
+        {
+            meter.Hold((long)Count * sizeof(int));
+            _drawable = new(Count);
+            _drawable.AddRange(Positions);
+        }
+
         if (count < 0 && Count > 0)
         {
             return [.. DrawForever().Take((int)-count)];
@@ -122,46 +134,55 @@ internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryM
             return [.. DrawForever().Distinct().Take(wanted)];
         }
 
-        int[] all = [.. Positions];
+        int[] all = [.. _drawable.Where(IsRow)];
         RandomNumberGenerator.Shuffle(all.AsSpan());
         return all[..wanted];
     }
 
     public byte[] Pack()
     {
-        Unpack();
-        return _items.Pack(_handles.AsSpan(0, _used));
+        var packer = _items.BeginPacking();
+        var copiedTo = PackedItems.FirstHandle;
+        foreach (var position in _edits?.Keys.Where(position => position > PackedItems.NoHandle).Order().ToArray() ?? [])
+        {
+            packer.Copy(stored.Span[copiedTo..position]);
+            PackRow(ref packer, position);
+            copiedTo = _items.Skip(position, width);
+        }
+
+        packer.Copy(stored.Span[Math.Min(copiedTo, stored.Length)..]);
+        for (var index = 0; index < _added?.Count; index++)
+        {
+            PackRow(ref packer, _added[index]);
+        }
+
+        return packer.Packed;
     }
 
-    private bool IsRow(int position) => _handles![position] != PackedItems.NoHandle;
-
-    private void Unpack()
+    private void PackRow(ref ItemPacker packer, int position)
     {
-        if (_handles is null)
+        for (var column = 0; column < width && IsRow(position); column++)
         {
-            (_handles, _used) = (_items.Unpack(room: 4 * width), _items.Count);
+            packer.Add(this[position, column].Span);
         }
     }
 
-    private void CloseGaps()
-    {
-        var kept = 0;
-        foreach (var handle in _handles.AsSpan(0, _used))
-        {
-            if (handle != PackedItems.NoHandle)
-            {
-                _handles![kept++] = handle;
-            }
-        }
+    private bool IsRow(int position) => _edits is null || !_edits.TryGetValue(position, out var value) || value != PackedItems.NoHandle;
 
-        (_used, _index) = (kept, null);
+    private int HandleOf(int position, int column) =>
+        column > 0 && _edits?.GetValueOrDefault(position) is { } value and not PackedItems.NoHandle ? value : _items.Skip(position, column);
+
+    private void NoteEdit(int position, int value)
+    {
+        meter.Hold(EditBytes);
+        (_edits ??= [])[position] = value;
     }
 
     private IEnumerable<int> DrawForever()
     {
         while (true)
         {
-            var position = RandomNumberGenerator.GetInt32(_used / width) * width;
+            var position = _drawable![RandomNumberGenerator.GetInt32(_drawable.Count)];
             if (IsRow(position))
             {
                 yield return position;

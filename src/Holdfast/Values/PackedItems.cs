@@ -13,6 +13,9 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
     /// <summary>No item has this handle. That of a stored item is its offset, and that of an added one is below 0.</summary>
     public const int NoHandle = 0;
 
+    /// <summary>That of the first stored item, if there is one.</summary>
+    public const int FirstHandle = NumberBytes;
+
     private const int NumberBytes = sizeof(int);
 
     /// <summary>An added item's place in the lists and the index, which double when they grow.</summary>
@@ -30,6 +33,42 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
         handle < 0
             ? _added![~handle]
             : stored.Slice(handle + NumberBytes, BinaryPrimitives.ReadInt32LittleEndian(stored.Span[handle..]));
+
+    /// <summary>The handle of the item that was stored or added so many items later. Past the stored ones, it is their size.</summary>
+    public int Skip(int handle, int items)
+    {
+        for (; items > 0; items--)
+        {
+            handle = handle < 0 ? handle - 1 : EndOf(stored.Span, handle);
+        }
+
+        return handle;
+    }
+
+    /// <summary>Returns the handle of a stored item with these bytes, even if it was dropped. Null if there is none.</summary>
+    /// <param name="width">2 to look only at every second item.</param>
+    public int? FindStored(ReadOnlySpan<byte> item, int width)
+    {
+        var bytes = stored.Span;
+        var lastByte = item.IsEmpty ? (byte)0 : item[^1]; // before an empty item stands the last byte of its length
+        for (var offset = FirstHandle; offset < bytes.Length; )
+        {
+            // With the known length in the sum, the processor goes on to the next item without waiting for the load.
+            var end = offset + NumberBytes + item.Length;
+            if (BinaryPrimitives.ReadInt32LittleEndian(bytes[offset..]) != item.Length)
+            {
+                end = EndOf(bytes, offset);
+            }
+            else if (bytes[end - 1] == lastByte && bytes[(offset + NumberBytes)..end].SequenceEqual(item))
+            {
+                return offset;
+            }
+
+            offset = width == 1 ? end : EndOf(bytes, end);
+        }
+
+        return null;
+    }
 
     /// <summary>Returns the handles of the stored items, in their order. Call this before the first edit.</summary>
     /// <param name="room">So many unused places follow them.</param>
@@ -64,12 +103,13 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
         return item;
     }
 
+    /// <summary>The caller adds all items that count.</summary>
+    public ItemPacker BeginPacking() => new(Count, Size);
+
     /// <param name="handles">Those of all items that count, in their new order. <see cref="NoHandle"/> is skipped.</param>
     public byte[] Pack(ReadOnlySpan<int> handles)
     {
-        var packed = GC.AllocateUninitializedArray<byte>(checked((int)Size));
-        BinaryPrimitives.WriteInt32LittleEndian(packed, Count);
-        var rest = packed.AsSpan(NumberBytes);
+        var packer = BeginPacking();
         var bytes = stored.Span;
         for (var index = 0; index < handles.Length; )
         {
@@ -83,19 +123,15 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
                     end = EndOf(bytes, end);
                 }
 
-                bytes[handle..end].CopyTo(rest);
-                rest = rest[(end - handle)..];
+                packer.Copy(bytes[handle..end]);
             }
             else if (handle != NoHandle)
             {
-                var item = this[handle].Span;
-                BinaryPrimitives.WriteInt32LittleEndian(rest, item.Length);
-                item.CopyTo(rest[NumberBytes..]);
-                rest = rest[(NumberBytes + item.Length)..];
+                packer.Add(this[handle].Span);
             }
         }
 
-        return packed;
+        return packer.Packed;
     }
 
     private static int EndOf(ReadOnlySpan<byte> stored, int offset) =>

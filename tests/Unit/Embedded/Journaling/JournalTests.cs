@@ -114,7 +114,7 @@ public sealed class JournalTests : IDisposable
     {
         EntryKey key = new(System.Text.Encoding.UTF8.GetBytes(name), new byte[EntryKey.DigestBytes]);
         var record = JournalRecord.Create(Journal.Recent.Active, RecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length));
-        key.Encrypt(default(EntryHeader), new(System.Text.Encoding.UTF8.GetBytes(value)), record.Entry);
+        key.Encrypt(default(EntryHeader), new(System.Text.Encoding.UTF8.GetBytes(value)), record.Payload);
         return record;
     }
 }
