@@ -49,6 +49,19 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    public async Task A_first_field_that_is_deleted_and_set_again_becomes_the_last()
+    {
+        using var old = await RealRedis.StartAsync();
+        using TemporaryFolder folder = new();
+        await using var holdfast = await StartEmbeddedAsync(folder, old.Address);
+        await old.Address.AskAsync("HSET h a 1 b 2");
+
+        await holdfast.Redis!.AskAsync("EVAL redis.call('HDEL',KEYS[1],'a')redis.call('HSET',KEYS[1],'a','3') 1 h");
+
+        Assert.Equal($"*2\r\n{Bulk("b")}{Bulk("a")}", await old.Address.AskAsync("HKEYS h"));
+    }
+
+    [Fact]
     [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Random_commands_are_answered_as_by_Redis()
     {

@@ -78,7 +78,7 @@ local collections = {
   RPUSH = { kind = 'list' },
 }
 
--- DEL would send the key event "del" for each edit of a collection. So its first member stays until the new ones are written.
+-- DEL would send the key event "del" for each edit of a collection. So its first member stays until a new one is written.
 -- Returns false if the key must be deleted and written anew: it has another type, or the user lacks a right.
 local function replace_in_place(change)
   local key, collection = change.key, collections[change.writer]
@@ -100,13 +100,15 @@ local function replace_in_place(change)
       return false
     end
   end
-  write(change)
-  for at = change.first + collection.offset, change.last, collection.width do
-    if ARGV[at] == names[1] then
-      return true
+  -- The old first member may have another place now, so it goes before the others are written.
+  if ARGV[change.first + collection.offset] ~= names[1] then
+    redis.call(change.writer, key, unpack(ARGV, change.first, change.first + collection.width - 1))
+    if not succeeds(collection.remover, key, names[1]) then
+      return false
     end
   end
-  return succeeds(collection.remover, key, names[1])
+  write(change)
+  return true
 end
 
 local function apply(change)
