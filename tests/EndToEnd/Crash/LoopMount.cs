@@ -123,7 +123,8 @@ internal sealed class LoopMount : IDisposable
         Detach();
         if (_memory is not null)
         {
-            Unmount(_memory);
+            // A container that another test has started meanwhile has a copy of the mount, and so keeps the file in use.
+            Must("umount", "--lazy", _memory);
             _memory = null;
         }
     }

@@ -12,11 +12,13 @@ internal sealed class Site(HoldfastProcess[] instances) : IAsyncDisposable
     {
         string url = RealPostgres.UrlOf(hosts);
 
-        // The order of the hosts must not matter.
+        // The order of the hosts must not matter. The users keep their connections, so no instance may leave the pool: on a starved machine,
+        // its peer can be silent for a second just when the primary fails.
+        (string, string) staysInPool = ("HOLDFAST__READINESS__LEAVE_POOL", "false");
         Site site = new(
             await Task.WhenAll(
-                HoldfastProcess.StartOnPostgresAsync(url),
-                HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(hosts.Reverse()))
+                HoldfastProcess.StartOnPostgresAsync(url, staysInPool),
+                HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(hosts.Reverse()), staysInPool)
             )
         );
         site.Users.Start();
