@@ -21,6 +21,6 @@ public static class PrivateFiles
         };
         Platform system = Platform.Current;
         int restricted = Directory.EnumerateFileSystemEntries(folder, "*", everything).Prepend(folder).Count(system.Restrict);
-        return (restricted, system.IsAnyReadableByAll(folder, Directory.EnumerateFiles(folder, "*", everything)));
+        return (restricted, system.IsAnyReadableByAll(folder, Directory.GetFiles(folder, "*", everything)));
     }
 }
