@@ -74,6 +74,18 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         }
     }
 
+    public override bool TryBypassCache(SafeFileHandle file, bool bypasses)
+    {
+        const int SetFlags = 4; // F_SETFL
+        int direct = RuntimeInformation.ProcessArchitecture switch // O_DIRECT
+        {
+            Architecture.X64 => 0x4000,
+            Architecture.Arm64 => 0x10000,
+            _ => 0,
+        };
+        return direct != 0 && Control(file, SetFlags, bypasses ? direct : 0) == 0;
+    }
+
     public override void SyncFolder(string path)
     {
         using SafeFileHandle folder = OpenFolder(path);
@@ -134,6 +146,9 @@ internal sealed partial class LinuxPlatform : UnixPlatform
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int SyncWithoutTimes(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(SafeFileHandle file, int command, int argument);
 
     [LibraryImport("libc", EntryPoint = "posix_fallocate")]
     private static partial int AllocateRange(SafeFileHandle file, long offset, long length);

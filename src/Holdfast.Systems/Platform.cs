@@ -78,6 +78,10 @@ internal abstract class Platform
     /// <param name="path">For the message of a failure.</param>
     public virtual void SyncData(SafeFileHandle file, string path) => RandomAccess.FlushToDisk(file);
 
+    /// <summary>Lets writes of aligned pages go past the page cache, or ends that. They still need a sync.</summary>
+    /// <returns>False if the system or the file system cannot.</returns>
+    public virtual bool TryBypassCache(SafeFileHandle file, bool bypasses) => false;
+
     /// <summary>Syncs the list of names in a folder to disk.</summary>
     public abstract void SyncFolder(string path);
 
@@ -115,6 +119,9 @@ internal abstract class Platform
     public abstract SocketError ProbeSocket(string path);
 
     public abstract ValueTask<Stream> ConnectSocketAsync(string path, CancellationToken cancellationToken);
+
+    /// <summary>Two connected sockets; null if the system has no such pairs, or the process may open no more files.</summary>
+    public virtual (Socket, Socket)? CreateSocketPair() => null;
 
     /// <summary>Ends a TCP connection after so many unanswered keep-alive probes, if the system can.</summary>
     public virtual void LimitKeepAliveProbes(Socket socket, int count) =>

@@ -133,6 +133,19 @@ internal abstract partial class UnixPlatform : Platform
         return new NetworkStream(socket, ownsSocket: true);
     }
 
+    public override (Socket, Socket)? CreateSocketPair()
+    {
+        const int Unix = 1; // AF_UNIX
+        const int Stream = 1; // SOCK_STREAM
+        Span<int> pair = stackalloc int[2];
+        return MakeSocketPair(Unix, Stream, 0, pair) == 0
+            ? (
+                new Socket(new SafeSocketHandle(pair[0], ownsHandle: true)),
+                new Socket(new SafeSocketHandle(pair[1], ownsHandle: true))
+            )
+            : null;
+    }
+
     protected static string SocketIn(string folder, int port) => Path.GetFullPath($"{folder}/{port}.sock");
 
     /// <summary>Opens a folder, for which .NET has no method.</summary>
@@ -176,6 +189,9 @@ internal abstract partial class UnixPlatform : Platform
 
     [LibraryImport("libc", EntryPoint = "realpath", StringMarshalling = StringMarshalling.Utf8)]
     private static partial nint ResolvePath(string path, Span<byte> resolved);
+
+    [LibraryImport("libc", EntryPoint = "socketpair")]
+    private static partial int MakeSocketPair(int domain, int type, int protocol, Span<int> pair);
 
     [LibraryImport("libc", EntryPoint = "umask")]
     private static partial uint SetMask(uint mask);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Operations;
 
 namespace Holdfast.Hosting;
 
@@ -9,6 +10,8 @@ namespace Holdfast.Hosting;
 /// </summary>
 internal static class SocketThreading
 {
+    private const string ThreadCountVariable = "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT";
+
     /// <summary>
     /// Sets options that the runtime reads only once. Call this before the first socket and the first thread of the pool are
     /// created. A later call does not change the threads, and requests are only slower.
@@ -18,7 +21,11 @@ internal static class SocketThreading
         if (neverBlocks)
         {
             // Half of the processors read the sockets and handle the requests. The other half is for the garbage collector and the thread pool.
-            RunInline(threads: (Environment.ProcessorCount + 1) / 2);
+            var threads = (Environment.ProcessorCount + 1) / 2;
+            RunInline(threads);
+            SocketRound.Start(
+                int.TryParse(Environment.GetEnvironmentVariable(ThreadCountVariable), out var chosen) ? chosen : threads
+            );
         }
     }
 
@@ -28,7 +35,7 @@ internal static class SocketThreading
     private static void RunInline(int threads)
     {
         Prefer("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", 1);
-        Prefer("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", threads);
+        Prefer(ThreadCountVariable, threads);
 
         // The thread pool gets little work, so its threads must not spin while they wait.
         AppContext.SetData("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit", 0);

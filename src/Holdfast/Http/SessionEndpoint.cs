@@ -29,6 +29,7 @@ internal sealed class SessionEndpoint(
     public async Task HandleAsync(HttpContext context, RequestPath path)
     {
         var started = time.GetTimestamp();
+        var round = SocketRound.Current;
         var request = context.Request;
         var method = request.Method;
         var span = RequestTracing.IsWanted ? _spans.Begin(method, request.Scheme, TraceContext.Of(request.Headers)) : null;
@@ -141,6 +142,11 @@ internal sealed class SessionEndpoint(
             {
                 path.Return(); // otherwise the renewal still needs the key, and the garbage collector takes the buffer
             }
+        }
+
+        if (unsentBytes == 0) // a large answer would hold up the other sockets
+        {
+            await round;
         }
 
         // The answer does not wait for the renewal. The next request of the connection does.

@@ -144,6 +144,7 @@ internal sealed class RedisConnection : IDisposable
                 return;
             }
 
+            var round = SocketRound.Current;
             _received.Advance(count);
             Waiting.NoteReceive();
             var unread = _received.Bytes;
@@ -188,6 +189,11 @@ internal sealed class RedisConnection : IDisposable
             {
                 await _pipeline.RunNextAsync();
                 await SendIfLargeAsync();
+            }
+
+            if (!_output.Bytes.IsEmpty)
+            {
+                await round;
             }
 
             await SendAsync();
