@@ -21,6 +21,9 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
     /// <summary>An added item's place in the lists and the index, which double when they grow.</summary>
     private const int AddedItemBytes = 64;
 
+    /// <summary>A search can compare so many bytes at each place.</summary>
+    private const int MaxSearchedBytes = 256;
+
     private List<ReadOnlyMemory<byte>>? _added;
 
     /// <summary>The stored and the added items, without the dropped ones.</summary>
@@ -50,8 +53,10 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
     public int? FindStored(ReadOnlySpan<byte> item, int width)
     {
         var bytes = stored.Span;
-        var lastByte = item.IsEmpty ? (byte)0 : item[^1]; // before an empty item stands the last byte of its length
-        for (var offset = FirstHandle; offset < bytes.Length; )
+
+        // A search with vectors is many times faster than the walk, but it may also find the bytes within another item.
+        var earliest = item.Length <= MaxSearchedBytes ? bytes.IndexOf(item) : 0;
+        for (var offset = FirstHandle; earliest >= 0 && offset < bytes.Length; )
         {
             // With the known length in the sum, the processor goes on to the next item without waiting for the load.
             var end = offset + NumberBytes + item.Length;
@@ -59,7 +64,7 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
             {
                 end = EndOf(bytes, offset);
             }
-            else if (bytes[end - 1] == lastByte && bytes[(offset + NumberBytes)..end].SequenceEqual(item))
+            else if (end > earliest && bytes[(offset + NumberBytes)..end].SequenceEqual(item))
             {
                 return offset;
             }
