@@ -45,7 +45,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         ValueCache cache = new(options.CacheBytes);
         RenewalTable renewals = new(options.RenewalBytes);
         RecentWrites recent = folder.Journal.Recent;
-        _reader = new EntryReader(_current, recent, cache, renewals, time, logger);
+        DiskPace pace = new(TimeProvider.System); // the disk takes real time, even if a test controls the clock for expiry
+        _reader = new EntryReader(_current, recent, cache, renewals, pace, time, logger);
         _snapshots = new SnapshotReader(_reader, recent, cache, renewals, logger);
         _listing = new KeyListing(_current, recent, renewals, options.ListingSecret, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
@@ -53,7 +54,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _freeSpace = new FreeSpace(folder.Path, options.MinFreeBytes);
         _minFreeBytes = options.MinFreeBytes;
         _metrics = new StoreMetrics(meters, () => FreeBytes, () => SizeBytes, Property);
-        DatabaseRecovery recovery = new(folder.Reopen, folder.OpenForReads, _metrics, () => FreeBytes, logger);
+        DatabaseRecovery recovery = new(folder.Opener.Reopen, folder.Opener.OpenForReads, _metrics, () => FreeBytes, logger);
         if (folder.OutOfSpace is { } error)
         {
             recovery.Failed(error, now: TimeSpan.Zero); // the commit thread reopens the database when there is space
@@ -64,7 +65,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _expired = new ExpiredEntries(this, _current, recent, renewals, folder.Clock, ids);
         CommitBatch batch = new(_current, recent, cache, renewals, ids);
         _commitThread = new CommitThread(
-            folder.Journal, _current, recovery, batch, renewals, _queue, _space, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
+            folder.Journal, _current, recovery, batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
         {
             CompletesInline = options.CompletesOnWriter,
         };

@@ -10,13 +10,14 @@ namespace Holdfast.Embedded;
 
 /// <summary>Reads an entry from the cache, or else from the journal, or else from the database.</summary>
 /// <remarks>
-/// The caller may be a thread that many sockets share. So only what is small and in memory is read on it. The rest goes to the thread pool.
+/// The caller may be a thread that many sockets share. So only what is small and quick is read on it. The rest goes to the thread pool.
 /// </remarks>
 internal sealed class EntryReader(
     CurrentDatabase current,
     RecentWrites recent,
     ValueCache cache,
     RenewalTable renewals,
+    DiskPace pace,
     TimeProvider time,
     ILogger logger
 )
@@ -41,7 +42,16 @@ internal sealed class EntryReader(
         cancellationToken.ThrowIfCancellationRequested();
         if (cache.ShardOf(key).Find(key, out long version) is { } cached)
         {
-            return cached.Value.Length < PooledBytesMin ? new(ResultOf(cached)) : ResultOnPoolAsync(cached);
+            EntryResult hit = StoredSessionValue.ResultOf(
+                cached.State,
+                cached.Value,
+                cached.Value.Length,
+                isPooled: false,
+                NowMs
+            );
+            return cached.Value.Length < PooledBytesMin || Thread.CurrentThread.IsThreadPoolThread
+                ? new(hit)
+                : HandOverOnPoolAsync(hit);
         }
 
         bool mayWait = Thread.CurrentThread.IsThreadPoolThread;
@@ -77,16 +87,11 @@ internal sealed class EntryReader(
         return current.TryAcquire();
     }
 
-    private EntryResult ResultOf(CacheEntry cached) =>
-        StoredSessionValue.ResultOf(cached.State, cached.Value, cached.Value.Length, isPooled: false, NowMs);
-
     /// <summary>The caller's work on a large value is long.</summary>
-    private async ValueTask<EntryResult> ResultOnPoolAsync(CacheEntry cached)
+    private static async ValueTask<EntryResult> HandOverOnPoolAsync(EntryResult result)
     {
-        await Task.CompletedTask.ConfigureAwait(
-            Thread.CurrentThread.IsThreadPoolThread ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.ForceYielding
-        );
-        return ResultOf(cached);
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return result;
     }
 
     private async ValueTask<EntryResult> ReadOnPoolAsync(SessionKey key, long cacheVersion, CancellationToken cancellationToken)
@@ -106,13 +111,12 @@ internal sealed class EntryReader(
             while (true)
             {
                 long removals = renewals.Removals;
-                PinnedEntry inMemory = default;
-                if (!mayWait && !TryGetFromMemory(database, key, out inMemory))
+                if (!TryGet(database, key, mayWait, out PinnedEntry found))
                 {
                     return null;
                 }
 
-                using PinnedEntry pinned = mayWait ? recent.Get(database, key) : inMemory;
+                using PinnedEntry pinned = found;
                 ReadOnlySpan<byte> entry = pinned.Bytes;
                 if (!mayWait && entry.Length >= PooledBytesMin)
                 {
@@ -138,9 +142,27 @@ internal sealed class EntryReader(
         }
     }
 
-    private bool TryGetFromMemory(RocksDatabase database, scoped EntryKey key, out PinnedEntry entry) =>
-        recent.TryGet(key, out entry)
-        || (_memoryOdds.IsWorthTrying() && _memoryOdds.Note(database.TryGetFromMemory(key, out entry)));
+    private bool TryGet(RocksDatabase database, scoped EntryKey key, bool mayWait, out PinnedEntry entry)
+    {
+        if (recent.TryGet(key, out entry))
+        {
+            return true;
+        }
+
+        if (!mayWait && !pace.IsQuick)
+        {
+            return _memoryOdds.IsWorthTrying() && _memoryOdds.Note(database.TryGetFromMemory(key, out entry));
+        }
+
+        long began = pace.BeginRead();
+        entry = database.Get(key);
+        if (!entry.Bytes.IsEmpty)
+        {
+            pace.EndRead(began);
+        }
+
+        return true;
+    }
 
     /// <summary>Decrypts an entry, and offers it to the cache.</summary>
     /// <exception cref="RocksDbException">The entry is damaged.</exception>

@@ -7,7 +7,7 @@ namespace Holdfast.Embedded;
 /// <para>The cache never returns a value that is older than an acknowledged write. A write removes its key from the cache. A value that was
 /// read from disk is not cached if its shard had a commit during the read.</para>
 /// <para>A value is cached when it is read for the second time. Values that are read at most once would displace useful values and cost
-/// garbage collections. After the first read, only a hash of the key is kept.</para>
+/// garbage collections. After the first read, only a hash of the key is kept. A large collection is also cached when it is written.</para>
 /// </remarks>
 /// <param name="capacityBytes">Memory to use at most, keys and bookkeeping included; 0 keeps nothing.</param>
 internal sealed class ValueCache(long capacityBytes)
@@ -18,19 +18,14 @@ internal sealed class ValueCache(long capacityBytes)
     private readonly ValueCacheShard[] _shards = [.. Enumerable.Range(0, Shards).Select(_ => new ValueCacheShard(capacityBytes / Shards))];
     private readonly int[] _readOnce = new int[Remembered];
 
-    /// <summary>Removes all entries. Values that are being read from disk now will not be cached.</summary>
-    public void Clear() => Array.ForEach(_shards, shard => shard.Clear());
+    /// <inheritdoc cref="ValueCacheShard.EntryMaxBytes"/>
+    public long EntryMaxBytes => _shards[0].EntryMaxBytes;
 
-    /// <summary>Empties the cache and keeps it empty, from before the commit of a flush until after it.</summary>
-    public void SetSuspended(bool isSuspended)
-    {
-        foreach (ValueCacheShard shard in _shards)
-        {
-            shard.IsSuspended = true;
-            shard.Clear();
-            shard.IsSuspended = isSuspended;
-        }
-    }
+    /// <inheritdoc cref="ValueCacheShard.BeginFlush"/>
+    public void BeginFlush() => Array.ForEach(_shards, static shard => shard.BeginFlush());
+
+    /// <inheritdoc cref="ValueCacheShard.EndWrites"/>
+    public void EndWrites() => Array.ForEach(_shards, static shard => shard.EndWrites());
 
     public ValueCacheShard ShardOf(in SessionKey key) => _shards[(uint)key.GetHashCode() % Shards];
 

@@ -12,18 +12,15 @@ internal sealed class ValueCacheShard(long capacityBytes)
     private readonly Lock _lock = new();
     private readonly Dictionary<SessionKey, CacheEntry> _entries = [];
     private readonly List<CacheEntry> _clock = [];
-    private readonly Dictionary<SessionKey, int> _committing = []; // how many writes each key has in the commit
     private int _hand;
     private long _bytes;
     private long _version;
+    private bool _isWriting;
 
     /// <summary>Larger entries are not cached, because one of them would displace many small ones.</summary>
     public long EntryMaxBytes => capacityBytes / 4;
 
     public long Bytes => Volatile.Read(ref _bytes);
-
-    /// <summary>While this is set, nothing is added. Call <see cref="Clear"/> after setting it and before resetting it.</summary>
-    public bool IsSuspended { get; set; }
 
     /// <summary>Returns the entry for a key. If there is no entry, pass the version to <see cref="AddIfUnchanged"/>.</summary>
     public CacheEntry? Find(in SessionKey key, out long version)
@@ -41,34 +38,48 @@ internal sealed class ValueCacheShard(long capacityBytes)
     }
 
     /// <summary>
-    /// Call this before the commit of a write. Removes the key's old value. Keeps the key out of the cache until <see cref="EndWrite"/>.
-    /// During the commit, reads may already return the new value. The old value must not be returned after that.
+    /// Call this before readers can see a write. Removes the key's old value, and takes no value until <see cref="EndWrites"/>. The old value
+    /// must not be returned once any reader has got the new one.
     /// </summary>
-    /// <param name="key">Must not change until <see cref="EndWrite"/>.</param>
-    public void BeginWrite(SessionKey key)
+    public void BeginWrite(in SessionKey key)
     {
         lock (_lock)
         {
-            _committing[key] = _committing.GetValueOrDefault(key) + 1;
-            if (_entries.TryGetValue(key, out CacheEntry? old))
+            _isWriting = true;
+            if (_entries.Count > 0 && _entries.TryGetValue(key, out CacheEntry? old))
             {
                 RemoveUnderLock(old);
             }
         }
     }
 
-    /// <summary>Call this after the commit, even if it failed. Values that are being read from disk now will not be cached.</summary>
-    public void EndWrite(SessionKey key)
+    /// <summary>As <see cref="BeginWrite"/> for all keys.</summary>
+    public void BeginFlush()
     {
         lock (_lock)
         {
-            _version++;
-            if (_committing.Remove(key, out int writes) && writes > 1)
+            _isWriting = true;
+            _entries.Clear();
+            _clock.Clear();
+            _bytes = 0;
+        }
+    }
+
+    /// <summary>Call this when readers see the writes, on the thread that has begun them. Values that are being read now will not be cached.</summary>
+    public void EndWrites()
+    {
+        if (_isWriting)
+        {
+            lock (_lock)
             {
-                _committing[key] = writes - 1;
+                _version++;
+                _isWriting = false;
             }
         }
     }
+
+    /// <summary>For the thread that writes, after <see cref="EndWrites"/>.</summary>
+    public void Add(CacheEntry entry) => AddIfUnchanged(entry, _version);
 
     /// <summary>
     /// Caches a value that was read from disk. If the shard had a commit since the read began, the value may be old and is not cached.
@@ -77,7 +88,7 @@ internal sealed class ValueCacheShard(long capacityBytes)
     {
         lock (_lock)
         {
-            if (IsSuspended || version != _version || entry.CostBytes > EntryMaxBytes || _committing.ContainsKey(entry.Key) || !_entries.TryAdd(entry.Key, entry))
+            if (_isWriting || version != _version || entry.CostBytes > EntryMaxBytes || !_entries.TryAdd(entry.Key, entry))
             {
                 return;
             }
@@ -97,18 +108,6 @@ internal sealed class ValueCacheShard(long capacityBytes)
             entry.Place = _clock.Count;
             _clock.Add(entry);
             _bytes += entry.CostBytes;
-        }
-    }
-
-    /// <summary>Removes all entries. Values that are being read from disk now will not be cached.</summary>
-    public void Clear()
-    {
-        lock (_lock)
-        {
-            _version++;
-            _entries.Clear();
-            _clock.Clear();
-            _bytes = 0;
         }
     }
 

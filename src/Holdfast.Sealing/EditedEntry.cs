@@ -24,7 +24,9 @@ internal static class EditedEntry
 
     /// <summary>Negative if the entry is damaged. No value is longer than all its parts together.</summary>
     public static int ValueLength(ReadOnlySpan<byte> entry, EntryHeader header) =>
-        entry.Length >= PartBytes(header, 0) && NumberAt(entry, header, ValueLengthAt) is var length && length < entry.Length ? length : -1;
+        entry.Length >= PartBytes(header, 0) && NumberAt(entry, header, ValueLengthAt) is var length && length < entry.Length
+            ? length
+            : -1;
 
     /// <param name="part">Has its header and its nonce, and is <see cref="PartBytes"/> long.</param>
     public static void Encrypt(
@@ -42,7 +44,13 @@ internal static class EditedEntry
         BinaryPrimitives.WriteInt32LittleEndian(body[EditLengthAt..], text.Length);
         BinaryPrimitives.WriteInt64LittleEndian(body[EditedAt..], editedWriteId);
         edit.Write(value, text);
-        Cipher.Fastest.Encrypt(secret, body[..Cipher.NonceBytes], part[..(header.Bytes + TextAt)], text, part[^Cipher.TagBytes..]);
+        Cipher.Fastest.Encrypt(
+            secret,
+            body[..Cipher.NonceBytes],
+            part[..(header.Bytes + TextAt)],
+            text,
+            part[^Cipher.TagBytes..]
+        );
     }
 
     /// <summary>Returns false if a bit of any part has changed.</summary>

@@ -72,7 +72,11 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <summary>Writes all but the sealed id.</summary>
     public void Write(Span<byte> destination)
     {
-        destination[0] = (byte)(IsEdit ? 3 : NeedsVersion2 ? 2 : 1);
+        destination[0] = (byte)(
+            IsEdit ? 3
+            : NeedsVersion2 ? 2
+            : 1
+        );
         BinaryPrimitives.WriteInt64LittleEndian(destination[1..], ExpiresAtMs);
         if (NeedsVersion2)
         {

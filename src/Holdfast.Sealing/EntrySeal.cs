@@ -74,7 +74,14 @@ internal readonly ref struct EntrySeal
 
     /// <summary>Writes what stands before an entry to give it another value.</summary>
     /// <param name="part">Exactly <see cref="EditedEntry.PartBytes"/> long.</param>
-    public void EncryptEdit(EntryHeader header, long editedWriteId, ValueEdit edit, ReadOnlySpan<byte> value, Span<byte> part, IdSeal? ids)
+    public void EncryptEdit(
+        EntryHeader header,
+        long editedWriteId,
+        ValueEdit edit,
+        ReadOnlySpan<byte> value,
+        Span<byte> part,
+        IdSeal? ids
+    )
     {
         WriteStart(header, part, ids);
         EditedEntry.Encrypt(Secret, header, editedWriteId, edit, value, part);

@@ -23,7 +23,10 @@ internal readonly record struct ValueEdit(int Start, int KeptAtEnd)
     /// <param name="buffer">Begins with the old value, and has room for the new one.</param>
     public static int Apply(ReadOnlySpan<byte> stored, Span<byte> buffer, int oldLength)
     {
-        ValueEdit edit = new(BinaryPrimitives.ReadInt32LittleEndian(stored), BinaryPrimitives.ReadInt32LittleEndian(stored[sizeof(int)..]));
+        ValueEdit edit = new(
+            BinaryPrimitives.ReadInt32LittleEndian(stored),
+            BinaryPrimitives.ReadInt32LittleEndian(stored[sizeof(int)..])
+        );
         ReadOnlySpan<byte> stretch = stored[StretchAt..];
         buffer[(oldLength - edit.KeptAtEnd)..oldLength].CopyTo(buffer[(edit.Start + stretch.Length)..]);
         stretch.CopyTo(buffer[edit.Start..]);

@@ -60,6 +60,9 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>The end that is put or renewed; 0 for never.</summary>
     public long EndsAtMs { get; init; }
 
+    /// <summary>True if <see cref="Value"/> is a whole array that nobody changes any more. A store may then keep it.</summary>
+    internal bool IsValueImmutable { get; init; }
+
     /// <summary>True for a small put without which a delete would not hold. A store that keeps space for deletes takes it from there.</summary>
     internal bool IsTombstone { get; init; }
 

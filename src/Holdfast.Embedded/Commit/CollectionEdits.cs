@@ -15,7 +15,7 @@ internal static class CollectionEdits
     private const int MaxEdits = 64;
     private const int MaxShareOfValue = 8;
 
-    /// <summary>Whether the next write of such a value can be an edit. For that, it must be in the cache.</summary>
+    /// <summary>Whether such a value can be written as an edit.</summary>
     public static bool Suits(EntryKind kind, long valueBytes) => kind != EntryKind.Bytes && valueBytes >= MinValueBytes;
 
     /// <summary>Returns null if the value must be written whole. An edit follows its entry in one generation, so a replay has both.</summary>

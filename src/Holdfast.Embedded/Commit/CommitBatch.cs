@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
@@ -14,10 +15,12 @@ namespace Holdfast.Embedded.Commit;
 /// <param name="seal">Null to store no ids.</param>
 internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent, ValueCache cache, RenewalTable renewals, IdSeal? seal)
 {
-    /// <summary>The state of each key that this batch has read or changed. The value is there if it was written, cached, or read for a renewal.</summary>
-    private readonly Dictionary<SessionKey, (EntryState State, ReadOnlySequence<byte>? Value)> _entries = [];
+    /// <summary>Each key that this batch has read or changed.</summary>
+    private readonly Dictionary<SessionKey, Known> _entries = [];
     private readonly List<SessionKey> _changed = [];
-    private readonly HashSet<SessionKey> _editable = [];
+
+    /// <summary>The written values that go into the cache.</summary>
+    private readonly List<(SessionKey Key, long WriteId, byte[] Value)> _toCache = [];
     private readonly HashSet<KeyRange> _flushed = [];
     private readonly HashSet<Renewal> _frozen = [];
     private readonly List<Renewal> _replaced = [];
@@ -57,7 +60,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
                     _entries[change.Key].State.Renewal!.Apply(change);
                     break;
                 case ChangeKind.Put:
-                    Put(change.Key, change.EntryKind, change.Value, change.EndsAtMs);
+                    CacheIfEditable(change.Key, Put(change.Key, change.EntryKind, change.Value, change.EndsAtMs), change.Value, change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew:
                     Renew(change, nowMs);
@@ -94,36 +97,26 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     }
 
     /// <summary>Ends the batch, before any of its requests is answered.</summary>
-    public void Finish(bool isCommitted)
+    /// <param name="isWritten">True if the journal has its records. Readers see them from now on.</param>
+    public void Finish(bool isWritten)
     {
-        _frozen.ExceptWith(_replaced);
-        foreach (Renewal renewal in _frozen)
+        if (isWritten)
         {
-            renewal.SetFrozen(false);
-        }
-
-        if (isCommitted)
-        {
-            _replaced.ForEach(renewals.Remove);
+            Publish();
         }
         else
         {
             _absent.Clear();
         }
 
-        _changed.ForEach(key => cache.ShardOf(key).EndWrite(key));
-        if (_flushed.Count > 0)
+        _frozen.ExceptWith(_replaced);
+        foreach (Renewal renewal in _frozen)
         {
-            cache.SetSuspended(false);
-        }
-
-        if (isCommitted)
-        {
-            CacheEditable();
+            renewal.SetFrozen(false);
         }
 
         Records.Clear();
-        _editable.Clear();
+        _toCache.Clear();
         _entries.Clear();
         _changed.Clear();
         _flushed.Clear();
@@ -132,21 +125,40 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         Bytes = 0;
     }
 
-    /// <summary>The next change of a large collection then needs no decryption, and can be an edit.</summary>
-    private void CacheEditable()
+    private void Publish()
     {
-        foreach (SessionKey key in _editable)
+        if (HasFlush)
         {
-            ValueCacheShard shard = cache.ShardOf(key);
-            (EntryState state, ReadOnlySequence<byte>? last) = _entries.GetValueOrDefault(key);
-            if (last is { } value && CollectionEdits.Suits(state.Kind, value.Length) && value.Length < shard.EntryMaxBytes)
+            cache.BeginFlush();
+        }
+
+        foreach (SessionKey key in _changed)
+        {
+            cache.ShardOf(key).BeginWrite(key);
+        }
+
+        recent.Active.Publish(Records);
+        _replaced.ForEach(renewals.Remove);
+        cache.EndWrites();
+        foreach ((SessionKey key, long writeId, byte[] value) in _toCache)
+        {
+            if (_entries.GetValueOrDefault(key).State is var last && last.WriteId == writeId)
             {
-                byte[] copy = GC.AllocateUninitializedArray<byte>((int)value.Length);
-                value.CopyTo(copy);
-                shard.Find(key, out long version);
-                shard.AddIfUnchanged(new CacheEntry(new SessionKey(key.Utf8.ToArray()), copy, state), version);
+                cache.ShardOf(key).Add(new CacheEntry(new SessionKey(key.Utf8.ToArray()), value, last));
             }
         }
+    }
+
+    /// <summary>The next change of a large collection then needs no decryption, and can be an edit.</summary>
+    private void CacheIfEditable(SessionKey key, in EntryState written, in ReadOnlySequence<byte> value, bool isImmutable)
+    {
+        if (CollectionEdits.Suits(written.Kind, value.Length) && value.Length < cache.EntryMaxBytes)
+        {
+            _toCache.Add((key, written.WriteId, isImmutable && WholeArrayOf(value) is { } array ? array : value.ToArray()));
+        }
+
+        static byte[]? WholeArrayOf(in ReadOnlySequence<byte> value) =>
+            SequenceMarshal.TryGetArray(value, out ArraySegment<byte> part) && part.Count == part.Array!.Length ? part.Array : null;
     }
 
     /// <summary>The result of a request that must change nothing, or null. All reads of the request happen here.</summary>
@@ -171,7 +183,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
             }
         }
 
-        return refusesValues && !request.OnlyDeletes ? WriteResult.OutOfSpace("free space is below storage.embedded.min_free_bytes") : null;
+        return refusesValues && request.WritesValue ? WriteResult.OutOfSpace("free space is below storage.embedded.min_free_bytes") : null;
     }
 
     /// <summary>Renewals come here with the checks of the reads between them. They still need no disk if the ends there are late enough.</summary>
@@ -189,20 +201,20 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     }
 
     /// <exception cref="RocksDbException">The database cannot be read.</exception>
-    private (EntryState State, ReadOnlySequence<byte>? Value) Find(SessionKey id, bool needsValue)
+    private Known Find(SessionKey id, bool needsValue)
     {
-        if (_entries.TryGetValue(id, out (EntryState State, ReadOnlySequence<byte>? Value) known) && (known.Value is not null || !needsValue))
+        if (_entries.TryGetValue(id, out Known known) && (known.Value is not null || !needsValue))
         {
             return known;
         }
 
         if (_flushed.Contains(new KeyRange(Databases.DatabaseOf(id.Utf8.Span))))
         {
-            return (EntryState.Absent, null);
+            return new(EntryState.Absent, null);
         }
 
         known = cache.ShardOf(id).Find(id, out _) is { } cached
-            ? (cached.State with { Renewal = renewals.Find(cached.State.WriteId) }, new ReadOnlySequence<byte>(cached.Value))
+            ? new(cached.State with { Renewal = renewals.Find(cached.State.WriteId) }, new ReadOnlySequence<byte>(cached.Value))
             : Read(id, needsValue);
         if (known.State.Renewal is { } renewal && _frozen.Add(renewal))
         {
@@ -212,13 +224,13 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         return _entries[id] = known;
     }
 
-    private (EntryState State, ReadOnlySequence<byte>? Value) Read(SessionKey id, bool needsValue)
+    private Known Read(SessionKey id, bool needsValue)
     {
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
         using RocksDatabase database = databases.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
         using PinnedEntry pinned = recent.Get(database, key);
         EntryState state = EntryState.Of(pinned.Bytes, renewals);
-        return (state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
+        return new(state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
     }
 
     private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs)
@@ -228,8 +240,8 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         JournalRecord? record = null;
         if (CollectionEdits.Suits(kind, value.Length))
         {
-            _editable.Add(id);
-            record = value.IsSingleSegment && cache.ShardOf(id).Find(id, out _) is { } cached
+            bool isFirstWrite = !HasFlush && !_entries.GetValueOrDefault(id).IsWritten; // the cache and the journal have what was before this batch
+            record = isFirstWrite && value.IsSingleSegment && cache.ShardOf(id).Find(id, out _) is { } cached
                 ? CollectionEdits.TryCreate(recent.Active, key, cached, header, value.FirstSpan, seal)
                 : null;
         }
@@ -251,22 +263,23 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     private void Renew(in Change change, long nowMs)
     {
         (SessionKey id, long endsAtMs) = (change.Key, change.EndsAtMs);
-        (EntryState earlier, ReadOnlySequence<byte>? value) = _entries[id];
+        (EntryState earlier, ReadOnlySequence<byte>? value, bool isWritten) = _entries[id];
         long storedEndMs = endsAtMs > nowMs && !change.IsAbsolute ? Renewal.WithMargin(endsAtMs, nowMs) : endsAtMs;
         EntryState state = Put(id, earlier.Kind, value!.Value, storedEndMs);
+        CacheIfEditable(id, state, value.Value, isImmutable: !isWritten);
         if (endsAtMs > nowMs)
         {
             Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier.Version, storedEndMs, endsAtMs);
             renewal.SetFrozen(true); // readers may see it before the rest of this batch is decided
             _frozen.Add(renewal);
             renewals.Add(renewal);
-            _entries[id] = (state with { Renewal = renewal }, value);
+            _entries[id] = new(state with { Renewal = renewal }, value, IsWritten: true);
         }
     }
 
     /// <summary>True if the check of its condition has found not even an expired entry. Its delete then needs no write.</summary>
     private bool IsNowhere(in Change delete) =>
-        delete.Condition == Condition.Absent && _entries.TryGetValue(delete.Key, out (EntryState State, ReadOnlySequence<byte>? Value) found)
+        delete.Condition == Condition.Absent && _entries.TryGetValue(delete.Key, out Known found)
         && found.State == EntryState.Absent;
 
     private void Delete(SessionKey id)
@@ -278,7 +291,6 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
 
     private void Flush(KeyRange range)
     {
-        cache.SetSuspended(true);
         Records.Add(JournalRecord.CreateFlush(recent.Active, range));
         _flushed.Add(range);
         foreach (SessionKey key in _entries.Keys.Where(key => Databases.DatabaseOf(key.Utf8.Span) == range.Database).ToList())
@@ -289,14 +301,18 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
 
     private void Replace(SessionKey id, EntryState state, in ReadOnlySequence<byte> value)
     {
-        if (_entries.TryGetValue(id, out (EntryState State, ReadOnlySequence<byte>? Value) earlier) && earlier.State.Renewal is { } renewal)
+        ref Known known = ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, id, out _);
+        if (known.State.Renewal is { } renewal)
         {
             _replaced.Add(renewal);
         }
 
         _absent.Remove(id);
-        cache.ShardOf(id).BeginWrite(id);
         _changed.Add(id);
-        _entries[id] = (state, value);
+        known = new(state, value, IsWritten: true);
     }
+
+    /// <param name="Value">It is there if it was written, cached, or read for a renewal.</param>
+    /// <param name="IsWritten">True if this batch has changed the key. The value may then be a caller's memory.</param>
+    private readonly record struct Known(EntryState State, ReadOnlySequence<byte>? Value, bool IsWritten = false);
 }

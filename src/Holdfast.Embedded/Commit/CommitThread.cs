@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded.Commit;
 
 /// <summary>
-/// Performs all writes on one thread. Takes the queued writes, removes their keys from the cache, commits them as one batch with one fsync,
-/// and then acknowledges them. Reopens the database if the log fails.
+/// Performs all writes on one thread. Takes the queued writes, puts them into the journal as one batch with one fsync, shows them to the
+/// readers, and then acknowledges them. Reopens the database if the log fails.
 /// </summary>
 /// <remarks>
 /// This is not a thread of the pool, because fsync blocks. A batch never waits to become larger: writes that arrive during one fsync form
@@ -17,7 +17,8 @@ namespace Holdfast.Embedded.Commit;
 /// </remarks>
 internal sealed class CommitThread(
     Journal journal, CurrentDatabase current, DatabaseRecovery recovery, CommitBatch batch, RenewalTable renewals, WriteQueue queue,
-    DiskSpaceMonitor space, DiskReserve reserve, Func<long> freeBytes, StoreMetrics metrics, TimeProvider time, ILogger logger, bool sync) : IDisposable
+    DiskSpaceMonitor space, DiskPace pace, DiskReserve reserve, Func<long> freeBytes, StoreMetrics metrics, TimeProvider time, ILogger logger,
+    bool sync) : IDisposable
 {
     // Limits of one batch. The last value may exceed the byte limit.
     private const int BatchMax = 1024;
@@ -112,11 +113,14 @@ internal sealed class CommitThread(
         }
     }
 
-    private void Commit()
+    /// <param name="hasReleased">True if the reserve has just released space for these requests.</param>
+    private void Commit(bool hasReleased = false)
     {
         MakeRoom(endsGeneration: _taken.Exists(static request => request.EndsGeneration));
-        while (recovery.Fault?.Status == StoreStatus.OutOfSpace && _taken.Exists(request => request.OnlyDeletes) && reserve.TryRelease())
+        while (recovery.Fault?.Status == StoreStatus.OutOfSpace && _taken.Exists(request => request.OnlyDeletes)
+            && (hasReleased || journal.TryShrink() || reserve.TryRelease()))
         {
+            hasReleased = false;
             Reopen();
         }
 
@@ -147,7 +151,7 @@ internal sealed class CommitThread(
     /// <summary>Begins the next generation of the journal if the active one is full, or is to end. A failure shows in the recovery.</summary>
     private void MakeRoom(bool endsGeneration)
     {
-        if (recovery.Fault is not null || !(journal.IsFull || (endsGeneration && journal.Recent.Active.Count > 0)))
+        if (recovery.Fault is not null || !(journal.IsFull(reserve.IsInUse) || (endsGeneration && journal.Recent.Active.Count > 0)))
         {
             return;
         }
@@ -203,11 +207,13 @@ internal sealed class CommitThread(
     {
         long began = DiskClock.GetTimestamp();
         WriteResult? failure = null;
+        pace.BeginWrite();
         try
         {
             if (batch.Records.Count > 0)
             {
-                journal.Commit(batch.Records, sync);
+                // A merge drops the files of a flush. If a power cut then undid the flush, it could uncover older entries below them.
+                journal.Append(batch.Records, sync || batch.HasFlush);
                 metrics.Committed(DiskClock.GetElapsedTime(began), _decided.Count);
                 _wantsMerge |= batch.HasFlush; // only the merge frees the space
             }
@@ -219,13 +225,14 @@ internal sealed class CommitThread(
             failure = _inDoubt.Result;
         }
 
-        batch.Finish(isCommitted: failure is null);
+        pace.EndWrite();
+        batch.Finish(isWritten: failure is null);
         return failure;
     }
 
     private void Acknowledge(WriteResult? failure)
     {
-        if (failure?.Status == StoreStatus.OutOfSpace && reserve.HoldsAny)
+        if (failure?.Status == StoreStatus.OutOfSpace && _decided.Exists(request => request.OnlyDeletes) && reserve.TryRelease())
         {
             _taken.AddRange(_decided.Where(request => request.OnlyDeletes));
             _decided.RemoveAll(request => request.OnlyDeletes);
@@ -235,7 +242,7 @@ internal sealed class CommitThread(
         _decided.Clear();
         if (_taken.Count > 0)
         {
-            Commit(); // the deletes once more, with space from the reserve
+            Commit(hasReleased: true); // the deletes once more
         }
     }
 

@@ -14,7 +14,7 @@ namespace Holdfast.Embedded.Commit;
 /// database stays closed, because reads would miss entries without an error
 /// (docs/internals/decisions/disk-failures.md).
 /// </remarks>
-/// <param name="open">Checks the database's files, opens it, and restarts the journal. Throws the exceptions of <c>DataDirectory.Reopen</c>.</param>
+/// <param name="open">Checks the database's files, opens it, and restarts the journal. Throws the exceptions of <c>DatabaseOpener</c>.</param>
 internal sealed class DatabaseRecovery(
     Func<RocksDatabase> open, Func<RocksDatabase> openForReads, StoreMetrics metrics, Func<long> freeBytes, ILogger logger)
 {

@@ -36,7 +36,7 @@ internal sealed class JournalSyncer(
     /// <summary>Syncs the log if it has unsynced writes and is not broken. The thread calls this at each interval.</summary>
     internal void SyncOnce()
     {
-        using RocksDatabase? database = current.TryAcquire(); // until a failure is reported
+        using RocksDatabase? database = current.TryAcquire(); // so no reopening comes between a failure and its report
         if (database is null || !journal.HasUnsyncedWrites || recovery.IsBroken)
         {
             return;

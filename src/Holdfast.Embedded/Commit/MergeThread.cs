@@ -31,7 +31,7 @@ internal sealed class MergeThread(Journal journal, CurrentDatabase current, Data
     {
         while (_due.WaitOne() && !_stops)
         {
-            using RocksDatabase? database = current.TryAcquire(); // until a failure is reported
+            using RocksDatabase? database = current.TryAcquire(); // so no reopening comes between a failure and its report
             try
             {
                 if (database is not null && !recovery.IsBroken)

@@ -15,8 +15,10 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
 
     public ReadOnlySpan<Change> Changes => changes.Span;
 
-    /// <summary>True if it writes no value. It may then use the reserve of a full disk.</summary>
-    public bool OnlyDeletes
+    /// <summary>True if it may use the reserve of a full disk.</summary>
+    public bool OnlyDeletes => !EndsGeneration && !WritesValue;
+
+    public bool WritesValue
     {
         get
         {
@@ -24,11 +26,11 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
             {
                 if (change.Kind is ChangeKind.Put or ChangeKind.Renew && !change.IsTombstone)
                 {
-                    return false;
+                    return true;
                 }
             }
 
-            return true;
+            return false;
         }
     }
 

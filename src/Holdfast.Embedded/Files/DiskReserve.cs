@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Holdfast.Embedded.Files;
 
 /// <summary>
-/// A file that reserves disk space for deletes. When RocksDB finds no space, the file shrinks. When there is enough space again, the file
+/// A file that reserves disk space for deletes. When the store finds no space, the file shrinks. When there is enough space again, the file
 /// grows back. Until then, new values are refused. Thread-safe.
 /// </summary>
 internal sealed class DiskReserve(string folder, long bytes)
@@ -77,7 +77,7 @@ internal sealed class DiskReserve(string folder, long bytes)
             return false;
         }
 
-        _held = _held > _size / 2 ? _size / 2 : 0; // less is no use: a new log takes a quarter of it at once
+        _held = _held > _size / 2 ? _size / 2 : 0; // less is no use: the journal takes an eighth of it at once, and a merge needs room too
         try
         {
             using SafeFileHandle file = File.OpenHandle(_path, FileMode.Open, FileAccess.Write);

@@ -36,7 +36,9 @@ internal sealed class FormatFile(string folder)
         header.Kind switch
         {
             EntryKind.Bytes when !header.NeedsVersion2 && range.Database is null or 0 => Encrypted,
-            EntryKind.Bytes or EntryKind.Hash or EntryKind.Set or EntryKind.List => header.IsEdit ? WithSortedSets : WithCollections,
+            EntryKind.Bytes or EntryKind.Hash or EntryKind.Set or EntryKind.List => header.IsEdit
+                ? WithSortedSets
+                : WithCollections,
             EntryKind.SortedSet => WithSortedSets,
         };
 

@@ -10,8 +10,9 @@ internal static class RocksLogs
     /// other damage.
     /// </summary>
     /// <param name="hasOwnLog">True for a format without the journal. Its write-ahead logs are checked too.</param>
+    /// <param name="checkMore">Runs without the torn records. If it throws, they are put back.</param>
     /// <exception cref="StoreOpenException">Something is damaged or missing; nothing was dropped.</exception>
-    public static void Check(string database, bool hasOwnLog, ILogger logger)
+    public static void Check(string database, bool hasOwnLog, ILogger logger, Action? checkMore = null)
     {
         string pointer = Path.Combine(database, "CURRENT");
         if (!AtomicFile.IsThere(pointer))
@@ -45,6 +46,18 @@ internal static class RocksLogs
             }
         }
 
-        torn.ForEach(record => record.Drop(logger)); // only now, because a refusal changes nothing
+        // Only now, because a refusal changes nothing.
+        List<byte[]> cut = torn.ConvertAll(record => record.Cut());
+        try
+        {
+            checkMore?.Invoke();
+        }
+        catch
+        {
+            torn.Zip(cut).ToList().ForEach(pair => File.AppendAllBytes(pair.First.Path, pair.Second));
+            throw;
+        }
+
+        torn.Zip(cut).ToList().ForEach(pair => Log.TornRecordDropped(logger, pair.First.Path, pair.Second.Length, pair.First.At));
     }
 }

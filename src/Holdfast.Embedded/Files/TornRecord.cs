@@ -1,5 +1,4 @@
 using Holdfast.Systems;
-using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded.Files;
 
@@ -8,14 +7,16 @@ namespace Holdfast.Embedded.Files;
 /// <param name="At">Where the record begins.</param>
 internal sealed record TornRecord(string Path, long At)
 {
-    /// <summary>Shortens the log to the records before this one.</summary>
+    /// <summary>Shortens the log to the records before this one. Returns the bytes that it has lost.</summary>
     /// <exception cref="IOException">The log cannot be written.</exception>
-    public void Drop(ILogger logger)
+    public byte[] Cut()
     {
-        using FileStream log = new(Path, FileMode.Open, FileAccess.Write);
-        long bytes = log.Length - At;
+        using FileStream log = new(Path, FileMode.Open, FileAccess.ReadWrite);
+        byte[] cut = new byte[log.Length - At];
+        log.Position = At;
+        log.ReadExactly(cut);
         log.SetLength(At);
         Platform.Current.SyncFile(log);
-        Log.TornRecordDropped(logger, Path, bytes, At);
+        return cut;
     }
 }

@@ -15,7 +15,7 @@ internal sealed class FrameWriter(long generation, PageSink write)
 
     private const int BufferBytes = 1024 * 1024;
 
-    private readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(BufferBytes);
+    private readonly Memory<byte> _buffer = AlignedPages.Allocate(BufferBytes);
     private int _used;
     private long _position;
     private long _syncedEnd;
@@ -61,7 +61,7 @@ internal sealed class FrameWriter(long generation, PageSink write)
 
             _used += _used % Sector.Bytes == 0 ? Sector.PayloadAt : 0;
             int part = Math.Min(bytes.Length, Sector.Bytes - (_used % Sector.Bytes));
-            bytes[..part].CopyTo(_buffer.AsSpan(_used));
+            bytes[..part].CopyTo(_buffer.Span[_used..]);
             bytes = bytes[part..];
             _used += part;
         }
@@ -69,7 +69,7 @@ internal sealed class FrameWriter(long generation, PageSink write)
 
     private void Flush()
     {
-        Span<byte> pages = _buffer.AsSpan(0, (int)Sector.RoundUpToPage(_used));
+        Span<byte> pages = _buffer.Span[..(int)Sector.RoundUpToPage(_used)];
         pages[_used..].Clear();
         for (int at = 0; at < _used; at += Sector.Bytes)
         {

@@ -27,24 +27,29 @@ internal sealed class Generation(long number) : SharedResource
 
     public long Number => number;
 
+    /// <summary>The position behind its last frame in its file.</summary>
+    public long FileEnd { get; set; } = Sector.PageBytes;
+
     /// <summary>The records that are published.</summary>
     public int Count => _count;
 
-    /// <summary>The memory of its records.</summary>
+    /// <summary>The memory of its records, and of the gaps between them.</summary>
     public long CostBytes => Volatile.Read(ref _costBytes);
 
     /// <summary>Returns memory for a record. It is valid until the last user has left.</summary>
     public Memory<byte> Allocate(int bytes)
     {
+        long cost = bytes + RecordOverheadBytes;
         if (_free.Length < bytes)
         {
+            cost += _free.Length;
             _chunks.Add(ArrayPool<byte>.Shared.Rent(Math.Max(bytes, ChunkBytes)));
             _free = _chunks[^1];
         }
 
         Memory<byte> memory = _free[..bytes];
         _free = _free[bytes..];
-        Volatile.Write(ref _costBytes, _costBytes + bytes + RecordOverheadBytes);
+        Volatile.Write(ref _costBytes, _costBytes + cost);
         return memory;
     }
 

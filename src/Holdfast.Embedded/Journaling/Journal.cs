@@ -14,6 +14,10 @@ namespace Holdfast.Embedded.Journaling;
 /// </remarks>
 internal sealed class Journal : IDisposable
 {
+    // While space is short, each file holds this share of a generation, and a generation ends a little before that.
+    private const int HeldShare = 4;
+    private const int UsedShare = 5;
+
     private readonly Lock _merging = new();
     private readonly JournalFolder _folder;
     private readonly long _fullBytes;
@@ -23,17 +27,18 @@ internal sealed class Journal : IDisposable
 
     private Journal(JournalFolder folder, long fullBytes, Generations generations, MergeMark mark)
     {
-        (_folder, _fullBytes, _mark, _merged) = (folder, fullBytes, mark, mark.Generation);
+        (_folder, _fullBytes, _mark, _merged) = (folder, Sector.RoundUpToPage(fullBytes), mark, mark.Generation);
         Recent = new RecentWrites(generations);
     }
 
     /// <summary>Thread-safe.</summary>
     public RecentWrites Recent { get; }
 
-    public bool IsFull => Math.Max(_file!.End, Recent.Active.CostBytes) >= _fullBytes;
+    /// <summary>The last generation that RocksDB has. Thread-safe.</summary>
+    public long Merged => Volatile.Read(ref _merged);
 
     /// <summary>Whether RocksDB has the previous generation. Thread-safe.</summary>
-    public bool IsPreviousMerged => Volatile.Read(ref _merged) >= Recent.Active.Number - 1;
+    public bool IsPreviousMerged => Merged >= Recent.Active.Number - 1;
 
     /// <summary>Thread-safe.</summary>
     public bool HasUnsyncedWrites => _file is { HasUnsyncedWrites: true };
@@ -58,12 +63,15 @@ internal sealed class Journal : IDisposable
     public static Journal Read(JournalFolder folder, long fullBytes, MergeMark mark, ILogger logger) =>
         new(folder, fullBytes, folder.Read(mark.Generation, logger), mark);
 
-    /// <summary>Writes records of the active generation, and only then shows them to the readers.</summary>
+    public bool IsFull(bool isShortOfSpace) =>
+        Math.Max(_file!.End, Recent.Active.CostBytes) >= (isShortOfSpace ? _fullBytes / UsedShare : _fullBytes);
+
+    /// <summary>Writes records of the active generation. The caller may then publish them.</summary>
     /// <inheritdoc cref="JournalFile.Append" path="/param"/>
-    public void Commit(List<JournalRecord> records, bool sync)
+    public void Append(List<JournalRecord> records, bool sync)
     {
         _file!.Append(records, sync);
-        Recent.Active.Publish(records);
+        Recent.Active.FileEnd = _file.End;
     }
 
     /// <summary>Thread-safe, unless <see cref="Restart"/> runs.</summary>
@@ -101,12 +109,33 @@ internal sealed class Journal : IDisposable
         Dispose();
         MergePrevious(database);
 
-        // A start needs the file after the last merged generation. So that file comes first.
+        // A start needs the file that follows the last merged generation, so the merge comes second.
         Generation last = Recent.Active;
         _folder.Renew(last.Number + 1);
         MergeIfNew(last, database);
+        Begin(new JournalHeader(last.Number + 1, JournalHeader.PreviousIsMerged));
         _folder.Renew(last.Number);
-        Begin(new JournalHeader(last.Number + 1, PreviousEnd: 0));
+    }
+
+    /// <summary>
+    /// Takes space for both files now, before another program does. Deletes then go on for long: the space of one file is enough to merge the
+    /// other.
+    /// </summary>
+    public void HoldSpace(long freeBytes)
+    {
+        long bytes = Math.Min(_fullBytes / HeldShare, freeBytes / 2);
+        _folder.Extend(Recent.Active.Number, bytes);
+        _folder.Extend(Recent.Active.Number + 1, bytes);
+    }
+
+    /// <summary>Frees the space that no unmerged frame needs. <see cref="Restart"/> must follow. Returns false if there was none.</summary>
+    public bool TryShrink()
+    {
+        using Generations both = Recent.Acquire();
+        return TryShrink(both.Active) | TryShrink(both.Previous);
+
+        bool TryShrink(Generation generation) =>
+            _folder.TryCut(generation.Number, generation.Number > Merged ? generation.FileEnd : Sector.PageBytes);
     }
 
     /// <summary>Closes the file without a sync. Reads can go on.</summary>

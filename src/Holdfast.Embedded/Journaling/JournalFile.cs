@@ -7,11 +7,13 @@ namespace Holdfast.Embedded.Journaling;
 /// <remarks>A sync of blocks that exist takes half as long as one of a growing file, because no metadata changes.</remarks>
 internal sealed class JournalFile : IDisposable
 {
+    private const int InvalidArgument = 22; // EINVAL
+
     // A small store keeps a small file, and no commit waits long for zeros.
     private const int MinGrowthBytes = 64 * 1024;
     private const int MaxGrowthBytes = 2 * 1024 * 1024;
 
-    private static readonly byte[] s_zeros = new byte[MinGrowthBytes];
+    private static readonly Memory<byte> s_zeros = AlignedPages.Allocate(512 * 1024);
 
     private readonly Lock _syncing = new();
     private readonly string _path;
@@ -22,6 +24,8 @@ internal sealed class JournalFile : IDisposable
     private long _end = Sector.PageBytes;
     private long _syncedEnd;
     private IOException? _syncFailure;
+    private bool _isDirect;
+    private bool _canBeDirect = true;
 
     private JournalFile(string path, long generation, long fullBytes)
     {
@@ -36,7 +40,7 @@ internal sealed class JournalFile : IDisposable
     public bool HasUnsyncedWrites => Volatile.Read(ref _syncedEnd) < End;
 
     /// <summary>Gives an existing file to a new generation. RocksDB must have what is in it.</summary>
-    /// <param name="fullBytes">The size at which the generation ends. Its last frame may go beyond it.</param>
+    /// <param name="fullBytes">Whole pages, at which the generation ends. Its last frame may go beyond it.</param>
     public static JournalFile Begin(string path, JournalHeader header, long fullBytes)
     {
         JournalFile file = new(path, header.Generation, fullBytes);
@@ -64,9 +68,11 @@ internal sealed class JournalFile : IDisposable
     public void Append(List<JournalRecord> records, bool sync)
     {
         long end = _end + FrameWriter.BytesFor(records);
+        SetDirect(sync);
 
-        // A background sync could meet a page of zeros while a frame is copied into it, and put half a sector on the disk.
-        if (sync && end > _length)
+        // Zeros must be on the disk before a frame is copied over them, or a sync that runs meanwhile could write half a sector. So a frame
+        // without a sync gets none. The journal may have extended the file by itself.
+        if (sync && end > _length && end > (_length = RandomAccess.GetLength(_file)))
         {
             FillWithZeros(end);
         }
@@ -114,12 +120,22 @@ internal sealed class JournalFile : IDisposable
         }
     }
 
+    /// <summary>The page cache only costs time for a frame that is synced at once.</summary>
+    private void SetDirect(bool isDirect)
+    {
+        if (_canBeDirect && _isDirect != isDirect)
+        {
+            _canBeDirect = Platform.Current.TryBypassCache(_file, isDirect);
+            _isDirect = _canBeDirect && isDirect;
+        }
+    }
+
     private void FillWithZeros(long from)
     {
-        long to = Math.Min(from + Math.Clamp(from, MinGrowthBytes, MaxGrowthBytes), Sector.RoundUpToPage(_fullBytes));
+        long to = Math.Min(from + Math.Clamp(from, MinGrowthBytes, MaxGrowthBytes), _fullBytes);
         for (long at = from; at < to; at += s_zeros.Length)
         {
-            Write(s_zeros.AsSpan(0, (int)Math.Min(s_zeros.Length, to - at)), at);
+            Write(s_zeros.Span[..(int)Math.Min(s_zeros.Length, to - at)], at);
         }
 
         _length = Math.Max(from, to);
@@ -130,6 +146,13 @@ internal sealed class JournalFile : IDisposable
         try
         {
             RandomAccess.Write(_file, pages, position);
+        }
+        catch (IOException error) when (_isDirect && error.HResult == InvalidArgument)
+        {
+            // The file system has larger blocks than a page.
+            SetDirect(false);
+            _canBeDirect = false;
+            Write(pages, position);
         }
         catch (ArgumentOutOfRangeException limit) // this is how .NET reports the limit on the size of a file
         {

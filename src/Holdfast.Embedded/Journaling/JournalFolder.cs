@@ -1,4 +1,5 @@
 using Holdfast.Embedded.Files;
+using Holdfast.Systems;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded.Journaling;
@@ -6,7 +7,7 @@ namespace Holdfast.Embedded.Journaling;
 /// <summary>The two files of the journal, which the generations use in turn. Its methods throw <see cref="IOException"/>.</summary>
 internal sealed class JournalFolder(string path)
 {
-    private const int ReadBufferBytes = 256 * 1024;
+    private const int BufferBytes = 256 * 1024;
 
     public string FileOf(long generation) => Path.Combine(path, $"{generation % 2}.log");
 
@@ -17,20 +18,64 @@ internal sealed class JournalFolder(string path)
         AtomicFile.Write(FileOf(generation), new JournalHeader(generation, PreviousEnd: 0).ToPage());
     }
 
+    /// <summary>Appends zeros to the file of a generation, up to a size or until the disk is full.</summary>
+    public void Extend(long generation, long bytes)
+    {
+        try
+        {
+            using FileStream file = Open(generation);
+            byte[] zeros = new byte[Sector.PageBytes];
+            for (file.Position = file.Length; file.Position + zeros.Length <= bytes; )
+            {
+                file.Write(zeros);
+            }
+
+            Platform.Current.SyncFile(file);
+        }
+        catch (IOException error) when (error.IsNoSpace())
+        {
+            // The file keeps what it has got.
+        }
+    }
+
+    /// <summary>Shortens the file of a generation. Returns false if it is that short already, or cannot be changed.</summary>
+    public bool TryCut(long generation, long end)
+    {
+        try
+        {
+            using FileStream file = Open(generation);
+            if (file.Length <= end)
+            {
+                return false;
+            }
+
+            file.SetLength(end);
+            Platform.Current.SyncFile(file); // some file systems reuse space only after that
+            return true;
+        }
+        catch (Exception error) when (error.IsDiskError() || error is StoreOpenException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Reads the one or two generations that RocksDB lacks. Leaves out torn writes, and changes no file.</summary>
     /// <param name="merged">The last generation that RocksDB has.</param>
     /// <exception cref="StoreOpenException">A file is damaged or missing, or does not fit RocksDB.</exception>
     public Generations Read(long merged, ILogger logger)
     {
         (JournalHeader first, JournalHeader second) = (ReadHeader(merged + 1), ReadHeader(merged + 2));
-        if (first.Generation != merged + 1 || (second.Generation != merged && second.Generation != merged + 2))
+        bool follows = second.Generation == merged + 2 && second.PreviousEnd != JournalHeader.PreviousIsMerged;
+        if (first.Generation != merged + 1 || !(follows || second.Generation == merged))
         {
             throw StoreDamage.Of(
                 path,
-                $"the journal has the parts {first.Generation} and {second.Generation}, but the table files need part {merged + 1}"
+                $"the table files end with part {merged} of the journal, and these files do not go on from there"
             );
         }
 
+        Sync(merged + 1);
+        Sync(merged + 2);
         if (second.Generation == merged)
         {
             return new(Read(merged + 1, syncedEnd: 0, logger), new Generation(merged));
@@ -38,6 +83,21 @@ internal sealed class JournalFolder(string path)
 
         Generation previous = Read(merged + 1, second.PreviousEnd, logger);
         return new(Read(merged + 2, syncedEnd: 0, logger), previous);
+    }
+
+    /// <summary>A killed process can leave writes that only the page cache has. Nothing may be served or merged that a power cut would undo.</summary>
+    private void Sync(long generation)
+    {
+        try
+        {
+            using FileStream file = Open(generation);
+            Platform.Current.SyncFile(file);
+            AtomicFile.SyncFolder(path);
+        }
+        catch (IOException error) when (error.IsNoSpace())
+        {
+            // A full disk keeps nobody from a session.
+        }
     }
 
     private JournalHeader ReadHeader(long generation)
@@ -62,7 +122,7 @@ internal sealed class JournalFolder(string path)
             Log.TornRecordDropped(logger, file.Name, check.TornBytes, check.End);
         }
 
-        Generation generation = new(number);
+        Generation generation = new(number) { FileEnd = check.End };
         new FrameReader(file).ReadInto(generation, check.End);
         return generation;
     }
@@ -71,7 +131,7 @@ internal sealed class JournalFolder(string path)
     {
         try
         {
-            return new FileStream(FileOf(generation), FileMode.Open, FileAccess.Read, FileShare.ReadWrite, ReadBufferBytes);
+            return new FileStream(FileOf(generation), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, BufferBytes);
         }
         catch (IOException error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {

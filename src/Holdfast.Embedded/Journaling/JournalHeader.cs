@@ -6,6 +6,9 @@ namespace Holdfast.Embedded.Journaling;
 /// <param name="PreviousEnd">The file of the generation before must have whole frames up to this position.</param>
 internal readonly record struct JournalHeader(long Generation, long PreviousEnd)
 {
+    /// <summary>For <see cref="PreviousEnd"/>: only RocksDB has the generation before, so no file can stand in for it.</summary>
+    public const long PreviousIsMerged = long.MaxValue;
+
     private static ReadOnlySpan<byte> Title => "holdfast journal"u8;
 
     /// <summary>Returns null if these bytes are no header.</summary>

@@ -25,17 +25,18 @@ internal static class Merge
 
             foreach (JournalRecord record in generation.Walk(range, fromPosition: 0, generation.Count))
             {
+                ReadOnlySpan<byte> entry = record.Entry;
                 if (record.Kind == RecordKind.Delete)
                 {
                     batch.Delete(record.Key);
                 }
                 else
                 {
-                    batch.Put(record.Key, record.Entry);
-                    format = Math.Max(format, FormatFile.NeededBy(range, EntryKey.HeaderOf(record.Payload)));
+                    batch.Put(record.Key, entry);
+                    format = Math.Max(format, FormatFile.NeededBy(range, EntryKey.HeaderOf(entry)));
                 }
 
-                if ((batchBytes += record.Bytes.Length) > BatchBytes)
+                if ((batchBytes += record.Key.Length + entry.Length) > BatchBytes)
                 {
                     WriteAndClear();
                 }

@@ -8,7 +8,7 @@ internal enum SectorState
 {
     Written,
 
-    /// <summary>It has zeros, or the bytes of an earlier generation.</summary>
+    /// <summary>It has zeros, or the bytes of another generation.</summary>
     Unwritten,
     Damaged,
 }

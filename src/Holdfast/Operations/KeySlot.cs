@@ -112,6 +112,7 @@ internal sealed class KeySlot(SessionKey key)
             Basis = Basis ?? default,
             EntryKind = Value?.Kind ?? default,
             Value = Change == ChangeKind.Put ? new(Value!.Encode()) : default,
+            IsValueImmutable = Change == ChangeKind.Put && Value is CollectionValue { IsEdited: true },
             EndsAtMs = ExpiresAtMs,
         };
     }

@@ -10,6 +10,9 @@ internal abstract class CollectionValue(ReadOnlyMemory<byte> stored, IMemoryMete
     /// <summary>The number of fields, members or elements.</summary>
     public abstract int Count { get; }
 
+    /// <summary>If so, <see cref="Encode"/> returns an array of its own, and not the stored bytes.</summary>
+    public bool IsEdited { get; private set; }
+
     public bool IsEmpty => Count == 0;
 
     /// <summary>As the command that creates the collection takes them: for a hash, its fields and values in turn.</summary>
@@ -29,6 +32,7 @@ internal abstract class CollectionValue(ReadOnlyMemory<byte> stored, IMemoryMete
     protected bool NoteEdit(bool hasChanged = true)
     {
         _encoded = hasChanged ? default : _encoded;
+        IsEdited |= hasChanged;
         return hasChanged;
     }
 }

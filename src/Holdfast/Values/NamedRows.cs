@@ -167,10 +167,13 @@ internal sealed class NamedRows(int width, ReadOnlyMemory<byte> stored, IMemoryM
         }
     }
 
-    private bool IsRow(int position) => _edits is null || !_edits.TryGetValue(position, out var value) || value != PackedItems.NoHandle;
+    private bool IsRow(int position) =>
+        _edits is null || !_edits.TryGetValue(position, out var value) || value != PackedItems.NoHandle;
 
     private int HandleOf(int position, int column) =>
-        column > 0 && _edits?.GetValueOrDefault(position) is { } value and not PackedItems.NoHandle ? value : _items.Skip(position, column);
+        column > 0 && _edits?.GetValueOrDefault(position) is { } value and not PackedItems.NoHandle
+            ? value
+            : _items.Skip(position, column);
 
     private void NoteEdit(int position, int value)
     {

@@ -91,6 +91,32 @@ public sealed class FullDiskTests : IDisposable
         }
     }
 
+    /// <summary>Each commit takes a page of the journal, so these deletes fill both of its files several times.</summary>
+    [Fact]
+    public async Task Single_deletes_go_on_while_another_program_takes_all_space_that_becomes_free()
+    {
+        using LoopMount disk = Disk(mebibytes: 1_100);
+        List<string> keys = [.. Keys(0, TestRun.Count(5_000, whenLong: 20_000))];
+        await using (EmbeddedSessionStore store = Open(disk, minFreeBytes: 16 * 1024 * 1024))
+        {
+            await AllStoredAsync(store, keys, key => key);
+            File.OpenHandle(Path.Combine(disk.Folder, "most"), FileMode.Create, FileAccess.Write, preallocationSize: 900_000_000).Dispose();
+            foreach ((int number, string key) in keys.Index())
+            {
+                if (number % 100 == 0)
+                {
+                    disk.Fill($"rest{number}");
+                }
+
+                WriteResult deleted = await DeleteAsync(store, key);
+                Assert.True(deleted.Status == StoreStatus.Ok, $"delete {number}: {deleted.Reason}");
+            }
+        }
+
+        await using EmbeddedSessionStore reopened = Open(disk, minFreeBytes: 0);
+        await AllGoneAsync(reopened, keys);
+    }
+
     [Fact]
     public async Task When_the_reserve_is_used_up_deletes_are_refused_and_nothing_acknowledged_is_lost()
     {

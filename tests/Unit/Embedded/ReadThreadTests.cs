@@ -5,7 +5,7 @@ using static Holdfast.Sessions.Contract.EntryCalls;
 
 namespace Holdfast.Embedded.Tests;
 
-/// <summary>A thread that sockets share reads only from memory. What is on the disk is found all the same.</summary>
+/// <summary>A thread that sockets share reads no file before such reads have proved quick. What is on the disk is found all the same.</summary>
 public sealed class ReadThreadTests
 {
     [Fact]

@@ -48,24 +48,9 @@ public sealed class ValueCacheShardTests
         _shard.AddIfUnchanged(Entry(2, 7), version);
         Assert.Equal(0, _shard.Bytes);
 
-        _shard.EndWrite(Key(1));
-        _shard.EndWrite(Key(2));
+        _shard.EndWrites();
         _shard.AddIfUnchanged(Entry(1, 7), during);
         Assert.Null(_shard.Find(Key(1), out _));
-        Bring(1, 8);
-        Assert.NotNull(_shard.Find(Key(1), out _));
-    }
-
-    [Fact]
-    public void A_key_that_one_batch_writes_twice_is_kept_again_after_both()
-    {
-        _shard.BeginWrite(Key(1));
-        _shard.BeginWrite(Key(1));
-        _shard.EndWrite(Key(1));
-        Bring(1, 7);
-        Assert.Null(_shard.Find(Key(1), out _));
-
-        _shard.EndWrite(Key(1));
         Bring(1, 8);
         Assert.NotNull(_shard.Find(Key(1), out _));
     }
@@ -74,7 +59,8 @@ public sealed class ValueCacheShardTests
     public void What_a_read_brought_is_dropped_when_everything_was_forgotten_between()
     {
         _shard.Find(Key(1), out long version);
-        _shard.Clear();
+        _shard.BeginFlush();
+        _shard.EndWrites();
 
         _shard.AddIfUnchanged(Entry(1, 7), version);
 
@@ -186,7 +172,8 @@ public sealed class ValueCacheShardTests
                 default:
                     if (random.Next(10) == 0)
                     {
-                        _shard.Clear();
+                        _shard.BeginFlush();
+        _shard.EndWrites();
                     }
 
                     break;
@@ -224,6 +211,6 @@ public sealed class ValueCacheShardTests
     private void Commit(int key)
     {
         _shard.BeginWrite(Key(key));
-        _shard.EndWrite(Key(key));
+        _shard.EndWrites();
     }
 }

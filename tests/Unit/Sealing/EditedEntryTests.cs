@@ -34,7 +34,12 @@ public sealed class EditedEntryTests
     [Fact]
     public void No_changed_bit_and_no_cut_goes_unnoticed()
     {
-        byte[][] values = [[1, 0, 0, 0, 7], [2, 0, 0, 0, 7, 8], [1, 0, 0, 0, 8]];
+        byte[][] values =
+        [
+            [1, 0, 0, 0, 7],
+            [2, 0, 0, 0, 7, 8],
+            [1, 0, 0, 0, 8],
+        ];
         var entry = Edit(Edit(Whole(values[0]), values[0], values[1]), values[1], values[2]);
         Assert.Equal(values[2], Open(entry));
 
@@ -77,5 +82,7 @@ public sealed class EditedEntryTests
     }
 
     private byte[]? Open(byte[] entry) =>
-        EntrySeal.ValueLength(entry) is >= 0 and var length && new byte[length] is var value && Seal.TryDecrypt(entry, value) ? value : null;
+        EntrySeal.ValueLength(entry) is >= 0 and var length && new byte[length] is var value && Seal.TryDecrypt(entry, value)
+            ? value
+            : null;
 }

@@ -63,7 +63,13 @@ public sealed class CollectionEditTests : IDisposable
     public async Task Writes_that_share_a_commit_with_a_delete_or_a_flush_leave_their_last_value()
     {
         await using var store = Open(_folder);
-        Change[] between = [new(ChangeKind.Delete, s_key), Flush(0), Put(s_key, "small"), Put(s_key, s_large[..50_000], kind: EntryKind.Set)];
+        Change[] between =
+        [
+            new(ChangeKind.Delete, s_key),
+            Flush(0),
+            Put(s_key, "small"),
+            Put(s_key, s_large[..50_000], kind: EntryKind.Set),
+        ];
         foreach (var (number, change) in between.Index())
         {
             await PutAsync(store, s_large);
@@ -77,7 +83,8 @@ public sealed class CollectionEditTests : IDisposable
         }
     }
 
-    private static EmbeddedSessionStore Open(DataFolder folder) => folder.Open(change: options => options.ListingSecret = new byte[32]);
+    private static EmbeddedSessionStore Open(DataFolder folder) =>
+        folder.Open(change: options => options.ListingSecret = new byte[32]);
 
     private static async Task PutAsync(EmbeddedSessionStore store, string value) =>
         Assert.Equal(StoreStatus.Ok, await store.Commit(Put(s_key, value, kind: EntryKind.Set)));

@@ -143,6 +143,22 @@ public sealed class ReopeningTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_manifest_that_has_lost_a_merge_is_refused()
+    {
+        await using var store = Open(Durability.Sync);
+        var manifest = Directory.GetFiles(_folder.Database, "MANIFEST-*").Single();
+        var before = File.ReadAllBytes(manifest);
+        await store.Set("k", "merged");
+        await store.MergeAsync();
+        File.WriteAllBytes(manifest, before);
+        ReplaceDisk(LosingDisk);
+
+        await store.Set("other", "failed");
+
+        await UntilLoggedAsync(LogLevel.Critical, "have lost part");
+    }
+
     private static Task UntilWritableAsync(EmbeddedSessionStore store) =>
         Eventually.TrueAsync(async () => (await store.Set("again", "v")).Status == StoreStatus.Ok, "a write after the recovery");
 

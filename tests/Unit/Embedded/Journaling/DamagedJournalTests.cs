@@ -126,6 +126,24 @@ public sealed class DamagedJournalTests : IDisposable
         _folder.AssertRefused(_folder.Data);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_manifest_that_has_lost_the_merge_of_a_start_is_refused_and_stays_as_it_is(bool endsInZeros)
+    {
+        await FillAsync();
+        await _folder.Open().DisposeAsync();
+        var manifest = Directory.GetFiles(_folder.Database, "MANIFEST-*").Single();
+        var whole = File.ReadAllBytes(manifest);
+        var records = Files.EarlierStore.RecordsOf(whole);
+        var lastTable = whole.AsSpan().LastIndexOf((byte[])[.. Enumerable.Repeat((byte)0xFF, 16), 16]); // the range of the mark
+        var lost = records.Last(record => record < lastTable);
+        byte[] torn = [1, 2, 3, 4, 0, 8, 1, 9, .. new byte[2047]]; // a header for 2048 bytes, and the first of them
+        File.WriteAllBytes(manifest, [.. whole[..lost], .. endsInZeros ? torn : []]);
+
+        _folder.AssertRefused(_folder.Data);
+    }
+
     private static string Value(int number) => $"value {number} {new string('x', 1_200)}"; // three sectors
 
     private async Task<string> FillAsync()

@@ -108,7 +108,12 @@ public sealed class JournalTests : IDisposable
         return _folder.Copy();
     }
 
-    private void Commit(string key, string value) => Journal.Commit([Record(key, value)], sync: true);
+    private void Commit(string key, string value)
+    {
+        List<JournalRecord> records = [Record(key, value)];
+        Journal.Append(records, sync: true);
+        Journal.Recent.Active.Publish(records);
+    }
 
     private JournalRecord Record(string name, string value)
     {

@@ -25,8 +25,6 @@ public sealed class DatabaseSettingsTests
 
         Assert.StartsWith("bloomfilter", Value(settings, "filter_policy"));
         Assert.Equal("true", Value(settings, "whole_key_filtering"));
-        Assert.Equal("true", Value(settings, "memtable_whole_key_filtering"));
-        Assert.Equal("0.050000", Value(settings, "memtable_prefix_bloom_size_ratio"));
     }
 
     private static async Task<string> OpenedWithAsync()

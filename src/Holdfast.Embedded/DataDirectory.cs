@@ -1,11 +1,12 @@
 using Holdfast.Embedded.Clock;
+using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Systems;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Holdfast.Embedded.Files;
+namespace Holdfast.Embedded;
 
 /// <summary>
 /// The data folder, with all checks that are made before RocksDB opens the files. An open folder is locked against other processes.
@@ -27,14 +28,12 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     // interrupted creation.
     private static readonly string[] Ignored = [LockName, "lost+found", CreatingName + ".tmp"];
 
-    private readonly JournalFolder _journalFolder = new(System.IO.Path.Combine(path, "journal"));
-    private readonly long _generationBytes = RocksDatabaseSettings.GenerationBytes(path);
-    private Journal? _journal;
-
     public string Path => path;
 
     /// <summary>Only a folder that was opened has one.</summary>
-    public Journal Journal => _journal!;
+    public Journal Journal => Opener.Journal!;
+
+    public DatabaseOpener Opener => field ??= new(this, logger);
 
     /// <summary>Disk space that is kept for deletes.</summary>
     public DiskReserve Reserve { get; } = new(path, 4 * RocksDatabaseSettings.GenerationBytes(path)); // two merges of the whole journal
@@ -50,8 +49,6 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     public bool IsMarkedAsNew { get; private set; }
 
     public string Database => DatabaseOf(FormatFile.Encrypted);
-
-    private bool HasOwnLog => Format.Current < FormatFile.WithJournal;
 
     private string Creating => System.IO.Path.Combine(Path, CreatingName);
 
@@ -92,40 +89,6 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     public static DataDirectory Claim(string path) =>
         Lock(System.IO.Path.GetFullPath(path), RefuseFull, TimeProvider.System, NullLogger.Instance);
 
-    /// <summary>Opens the database for writes, and restarts the journal. This ends a start, and follows each failure.</summary>
-    /// <exception cref="RocksDbException">It cannot be opened now.</exception>
-    /// <exception cref="StoreOpenException">Something in it is damaged or missing; nothing was dropped.</exception>
-    /// <exception cref="IOException">Its logs cannot be read or written.</exception>
-    public RocksDatabase Reopen()
-    {
-        RocksLogs.Check(Database, HasOwnLog, logger);
-        while (true)
-        {
-            OpenAttempt attempt = new(Database);
-            try
-            {
-                if (HasOwnLog)
-                {
-                    AddJournal();
-                }
-
-                // The space that the reserve gave back is for the journal.
-                return RestartJournal(RocksDatabase.Open(Database, Clock.CertainMs, create: false, compact: !Reserve.IsInUse));
-            }
-            catch (Exception error) when (error.IsNoSpace())
-            {
-                attempt.RemoveLeftovers();
-                if (!Reserve.TryRelease())
-                {
-                    throw;
-                }
-            }
-        }
-    }
-
-    /// <exception cref="RocksDbException">It cannot be opened now.</exception>
-    public RocksDatabase OpenForReads() => RocksDatabase.OpenReadOnly(Database, HasOwnLog);
-
     /// <summary>True for a folder that does not exist or holds nothing, where a store may be made or restored.</summary>
     public static bool IsAbsentOrEmpty(string path) => !File.Exists(path)
         && (!Directory.Exists(path) || !Directory.EnumerateFileSystemEntries(path).Any(entry => !IsIgnored(entry)));
@@ -134,7 +97,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     public void Dispose()
     {
-        _journal?.Dispose();
+        Opener.Journal?.Dispose();
         held.Dispose();
     }
 
@@ -149,7 +112,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
                 Convert(database);
             }
 
-            _journal = HasOwnLog ? Journal.Empty(_journalFolder, _generationBytes, Format.Current) : ReadJournal();
+            Opener.Load();
             return OpenOrReadOnly();
         }
         catch (RocksDbException error)
@@ -193,59 +156,12 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     {
         try
         {
-            return Reopen();
+            return Opener.OpenForWrites();
         }
         catch (Exception error) when (error.IsNoSpace())
         {
             OutOfSpace = error;
-            return OpenForReads();
-        }
-    }
-
-    /// <summary>Opens the database only for reads, because opening it for writes deletes the files that it does not know.</summary>
-    private Journal ReadJournal()
-    {
-        RocksLogs.Check(Database, hasOwnLog: false, logger);
-        using RocksDatabase database = OpenForReads();
-        MergeMark mark = MergeMark.Read(database) ?? throw StoreDamage.Of(Database, "its table files belong to no journal");
-        return Journal.Read(_journalFolder, _generationBytes, mark, logger);
-    }
-
-    /// <summary>
-    /// Lets RocksDB put its own log into table files, and makes the journal. FORMAT is written last, so until then the earlier version
-    /// opens the store, and the next start begins again.
-    /// </summary>
-    private void AddJournal()
-    {
-        using (RocksDatabase database = RocksDatabase.Open(Database, Clock.CertainMs, create: false, compact: false, hasOwnLog: true))
-        {
-            try
-            {
-                OwnEntries.MoveLastBackup(database);
-            }
-            catch (RocksDbException error)
-            {
-                Log.ReadFailed(logger, error.SafeMessage); // the other entries can be served all the same
-            }
-
-            Journal.Restart(database);
-        }
-
-        Format.Write(FormatFile.WithJournal);
-        Log.JournalAdded(logger, Path, FormatFile.WithJournal);
-    }
-
-    private RocksDatabase RestartJournal(RocksDatabase database)
-    {
-        try
-        {
-            Journal.Restart(database);
-            return database;
-        }
-        catch
-        {
-            database.Dispose();
-            throw;
+            return Opener.OpenForReads();
         }
     }
 
@@ -254,25 +170,14 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         Remove(Database); // CREATING stands beside it: nothing was ever acknowledged from it
         AtomicFile.Write(Creating, "a store is being made here\n"u8);
         Clock.Trust();
-        RocksDatabase? database = null;
         try
         {
-            database = RocksDatabase.Open(Database, Clock.CertainMs, create: true);
-            OwnEntries.MarkAsNew(database);
-            _journal = Journal.Empty(_journalFolder, _generationBytes, FormatFile.Encrypted);
-            _journal.Restart(database);
-            return database;
+            return Opener.Create();
         }
         catch (RocksDbException error)
         {
-            database?.Dispose();
             throw new StoreOpenException(
                 Sentence($"{Database}: no database could be made: {error.SafeMessage}", IoErrorAdvice.RemedyFor(error.Message)), error);
-        }
-        catch
-        {
-            database?.Dispose();
-            throw;
         }
     }
 

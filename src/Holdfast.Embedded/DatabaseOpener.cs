@@ -1,0 +1,152 @@
+using Holdfast.Embedded.Files;
+using Holdfast.Embedded.Journaling;
+using Holdfast.Embedded.RocksDb;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Embedded;
+
+/// <summary>Opens RocksDB together with the journal: for a new store, at a start, and after a failure. One thread at a time.</summary>
+/// <remarks>
+/// A <see cref="StoreOpenException"/> means that something is damaged or missing, and that nothing was dropped. After one of the
+/// <see cref="DiskErrors"/>, the store cannot be opened now.
+/// </remarks>
+internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
+{
+    private readonly JournalFolder _files = new(Path.Combine(folder.Path, "journal"));
+    private readonly long _generationBytes = RocksDatabaseSettings.GenerationBytes(folder.Path);
+
+    /// <summary>Null before <see cref="Create"/> or <see cref="Load"/>.</summary>
+    public Journal? Journal { get; private set; }
+
+    private bool HasOwnLog => folder.Format.Current < FormatFile.WithJournal;
+
+    public RocksDatabase Create()
+    {
+        Journal = Journal.Empty(_files, _generationBytes, FormatFile.Encrypted);
+        return Prepare(RocksDatabase.Open(folder.Database, folder.Clock.CertainMs, create: true), database =>
+        {
+            OwnEntries.MarkAsNew(database);
+            Journal.Restart(database);
+        });
+    }
+
+    /// <summary>Checks the files of an existing store, and reads its journal.</summary>
+    public void Load()
+    {
+        Journal = Journal.Empty(_files, _generationBytes, folder.Format.Current);
+        Check(mark => Journal = Journal.Read(_files, _generationBytes, mark, logger));
+    }
+
+    /// <summary>Checks the files again, and opens the database for writes.</summary>
+    public RocksDatabase Reopen()
+    {
+        Check(mark =>
+        {
+            if (mark.Generation < Journal!.Merged)
+            {
+                throw StoreDamage.Of(folder.Database, $"its table files have lost part {mark.Generation + 1} of the journal");
+            }
+        });
+        return OpenForWrites();
+    }
+
+    public RocksDatabase OpenForReads() => RocksDatabase.OpenReadOnly(folder.Database, HasOwnLog);
+
+    /// <summary>Merges the journal and restarts it. On a full disk, this takes the unused space of the journal, and then the reserve.</summary>
+    public RocksDatabase OpenForWrites()
+    {
+        while (true)
+        {
+            OpenAttempt attempt = new(folder.Database);
+            try
+            {
+                if (HasOwnLog)
+                {
+                    AddJournal();
+                }
+
+                // Compactions would take the space that the reserve has released for deletes.
+                bool compacts = !folder.Reserve.IsInUse;
+                return Prepare(
+                    RocksDatabase.Open(folder.Database, folder.Clock.CertainMs, create: false, compacts),
+                    RestartJournal
+                );
+            }
+            catch (Exception error) when (error.IsNoSpace())
+            {
+                attempt.RemoveLeftovers();
+                if (!Journal!.TryShrink() && !folder.Reserve.TryRelease())
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    /// <summary>Closes the database if the work fails.</summary>
+    private static RocksDatabase Prepare(RocksDatabase database, Action<RocksDatabase> work)
+    {
+        try
+        {
+            work(database);
+            return database;
+        }
+        catch
+        {
+            database.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Opens the database only for reads, because opening it for writes deletes the files that its manifest does not know.</summary>
+    /// <param name="judge">Is not called for a format without the journal.</param>
+    private void Check(Action<MergeMark> judge) => RocksLogs.Check(folder.Database, HasOwnLog, logger, () =>
+        {
+            if (!HasOwnLog)
+            {
+                using RocksDatabase database = OpenForReads();
+                judge(MergeMark.Read(database) ?? throw StoreDamage.Of(folder.Database, "its table files belong to no journal"));
+            }
+        });
+
+    private void RestartJournal(RocksDatabase database)
+    {
+        Journal!.Restart(database);
+        if (folder.Reserve.IsInUse)
+        {
+            Journal.HoldSpace(DiskSpace.FreeBytes(folder.Path));
+        }
+    }
+
+    /// <summary>
+    /// Lets RocksDB put its own log into table files, and makes the journal. FORMAT is written last, so until then the earlier version
+    /// opens the store, and the next start begins again.
+    /// </summary>
+    private void AddJournal()
+    {
+        using (
+            RocksDatabase database = RocksDatabase.Open(
+                folder.Database,
+                folder.Clock.CertainMs,
+                create: false,
+                compact: false,
+                hasOwnLog: true
+            )
+        )
+        {
+            try
+            {
+                OwnEntries.MoveLastBackup(database);
+            }
+            catch (RocksDbException error)
+            {
+                Log.ReadFailed(logger, error.SafeMessage); // the other entries can be served all the same
+            }
+
+            Journal!.Restart(database);
+        }
+
+        folder.Format.Write(FormatFile.WithJournal);
+        Log.JournalAdded(logger, folder.Path, FormatFile.WithJournal);
+    }
+}
