@@ -11,7 +11,7 @@ internal static class CollectionEdits
     /// <summary>A smaller value costs the disk about as much as its edit.</summary>
     private const int MinValueBytes = 16 * 1024;
 
-    // A read from the disk applies all edits. So a collection is written whole again after so many, or when they have such a share of it.
+    // A read from the disk applies all edits. So a collection is written whole again after so many edits, or when they add an eighth to its size.
     private const int MaxEdits = 64;
     private const int MaxShareOfValue = 8;
 

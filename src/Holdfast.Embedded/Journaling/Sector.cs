@@ -18,8 +18,8 @@ internal enum SectorState
 /// even in a file that is used again.
 /// </summary>
 /// <remarks>
-/// A sector has three numbers of four bytes, the lowest byte first, and then its payload: the CRC-32C of its position and of all that
-/// follows, its generation, and the pages of the file that were on the disk when it was written.
+/// A sector begins with three numbers of four bytes: a checksum, the generation, and the count of the file's pages that were synced before.
+/// The payload follows. The checksum is the CRC-32C of the sector's position and of its other bytes.
 /// </remarks>
 internal static class Sector
 {

@@ -81,8 +81,8 @@ internal static class RocksDatabaseSettings
     }
 
     /// <summary>
-    /// By default, RocksDB resumes writes when a full disk has space again. It would then take the space that the reserve has released, and
-    /// with a log of its own it can leave a database that does not open. RocksDB does not resume if a path is set, even the path of the database.
+    /// By default, RocksDB resumes writes when a full disk has space again. That would take the space that the reserve has released.
+    /// With a log of its own, the database could even fail to open afterwards. RocksDB does not resume if a path is set, even the path of the database.
     /// </summary>
     private static void DisableAutomaticResume(nint options, string path)
     {

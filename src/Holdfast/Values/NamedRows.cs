@@ -7,7 +7,7 @@ namespace Holdfast.Values;
 /// Finding, adding and removing a row take constant time on average.
 /// </summary>
 /// <remarks>
-/// It never unpacks the stored rows: it searches their bytes, notes the edits, and copies what lies between them. The position of a row is
+/// The stored rows are never unpacked. A search reads their bytes, and packing copies the bytes between the edits. The position of a row is
 /// the handle of its name.
 /// </remarks>
 /// <param name="width">The number of items in a row: 1, or 2 for a name with a value.</param>

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Holdfast.Embedded.Files;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sealing;
 using Holdfast.Sessions;

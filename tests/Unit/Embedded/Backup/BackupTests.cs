@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Holdfast.Embedded.Backup;
-using Holdfast.Embedded.Files;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

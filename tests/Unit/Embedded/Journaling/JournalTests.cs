@@ -1,4 +1,3 @@
-using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sealing;
