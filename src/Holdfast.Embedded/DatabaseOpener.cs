@@ -105,9 +105,26 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
             if (!HasOwnLog)
             {
                 using RocksDatabase database = OpenForReads();
-                judge(MergeMark.Read(database) ?? throw StoreDamage.Of(folder.Database, "its table files belong to no journal"));
+                judge(ReadMark(database));
             }
         });
+
+    /// <summary>A damaged block of a table file must cost only its own entries. Without the mark, the journal says where to begin.</summary>
+    private MergeMark ReadMark(RocksDatabase database)
+    {
+        try
+        {
+            return MergeMark.Read(database) ?? throw StoreDamage.Of(folder.Database, "its table files belong to no journal");
+        }
+        catch (RocksDbException error) when (error.ToResult().IsPermanent)
+        {
+            Log.ReadFailed(logger, error.SafeMessage);
+            return new MergeMark(
+                Journal is { Merged: >= 0 } open ? open.Merged : _files.FindSurelyMerged(),
+                FormatFile.WithSortedSets
+            );
+        }
+    }
 
     private void RestartJournal(RocksDatabase database)
     {

@@ -59,6 +59,13 @@ internal sealed class JournalFolder(string path)
         }
     }
 
+    /// <summary>The last generation that RocksDB must have had when these files began. To merge later ones again does no harm.</summary>
+    public long FindSurelyMerged()
+    {
+        JournalHeader newest = new[] { ReadHeader(0), ReadHeader(1) }.MaxBy(header => header.Generation);
+        return newest.Generation - (newest.PreviousEnd == JournalHeader.PreviousIsMerged ? 1 : 2);
+    }
+
     /// <summary>Reads the one or two generations that RocksDB lacks. Leaves out torn writes, and changes no file.</summary>
     /// <param name="merged">The last generation that RocksDB has.</param>
     /// <exception cref="StoreOpenException">A file is damaged or missing, or does not fit RocksDB.</exception>

@@ -94,7 +94,8 @@ public sealed class StoredSecretLeakTests(StoredSecretLeakTests.Filled filled) :
 
     private void Damage()
     {
-        var tables = Directory.GetFiles(Database, "*.sst");
+        // A table without sessions is so small that its first half has its description too.
+        var tables = Directory.GetFiles(Database, "*.sst").Where(table => new FileInfo(table).Length > 4_096).ToArray();
         Assert.NotEmpty(tables);
         Array.ForEach(tables, FlipEvery64thByte);
     }

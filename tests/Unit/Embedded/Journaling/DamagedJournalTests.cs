@@ -144,6 +144,26 @@ public sealed class DamagedJournalTests : IDisposable
         _folder.AssertRefused(_folder.Data);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_damaged_mark_in_a_table_file_costs_no_write_of_the_journal(bool hasRotated)
+    {
+        await using (var store = _folder.Open())
+        {
+            await store.Set("key0", "older");
+            await (hasRotated ? store.MergeAsync() : Task.CompletedTask);
+            await Task.WhenAll(Enumerable.Range(0, Count).Select(number => store.Set($"key{number}", Value(number))));
+        }
+
+        var table = Directory.GetFiles(_folder.Database, "*.sst").Max()!;
+        var bytes = File.ReadAllBytes(table);
+        bytes[20] ^= 4; // its only block of entries
+        File.WriteAllBytes(table, bytes);
+
+        await AssertAllThereAsync();
+    }
+
     private static string Value(int number) => $"value {number} {new string('x', 1_200)}"; // three sectors
 
     private async Task<string> FillAsync()
