@@ -37,7 +37,7 @@ internal sealed unsafe class LoadLoop
         _nsPerTick = 1e9 / time.TimestampFrequency;
     }
 
-    private bool IsFill => _plan.Operation is Operation.Fill or Operation.FillHashes or Operation.FillFields;
+    private bool IsFill => _plan.Operation is Operation.Fill or Operation.FillHashes or Operation.FillFields or Operation.FillMembers;
 
     /// <summary>Offers the load and returns when it is over and answered, on the calling thread.</summary>
     public static LoadResult Run(LoadPlan plan, TimeProvider time) => new LoadLoop(plan, time).Run();
