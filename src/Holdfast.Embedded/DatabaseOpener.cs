@@ -136,8 +136,8 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
     }
 
     /// <summary>
-    /// Lets RocksDB put its own log into table files, and makes the journal. FORMAT is written last, so until then the earlier version
-    /// opens the store, and the next start begins again.
+    /// Lets RocksDB put its own log into table files, and makes the journal. FORMAT is written last, so an interrupted upgrade
+    /// leaves a valid store of the old format.
     /// </summary>
     private void AddJournal()
     {

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded;
 
-/// <summary>Reads several entries at one moment: from the cache if it has all of them, or else from a snapshot of the database.</summary>
+/// <summary>Reads several entries at one moment. If any key is not cached, all keys are read from a snapshot.</summary>
 /// <remarks>An expiry that a renewal has changed only in memory is that of the moment at which its key is read.</remarks>
 internal sealed class SnapshotReader(
     EntryReader reader,

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded.Commit;
 
 /// <summary>
-/// Performs all writes on one thread. Takes the queued writes, puts them into the journal as one batch with one fsync, shows them to the
-/// readers, and then acknowledges them. Reopens the database if the log fails.
+/// Performs all writes on one thread. The queued writes go into the journal as one batch, with one fsync. Readers then see the
+/// batch, and the callers get their answers. Reopens the database if the log fails.
 /// </summary>
 /// <remarks>
 /// This is not a thread of the pool, because fsync blocks. A batch never waits to become larger: writes that arrive during one fsync form

@@ -4,7 +4,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.Journaling;
 
-/// <summary>The records of one journal file, in memory. One thread adds to it, and all others read it without a lock.</summary>
+/// <summary>The records of one journal file, in memory. Only the commit thread adds records. Readers need no lock.</summary>
 /// <remarks>
 /// Keys are hashes, so buckets by their first bits are both a hash table and an order. A record keeps the one that it replaces. So the
 /// number of records at one moment is a snapshot.

@@ -9,8 +9,8 @@ namespace Holdfast.Embedded.Journaling;
 internal readonly record struct JournalCheck(long End, long TornBytes, string? Damage)
 {
     /// <summary>
-    /// A frame that lacks a sector was torn by a power cut, unless a later sector says that it was on the disk. Without a sync for each
-    /// frame, several can be torn, and whole ones can follow them.
+    /// An incomplete frame is damage if a later sector records the frame as synced. Otherwise a power cut tore the frame. Without a sync
+    /// for each frame, several frames can be torn, and whole frames can follow.
     /// </summary>
     /// <param name="file">At its start.</param>
     public static JournalCheck Of(Stream file, long generation)

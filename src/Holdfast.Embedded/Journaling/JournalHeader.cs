@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Holdfast.Embedded.Journaling;
 
-/// <summary>The first sector of a journal file. It is on the disk before any other sector of its generation is written.</summary>
+/// <summary>The first sector of a journal file. The header is synced before the first frame is written.</summary>
 /// <param name="PreviousEnd">The file of the generation before must have whole frames up to this position.</param>
 internal readonly record struct JournalHeader(long Generation, long PreviousEnd)
 {
