@@ -1,11 +1,16 @@
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.Commit;
 
 /// <summary>The requests that wait for the commit thread. That thread sleeps without spinning, and is woken only if it sleeps.</summary>
+/// <remarks>It is woken outside the lock. Otherwise it would find the lock taken, and need a second wake-up.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "A caller may still set the event after the commit thread has ended.")]
 internal sealed class WriteQueue(int capacity)
 {
+    private readonly Lock _lock = new();
     private readonly Queue<WriteRequest> _requests = new();
+    private readonly AutoResetEvent _wakeUp = new(initialState: false);
     private bool _isTakerAsleep;
     private volatile bool _isClosed;
 
@@ -14,7 +19,8 @@ internal sealed class WriteQueue(int capacity)
     /// <summary>Returns null, or the reason why the request was not added.</summary>
     public string? Add(WriteRequest request)
     {
-        lock (_requests)
+        bool mustWake;
+        lock (_lock)
         {
             if (_isClosed || _requests.Count >= capacity)
             {
@@ -22,35 +28,41 @@ internal sealed class WriteQueue(int capacity)
             }
 
             _requests.Enqueue(request);
-            WakeTaker();
-            return null;
+            (mustWake, _isTakerAsleep) = (_isTakerAsleep, false);
         }
+
+        if (mustWake)
+        {
+            _wakeUp.Set();
+        }
+
+        return null;
     }
 
     /// <summary>Refuses further requests. Those that wait can still be taken.</summary>
     public void Close()
     {
-        lock (_requests)
+        lock (_lock)
         {
             _isClosed = true;
-            WakeTaker();
         }
+
+        _wakeUp.Set();
     }
 
-    /// <summary>Waits for a request, and takes the waiting ones whose callers have not given up.</summary>
+    /// <summary>Waits for a request, and takes the waiting ones whose callers have not given up. It can return early with none.</summary>
     /// <param name="mostBytes">The last request may exceed it.</param>
     /// <returns>False if the queue is closed and has nothing left.</returns>
-    public bool Take(List<WriteRequest> taken, int most, long mostBytes, TimeSpan patience)
+    public bool Take(List<WriteRequest> taken, int most, long mostBytes, TimeSpan timeout)
     {
-        lock (_requests)
+        if (TryFallAsleep())
         {
-            if (_requests.Count == 0 && !_isClosed)
-            {
-                _isTakerAsleep = true;
-                Monitor.Wait(_requests, patience);
-                _isTakerAsleep = false;
-            }
+            _wakeUp.WaitOne(timeout);
+        }
 
+        lock (_lock)
+        {
+            _isTakerAsleep = false;
             long bytes = 0;
             while (taken.Count < most && bytes < mostBytes && _requests.TryDequeue(out WriteRequest? request))
             {
@@ -68,12 +80,11 @@ internal sealed class WriteQueue(int capacity)
         }
     }
 
-    private void WakeTaker()
+    private bool TryFallAsleep()
     {
-        if (_isTakerAsleep)
+        lock (_lock)
         {
-            _isTakerAsleep = false;
-            Monitor.Pulse(_requests);
+            return _isTakerAsleep = _requests.Count == 0 && !_isClosed;
         }
     }
 }
