@@ -18,10 +18,10 @@ internal sealed class FrameReader(Stream file)
             for (long left = BinaryPrimitives.ReadInt64LittleEndian(frameHeader); left > 0; left -= records[^1].Bytes.Length)
             {
                 Read(header);
-                Memory<byte> bytes = generation.Allocate(JournalRecord.SizeOf(header));
-                header.CopyTo(bytes.Span);
-                Read(bytes.Span[header.Length..]);
-                records.Add(new JournalRecord(bytes));
+                JournalRecord record = generation.Allocate(JournalRecord.SizeOf(header));
+                header.CopyTo(record.Bytes);
+                Read(record.Bytes[header.Length..]);
+                records.Add(record);
             }
         }
 

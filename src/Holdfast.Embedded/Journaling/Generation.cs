@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sessions;
 
@@ -12,16 +11,11 @@ namespace Holdfast.Embedded.Journaling;
 internal sealed class Generation(long number) : SharedResource
 {
     private const int BucketBits = 16;
-    private const int ChunkBytes = 1024 * 1024;
 
-    /// <summary>The object of a record. RocksDB needs less than this for an entry, in memory and in a file.</summary>
-    private const int RecordOverheadBytes = 96;
-
-    private readonly JournalRecord?[] _buckets = new JournalRecord?[1 << BucketBits];
+    // Pinned, so that the garbage collector never copies it.
+    private readonly JournalRecord?[] _buckets = GC.AllocateArray<JournalRecord?>(1 << BucketBits, pinned: true);
     private readonly JournalRecord?[] _flushes = new JournalRecord?[Databases.Count + 1];
-    private readonly List<byte[]> _chunks = [];
-    private Memory<byte> _free;
-    private long _costBytes;
+    private readonly RecordArena _arena = new();
     private volatile int _count;
     private volatile int _usedRanges; // a bit for each
 
@@ -33,25 +27,11 @@ internal sealed class Generation(long number) : SharedResource
     /// <summary>The records that are published.</summary>
     public int Count => _count;
 
-    /// <summary>The memory of its records, and of the gaps between them.</summary>
-    public long CostBytes => Volatile.Read(ref _costBytes);
+    /// <inheritdoc cref="RecordArena.CostBytes"/>
+    public long CostBytes => _arena.CostBytes;
 
-    /// <summary>Returns memory for a record. It is valid until the last user has left.</summary>
-    public Memory<byte> Allocate(int bytes)
-    {
-        long cost = bytes + RecordOverheadBytes;
-        if (_free.Length < bytes)
-        {
-            cost += _free.Length;
-            _chunks.Add(ArrayPool<byte>.Shared.Rent(Math.Max(bytes, ChunkBytes)));
-            _free = _chunks[^1];
-        }
-
-        Memory<byte> memory = _free[..bytes];
-        _free = _free[bytes..];
-        Volatile.Write(ref _costBytes, _costBytes + cost);
-        return memory;
-    }
+    /// <summary>Returns a record whose bytes the caller fills. It is valid until the last user has left.</summary>
+    public JournalRecord Allocate(int bytes) => _arena.Allocate(bytes);
 
     /// <summary>Shows records to the readers, all at one moment.</summary>
     public void Publish(List<JournalRecord> records)
@@ -117,7 +97,7 @@ internal sealed class Generation(long number) : SharedResource
         }
     }
 
-    protected override void Release() => _chunks.ForEach(chunk => ArrayPool<byte>.Shared.Return(chunk));
+    protected override void Release() => _arena.Dispose();
 
     private static int BucketOf(long position) => (int)(position / (KeyRange.Positions >> BucketBits));
 

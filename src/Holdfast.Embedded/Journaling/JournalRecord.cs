@@ -17,20 +17,21 @@ internal enum RecordKind : byte
 }
 
 /// <summary>One change, as the journal stores it and as reads find it.</summary>
-/// <param name="bytes">Its kind (1 byte), the lengths of its stored key (1) and of its payload (4), that key, and that payload.</param>
-internal sealed class JournalRecord(Memory<byte> bytes)
+internal sealed class JournalRecord
 {
     public const int HeaderBytes = 2 + sizeof(int);
 
     private volatile JournalRecord? _next;
+    private Memory<byte> _bytes;
 
-    public ReadOnlySpan<byte> Bytes => bytes.Span;
+    /// <summary>Its kind (1 byte), the lengths of its stored key (1) and of its payload (4), that key, and that payload.</summary>
+    public Span<byte> Bytes => _bytes.Span;
 
     public RecordKind Kind => (RecordKind)Bytes[0];
 
     public ReadOnlySpan<byte> Key => Bytes.Slice(HeaderBytes, Bytes[1]);
 
-    public Span<byte> Payload => bytes.Span[(HeaderBytes + Bytes[1])..];
+    public Span<byte> Payload => Bytes[(HeaderBytes + Bytes[1])..];
 
     /// <summary>The sealed entry of a published record; empty for a delete or a flush.</summary>
     public ReadOnlySpan<byte> Entry => Kind == RecordKind.Edit ? JoinParts() : Payload;
@@ -55,16 +56,19 @@ internal sealed class JournalRecord(Memory<byte> bytes)
     /// <summary>Makes a record in the memory of a generation. The caller fills its payload.</summary>
     public static JournalRecord Create(Generation generation, RecordKind kind, ReadOnlySpan<byte> key, int payloadBytes = 0)
     {
-        Memory<byte> memory = generation.Allocate(checked(HeaderBytes + key.Length + payloadBytes));
-        Span<byte> bytes = memory.Span;
+        JournalRecord record = generation.Allocate(checked(HeaderBytes + key.Length + payloadBytes));
+        Span<byte> bytes = record.Bytes;
         (bytes[0], bytes[1]) = ((byte)kind, (byte)key.Length);
         BinaryPrimitives.WriteInt32LittleEndian(bytes[2..], payloadBytes);
         key.CopyTo(bytes[HeaderBytes..]);
-        return new(memory);
+        return record;
     }
 
     public static JournalRecord CreateFlush(Generation generation, KeyRange range) =>
         Create(generation, RecordKind.Flush, range.FirstKey());
+
+    /// <summary>Only for its <see cref="RecordArena"/>, while no reader has it.</summary>
+    public void Reset(Memory<byte> bytes) => (_bytes, Older, _next) = (bytes, null, null);
 
     /// <summary>The last of this record and the older ones that a reader of so many records sees.</summary>
     public JournalRecord? AsOf(int count)
