@@ -16,13 +16,10 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
     /// <summary>That of the first stored item, if there is one.</summary>
     public const int FirstHandle = NumberBytes;
 
-    private const int NumberBytes = sizeof(int);
+    public const int NumberBytes = sizeof(int);
 
     /// <summary>An added item's place in the lists and the index, which double when they grow.</summary>
     private const int AddedItemBytes = 64;
-
-    /// <summary>A search can compare so many bytes at each place.</summary>
-    private const int MaxSearchedBytes = 256;
 
     private List<ReadOnlyMemory<byte>>? _added;
 
@@ -50,30 +47,7 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
 
     /// <summary>Returns the handle of a stored item with these bytes, even if it was dropped. Null if there is none.</summary>
     /// <param name="width">2 to look only at every second item.</param>
-    public int? FindStored(ReadOnlySpan<byte> item, int width)
-    {
-        var bytes = stored.Span;
-
-        // A search with vectors is many times faster than the walk, but it may also find the bytes within another item.
-        var earliest = item.Length <= MaxSearchedBytes ? bytes.IndexOf(item) : 0;
-        for (var offset = FirstHandle; earliest >= 0 && offset < bytes.Length; )
-        {
-            // With the known length in the sum, the processor goes on to the next item without waiting for the load.
-            var end = offset + NumberBytes + item.Length;
-            if (BinaryPrimitives.ReadInt32LittleEndian(bytes[offset..]) != item.Length)
-            {
-                end = EndOf(bytes, offset);
-            }
-            else if (end > earliest && bytes[(offset + NumberBytes)..end].SequenceEqual(item))
-            {
-                return offset;
-            }
-
-            offset = width == 1 ? end : EndOf(bytes, end);
-        }
-
-        return null;
-    }
+    public int? FindStored(ReadOnlySpan<byte> item, int width) => PackedSearch.Find(stored.Span, item, width);
 
     /// <summary>Returns the handles of the stored items, in their order. Call this before the first edit.</summary>
     /// <param name="room">So many unused places follow them.</param>
@@ -139,6 +113,7 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
         return packer.Packed;
     }
 
-    private static int EndOf(ReadOnlySpan<byte> stored, int offset) =>
+    /// <summary>The offset behind a stored item.</summary>
+    public static int EndOf(ReadOnlySpan<byte> stored, int offset) =>
         offset + NumberBytes + BinaryPrimitives.ReadInt32LittleEndian(stored[offset..]);
 }
