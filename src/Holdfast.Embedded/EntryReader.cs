@@ -42,16 +42,7 @@ internal sealed class EntryReader(
         cancellationToken.ThrowIfCancellationRequested();
         if (cache.ShardOf(key).Find(key, out long version) is { } cached)
         {
-            EntryResult hit = StoredSessionValue.ResultOf(
-                cached.State,
-                cached.Value,
-                cached.Value.Length,
-                isPooled: false,
-                NowMs
-            );
-            return cached.Value.Length < PooledBytesMin || Thread.CurrentThread.IsThreadPoolThread
-                ? new(hit)
-                : HandOverOnPoolAsync(hit);
+            return new(StoredSessionValue.ResultOf(cached.State, cached.Value, cached.Value.Length, isPooled: false, NowMs));
         }
 
         bool mayWait = Thread.CurrentThread.IsThreadPoolThread;
@@ -85,13 +76,6 @@ internal sealed class EntryReader(
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         cancellationToken.ThrowIfCancellationRequested();
         return current.TryAcquire();
-    }
-
-    /// <summary>The caller's work on a large value is long.</summary>
-    private static async ValueTask<EntryResult> HandOverOnPoolAsync(EntryResult result)
-    {
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        return result;
     }
 
     private async ValueTask<EntryResult> ReadOnPoolAsync(SessionKey key, long cacheVersion, CancellationToken cancellationToken)

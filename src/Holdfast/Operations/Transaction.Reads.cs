@@ -10,6 +10,9 @@ internal sealed partial class Transaction
     /// <summary>From this size on, the work on a value is long, and a copy for each waiting writer would use up the budget.</summary>
     private const int LargeValueBytes = 64 * 1024;
 
+    /// <summary>Below this size, to search and copy a collection costs less than a change of threads.</summary>
+    private const int LargeCollectionBytes = 1024 * 1024;
+
     private List<KeySlot>? _expected;
 
     /// <summary>How many different moments the answers of the store may be from.</summary>
@@ -20,6 +23,9 @@ internal sealed partial class Transaction
 
     /// <summary>True if the work may take long. It then leaves the thread of each answer, which serves other clients too.</summary>
     public bool IsLong { get; init; }
+
+    /// <summary>True if the work finds or edits a few items of a collection, and unpacks none.</summary>
+    public bool UsesFewItems { get; init; }
 
     /// <summary>True unless the work only reads. It then locks the key of a large value, so that other writers wait without a copy.</summary>
     public bool MayWrite { get; init; }
@@ -200,11 +206,12 @@ internal sealed partial class Transaction
         return outcome == Outcome.Done ? snapshot : throw OperationException.StorageFailed(outcome);
     }
 
-    /// <summary>An answer continues on the thread that delivers those of other clients too.</summary>
+    /// <summary>An answer comes on a thread that serves other clients too: a socket thread, or one that delivers their answers.</summary>
     private ConfiguredTaskAwaitable YieldIfLongAsync(bool hasWaited, long valueBytes = 0) =>
         Task.CompletedTask.ConfigureAwait(
-            hasWaited && (IsLong || valueBytes >= LargeValueBytes)
-                ? ConfigureAwaitOptions.ForceYielding
+            (IsLong || valueBytes >= (UsesFewItems ? LargeCollectionBytes : LargeValueBytes))
+            && (hasWaited || !Thread.CurrentThread.IsThreadPoolThread)
+                ? ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext
                 : ConfigureAwaitOptions.None
         );
 }

@@ -178,19 +178,19 @@ internal sealed class RedisConnection : IDisposable
                 }
                 else if (result != RespResult.Empty)
                 {
-                    await RunPipelineAsync();
+                    // As RunPipelineAsync. Most commands wait here, and each async method between them and the store costs CPU.
+                    while (!_pipeline.IsIdle)
+                    {
+                        await _pipeline.RunNextAsync();
+                        await SendIfLargeAsync();
+                    }
+
                     result = _client.HasQuit ? result : AnswerWithoutCommand(result, ref unread);
                     await SendIfLargeAsync();
                 }
             }
 
-            // As RunPipelineAsync. Most commands wait here, and each async method between them and the store costs CPU.
-            while (!_pipeline.IsIdle)
-            {
-                await _pipeline.RunNextAsync();
-                await SendIfLargeAsync();
-            }
-
+            await RunPipelineAsync();
             if (!_output.Bytes.IsEmpty)
             {
                 await round;

@@ -12,8 +12,15 @@ internal static class HashCommands
 
     public static readonly Command[] Rows =
     [
-        new("HGET", 3, Keys.First, Operation.Read, async call => Reply.StringOrNull(await FindAsync(call))),
-        new("HEXISTS", 3, Keys.First, Operation.Read, async call => Reply.Integer(await FindAsync(call) is not null)),
+        new("HGET", 3, Keys.First, Operation.Read, async call => Reply.StringOrNull(await FindAsync(call)), Traits.NamedItems),
+        new(
+            "HEXISTS",
+            3,
+            Keys.First,
+            Operation.Read,
+            async call => Reply.Integer(await FindAsync(call) is not null),
+            Traits.NamedItems
+        ),
         new("HSTRLEN", 3, Keys.First, Operation.Read, async call => Reply.Integer((await FindAsync(call))?.Length ?? 0)),
         new("HMGET", -3, Keys.First, Operation.Read, GetManyAsync),
         new("HGETALL", 2, Keys.First, Operation.Read, async call => Reply.Strings((await ReadAsync(call)).Items, ReplyKind.Map)),
@@ -23,7 +30,7 @@ internal static class HashCommands
         new("HVALS", 2, Keys.First, Operation.Read, async call =>
             Reply.Strings((await ReadAsync(call)).Pairs.Select(pair => pair.Value))
         ),
-        new("HLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Count)),
+        new("HLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Count), Traits.NamedItems),
         new("HRANDFIELD", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
         new("HSCAN", -3, Keys.First, Operation.Read, ScanAsync, Traits.Slow),
         new(
@@ -32,13 +39,20 @@ internal static class HashCommands
             Keys.First,
             Operation.Write,
             async call => Reply.Integer(await SetAsync(call)),
-            Traits.NeedsNoCondition | Traits.Idempotent
+            Traits.NeedsNoCondition | Traits.Idempotent | Traits.NamedItems
         ),
-        new("HMSET", -4, Keys.First, Operation.Write, SetManyAsync, Traits.NeedsNoCondition | Traits.Idempotent),
+        new(
+            "HMSET",
+            -4,
+            Keys.First,
+            Operation.Write,
+            SetManyAsync,
+            Traits.NeedsNoCondition | Traits.Idempotent | Traits.NamedItems
+        ),
         new("HSETNX", 4, Keys.First, Operation.Write, async call =>
             Reply.Integer(await FindAsync(call) is null ? await SetAsync(call) : 0)
         ),
-        new("HDEL", -3, Keys.First, Operation.Write, DeleteAsync),
+        new("HDEL", -3, Keys.First, Operation.Write, DeleteAsync, Traits.NamedItems),
         new("HINCRBY", 4, Keys.First, ReadAndWrite, AddAsync),
         new("HINCRBYFLOAT", 4, Keys.First, ReadAndWrite, AddFloatAsync),
     ];

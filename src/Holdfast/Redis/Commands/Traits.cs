@@ -49,4 +49,7 @@ internal enum Traits
 
     /// <summary>A subscriber may send it in version 2 of the protocol, where a message looks like a reply.</summary>
     WhileSubscribed = 32768,
+
+    /// <summary>It uses only the fields or members that it names, so it is quick even in a large hash or set.</summary>
+    NamedItems = 65536,
 }
