@@ -37,7 +37,7 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
             base_uri: /sessions/v1/
             listen_address: 127.0.0.1
             listen_port: {{httpPort}}
-            redis: {listen_port: {{redisPort}}}
+            {{(dialect == Dialect.Redis ? $"redis.listen_port: {redisPort}" : "")}}
             admin: {listen_address: 127.0.0.1, listen_port: {{ServerProcess.FreePort()}}}
             {{storage}}
             {{moreSettings}}

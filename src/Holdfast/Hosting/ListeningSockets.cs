@@ -21,6 +21,9 @@ internal static class ListeningSockets
     {
         sockets.IOQueueCount = 0;
 
+        // An idle connection keeps a buffer of 4 KiB. Otherwise each request would need a further system call.
+        sockets.WaitForDataBeforeAllocatingBuffer = false;
+
         // If thousands of clients connect at once, Linux drops those that exceed this queue. They try again after 1, 3 and 7 seconds.
         sockets.Backlog = 4096;
 

@@ -16,12 +16,16 @@ internal static class SocketThreading
     /// Sets options that the runtime reads only once. Call this before the first socket and the first thread of the pool are
     /// created. A later call does not change the threads, and requests are only slower.
     /// </summary>
-    public static void Choose(bool neverBlocks)
+    public static void Choose(bool neverBlocks, bool servesRedis)
     {
         if (neverBlocks)
         {
             // Half of the processors read the sockets and handle the requests. The other half is for the garbage collector and the thread pool.
-            var threads = (Environment.ProcessorCount + 1) / 2;
+            // An HTTP request costs so much more than a command that a second thread pays even on two processors.
+            var threads = Math.Max(
+                (Environment.ProcessorCount + 1) / 2,
+                servesRedis ? 1 : Math.Min(Environment.ProcessorCount, 2)
+            );
             RunInline(threads);
             SocketRound.Start(
                 int.TryParse(Environment.GetEnvironmentVariable(ThreadCountVariable), out var chosen) ? chosen : threads
