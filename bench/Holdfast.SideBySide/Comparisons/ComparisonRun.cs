@@ -53,7 +53,8 @@ internal sealed record ComparisonRun(string Repository, string Folder, string Re
         var document = new Document(
             title,
             $"{Machine.Describe(TimeProvider.System)} The data is on {Machine.Filesystem(Folder)}.",
-            $"{method}\n\nThe contestants take turns, in a changing order: {PairedRounds.WarmUps} rounds to warm up, then "
+            $"{method}\n\nEach contestant warms up for {PairedRounds.MinWarmUps} rounds, and longer while its JIT compiler is busy. "
+                + "Then they take turns, in a changing order, for "
                 + $"{settings.Rounds} rounds of {settings.RoundLength.TotalSeconds:0.##} s. Figures are medians, "
                 + "and ratios are ratios of medians. Processor time is that of the server, from `/proc/PID/stat`."
         );

@@ -17,6 +17,10 @@ internal sealed class Contestant(string name, Dialect dialect, int port, IReadOn
     /// <summary>The part of it that went to RocksDB's compactions, whose threads have this name.</summary>
     public TimeSpan CompactionTime => processes[0].ProcessorTimeOfThreads("rocksdb:low");
 
+    /// <summary>The part of it that the present thread of .NET's JIT compiler has used. That thread ends when it is idle.</summary>
+    public TimeSpan CompilationTime =>
+        processes.Aggregate(TimeSpan.Zero, (sum, process) => sum + process.ProcessorTimeOfThreads(".NET Tiered"));
+
     public long Resident(string kind) => processes.Sum(process => process.Resident(kind));
 
     public Task KillAsync() => Task.WhenAll(processes.Select(process => process.KillAsync()));

@@ -8,8 +8,9 @@ namespace Holdfast.SideBySide.Rounds;
 /// </summary>
 internal sealed class PairedRounds
 {
-    // The JIT compiles in the background while the others have their turn. The second round runs the code that it has made.
-    public const int WarmUps = 2;
+    public const int MinWarmUps = 2;
+
+    private const int MaxWarmUps = 20;
 
     private readonly OrderedDictionary<string, List<Sample>> _samples = [];
 
@@ -23,17 +24,14 @@ internal sealed class PairedRounds
         foreach (var contestant in contestants)
         {
             rounds._samples[contestant.Name] = [];
+            WarmUp(contestant, settings.RoundLength, workload);
         }
 
-        for (var round = 0; round < WarmUps + settings.Rounds; round++)
+        for (var round = MaxWarmUps; round < MaxWarmUps + settings.Rounds; round++)
         {
             foreach (var contestant in Order(contestants, round))
             {
-                var sample = workload(contestant, settings.RoundLength, round);
-                if (round >= WarmUps)
-                {
-                    rounds._samples[contestant.Name].Add(sample);
-                }
+                rounds._samples[contestant.Name].Add(workload(contestant, settings.RoundLength, round));
             }
         }
 
@@ -45,6 +43,18 @@ internal sealed class PairedRounds
     /// <summary>The mean of the ratios within each round, and where it lies with 95 % confidence.</summary>
     public Interval Interval(string name, Func<Sample, double> figure, string other) =>
         Rounds.Interval.OfRatios(_samples[name].Zip(_samples[other], (own, others) => figure(own) / figure(others)));
+
+    /// <summary>The JIT compiler needs seconds for a new load. Meanwhile it would slow its own server, and the next contestant too.</summary>
+    private static void WarmUp(Contestant contestant, TimeSpan length, Workload workload)
+    {
+        var isCompiling = false;
+        for (var round = 0; round < MinWarmUps || (isCompiling && round < MaxWarmUps); round++)
+        {
+            var before = contestant.CompilationTime;
+            workload(contestant, length, round);
+            isCompiling = contestant.CompilationTime - before > length / 10;
+        }
+    }
 
     /// <summary>Every round begins with the next contestant, and every other round runs backwards.</summary>
     private static IEnumerable<Contestant> Order(IReadOnlyList<Contestant> contestants, int round)
