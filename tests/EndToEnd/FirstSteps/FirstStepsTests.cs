@@ -10,7 +10,7 @@ namespace Holdfast.Acceptance.FirstSteps;
 /// <summary>What a newcomer types first, from a folder of their own, and what the program tells them to type next.</summary>
 public sealed partial class FirstStepsTests : IDisposable
 {
-    private static readonly string[] s_serve = ["serve", "--port", "0"];
+    private static readonly string[] s_serve = ["serve", "--port", "0", "--redis", "0"];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-first-");
 
@@ -60,26 +60,40 @@ public sealed partial class FirstStepsTests : IDisposable
         }
     }
 
-    /// <summary>The first screen of README.md: store a value, kill the server, start it again, read the value.</summary>
+    /// <summary>The first screens of README.md and getting-started.md: store a value, kill the server, start it again, read the value.</summary>
     [Fact]
     public Task The_first_screen_of_the_readme_keeps_its_promise() =>
         FollowReadmeAsync(() => Testing.HoldfastProcess.Start(_folder.FullName, s_serve, ("HOLDFAST__ADMIN__LISTEN_PORT", "0")));
 
-    /// <param name="serve">Starts the server, each time in the same folder.</param>
+    /// <param name="serve">Starts the server with a Redis listener, each time in the same folder.</param>
     internal static async Task FollowReadmeAsync(Func<Testing.HoldfastProcess> serve)
     {
-        ForeignProgram.Require(File.Exists("/usr/bin/curl"), "needs curl");
+        ForeignProgram.SkipUnlessInstalled("/usr/bin/curl", "/usr/bin/redis-cli");
         string readme = await File.ReadAllTextAsync(RepositoryRoot.Combine("README.md"));
-        string[] curls = [.. Curl().Matches(readme[..readme.IndexOf("\n## ", StringComparison.Ordinal)]).Select(match => match.Value)];
+        string firstScreen = readme[..readme.IndexOf("\n## ", StringComparison.Ordinal)];
+        string[][] commands = [.. RedisCli().Matches(firstScreen).Select(match => match.Groups[1].Value.Split(' '))];
+        string page = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "getting-started.md"));
+        string[] curls = [.. Curl().Matches(page).Select(match => match.Value)];
+        Assert.Contains("\ndotnet run --project src/Holdfast -c Release -- serve --redis 6379\n", firstScreen, StringComparison.Ordinal);
+        Assert.Equal(2, commands.Length);
         Assert.Equal(2, curls.Length);
 
         await using (var first = serve())
         {
+            Assert.Equal("OK", await RunRedisCliAsync(commands[0], first));
             Assert.Equal("", await RunAsync(curls[0], first));
         } // kills the server
 
         await using var second = serve();
+        Assert.Equal(commands[0][2], await RunRedisCliAsync(commands[1], second));
         Assert.Equal(curls[0].Split("--data-binary ")[1].Split(' ')[0], await RunAsync(curls[1], second));
+    }
+
+    private static async Task<string> RunRedisCliAsync(string[] command, Testing.HoldfastProcess server)
+    {
+        await server.ServingAsync();
+        string[] arguments = ["-p", $"{server.Redis!.Port}", .. command];
+        return (await ForeignProgram.RunAsync(".", "redis-cli", arguments)).Printed.Trim();
     }
 
     private static async Task<string> RunAsync(string command, Testing.HoldfastProcess server)
@@ -144,6 +158,9 @@ public sealed partial class FirstStepsTests : IDisposable
 
     [GeneratedRegex("^curl .*$", RegexOptions.Multiline)]
     private static partial Regex Curl();
+
+    [GeneratedRegex("^redis-cli -p 6379 (.*)$", RegexOptions.Multiline)]
+    private static partial Regex RedisCli();
 
     [GeneratedRegex("curl -i -X POST --data-binary 'hello' (http://\\S+)")]
     private static partial Regex Example();

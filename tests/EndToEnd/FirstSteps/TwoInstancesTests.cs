@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Frameworks;
 using Holdfast.Acceptance.Postgres;
+using Holdfast.Acceptance.Proxying;
 using Xunit;
 
 namespace Holdfast.Acceptance.FirstSteps;
@@ -12,8 +13,9 @@ public sealed partial class TwoInstancesTests
     private readonly Dictionary<string, string> _ports = [];
 
     [Fact]
-    public async Task A_user_of_the_first_instance_stays_logged_in_on_the_second()
+    public async Task A_user_stays_logged_in_while_each_instance_is_killed()
     {
+        ForeignProgram.SkipUnlessInstalled("/usr/bin/redis-cli");
         string readme = await File.ReadAllTextAsync(RepositoryRoot.Combine("README.md"));
         string[] lines = Section().Match(readme).Value.Split('\n');
         await using var postgres = await RealPostgres.StartPrimaryAsync();
@@ -27,25 +29,52 @@ public sealed partial class TwoInstancesTests
 
         using TemporaryFolder clone = new();
         CopyExample(clone.Path);
-        var (instances, servers) = (ArgumentsOf("holdfast", lines), ArgumentsOf("dotnet", lines));
-        await using var first = Testing.HoldfastProcess.Start(clone.Path, instances[0], ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));
-        await using var second = Testing.HoldfastProcess.Start(clone.Path, instances[1], ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));
+        var instances = CommandsOf("HOLDFAST__REDIS__PASSWORD=", lines);
+        await using var first = StartInstance(clone.Path, instances[0]);
+        await using var second = StartInstance(clone.Path, instances[1]);
         await Task.WhenAll(first.ServingAsync(), second.ServingAsync());
+        await using var proxy = await ProxyProcess.ListenAsync(CommandsOf("holdfast proxy ", lines).Single()[2..]);
+        await proxy.UntilAllServeAsync();
+        var withoutPassword = await ForeignProgram.RunAsync(clone.Path, "redis-cli", "-p", _ports["6379"], "GET", "key");
+        Assert.Contains("NOAUTH", withoutPassword.Printed, StringComparison.Ordinal);
+
         (string, string)[] environment =
         [
             ("LOCALAPPDATA", clone.Path), // the keys for cookies
             ("MSBUILDDISABLENODEREUSE", "1"),
             ("UseSharedCompilation", "false"),
         ];
-        using var firstServer = ForeignProgram.Start(clone.Path, "dotnet", servers[0], environment);
-        await firstServer.WaitForPageAsync(PageAt("5001"));
-        using var secondServer = ForeignProgram.Start(clone.Path, "dotnet", servers[1], environment);
-        await secondServer.WaitForPageAsync(PageAt("5002"));
-
+        using var site = ForeignProgram.Start(clone.Path, "dotnet", CommandsOf("dotnet ", lines).Single()[1..], environment);
+        await site.WaitForPageAsync(PageAt("5001"));
         using Browser browser = new(PageAt("5001"));
         await Eventually.TrueAsync(async () => await browser.PressAsync("login") == "ada 0", "a login");
-        Assert.Equal(0, await first.TerminateAsync());
-        browser.Application = PageAt("5002");
+
+        var info = await ForeignProgram.RunAsync(clone.Path, "bash", "-c", string.Join(' ', CommandsOf("redis-cli ", lines).Single()));
+        Assert.Equal($"process_id:{first.Id}", info.Printed.Trim());
+        await KillAndReloadAsync(first, browser);
+        await Eventually.TrueAsync(
+            async () => (await proxy.ReadStatusAsync()).Instances.Any(instance => instance.State == "down"),
+            "an instance that is down"
+        );
+
+        await using var restarted = StartInstance(clone.Path, instances[0]);
+        await restarted.ServingAsync();
+        await proxy.UntilAllServeAsync();
+        await KillAndReloadAsync(second, browser);
+        Assert.Equal(0, await restarted.TerminateAsync());
+    }
+
+    /// <summary>The command has the form <c>NAME=VALUE holdfast serve …</c>.</summary>
+    private static Testing.HoldfastProcess StartInstance(string folder, string[] command)
+    {
+        string[] variable = command[0].Split('=');
+        return Testing.HoldfastProcess.Start(folder, command[2..], (variable[0], variable[1]), ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));
+    }
+
+    private static async Task KillAndReloadAsync(Testing.HoldfastProcess instance, Browser browser)
+    {
+        await instance.SignalAsync("KILL");
+        await instance.ExitAsync();
 
         // A page can fail on a machine that stands still, but it must never show nobody.
         string page = "";
@@ -64,11 +93,11 @@ public sealed partial class TwoInstancesTests
 
     private Uri PageAt(string port) => new($"http://127.0.0.1:{_ports[port]}");
 
-    private List<string[]> ArgumentsOf(string program, string[] lines) =>
+    private List<string[]> CommandsOf(string start, string[] lines) =>
         [
             .. lines
-                .Where(line => line.StartsWith($"{program} ", StringComparison.Ordinal))
-                .Select(line => Port().Replace(line, port => FreePortFor(port.Value)).Split(' ')[1..]),
+                .Where(line => line.StartsWith(start, StringComparison.Ordinal))
+                .Select(line => Port().Replace(line, port => FreePortFor(port.Value)).Split(' ')),
         ];
 
     private string FreePortFor(string port) => _ports.TryGetValue(port, out var free) ? free : _ports[port] = $"{Ports.Free()}";

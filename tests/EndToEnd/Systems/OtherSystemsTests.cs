@@ -46,7 +46,7 @@ public sealed class OtherSystemsTests(Wine wine) : IClassFixture<Wine>, IDisposa
     {
         var start = await wine.InAsync(_folder.Path);
 
-        await FirstStepsTests.FollowReadmeAsync(() => start(["serve", "--port", "0"]));
+        await FirstStepsTests.FollowReadmeAsync(() => start(s_serve));
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Architecture;
 
-/// <summary>README quotes the applications in examples/, which other tests run.</summary>
+/// <summary>README leads to docs/frameworks.md. That page quotes the applications in examples/, which other tests run.</summary>
 public sealed partial class ReadmeTests
 {
     /// <summary>The folders of examples/ that show no framework, and so need no block.</summary>
@@ -11,11 +11,11 @@ public sealed partial class ReadmeTests
 
     /// <summary>A block names its file in a comment on its first line: <c>// examples/express/app.js</c>.</summary>
     [Fact]
-    public void Each_block_under_Your_framework_is_part_of_the_file_that_it_names()
+    public void Each_block_for_a_framework_is_part_of_the_file_that_it_names()
     {
-        var section = Section().Match(SourceTree.Read("README.md")).Value;
+        var page = SectionWithoutExample().Replace(SourceTree.Read("docs/frameworks.md"), "");
         List<string> files = [];
-        foreach (var block in Block().Matches(section).Select(match => match.Groups[1].Value))
+        foreach (var block in Block().Matches(page).Select(match => match.Groups[1].Value))
         {
             var parts = FirstLine().Match(block);
             Assert.True(parts.Success, $"The first line names no file of examples/:\n{block}");
@@ -23,12 +23,9 @@ public sealed partial class ReadmeTests
             files.Add(parts.Groups["file"].Value);
         }
 
-        if (section.Length > 0)
-        {
-            Assert.All(
-                Directory.GetDirectories(RepositoryRoot.Combine("examples")).Select(Path.GetFileName).Except(s_notFrameworks),
-                framework => Assert.Contains(files, file => file.StartsWith($"examples/{framework}/", StringComparison.Ordinal)));
-        }
+        Assert.All(
+            Directory.GetDirectories(RepositoryRoot.Combine("examples")).Select(Path.GetFileName).Except(s_notFrameworks),
+            framework => Assert.Contains(files, file => file.StartsWith($"examples/{framework}/", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -36,8 +33,9 @@ public sealed partial class ReadmeTests
         s_notFrameworks,
         folder => Assert.Matches($@"\]\({folder}[/)]", SourceTree.Read("examples/README.md")));
 
-    [GeneratedRegex(@"^## Your framework\n.*?(?=^## |\z)", RegexOptions.Multiline | RegexOptions.Singleline)]
-    private static partial Regex Section();
+    /// <summary><see cref="RedisPageTests"/> checks these sections.</summary>
+    [GeneratedRegex(@"^## (?:Rails|Symfony)\n.*?(?=^## |\z)", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex SectionWithoutExample();
 
     [GeneratedRegex(@"^```\w*\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Block();

@@ -9,23 +9,14 @@ namespace Holdfast.Tests.Redis;
 /// <summary>The tables of commands in docs/redis.md follow from the rows of the program.</summary>
 public sealed class CommandPageTests
 {
-    private const string Start = "<!-- commands -->\n";
-    private const string End = "<!-- /commands -->";
+    /// <summary>Kask's table cannot hold these. Their reads need nothing of a store, but never find anything there.</summary>
+    private static readonly string[] s_notInKasksTable = ["sets", "lists", "sorted sets", "publish and subscribe"];
 
     [Fact]
     public void The_page_lists_the_commands_that_the_program_has()
     {
-        var path = RepositoryRoot.Combine("docs", "redis.md");
-        var page = File.ReadAllText(path).ReplaceLineEndings("\n");
-        Assert.Contains(Start, page, StringComparison.Ordinal);
-        var start = page.IndexOf(Start, StringComparison.Ordinal) + Start.Length;
-        if (Environment.GetEnvironmentVariable("HOLDFAST_WRITE_PAGES") == "1")
-        {
-            page = page[..start] + Tables() + page[page.IndexOf(End, StringComparison.Ordinal)..];
-            File.WriteAllText(path, page);
-        }
-
-        Assert.Equal(Tables(), page[start..page.IndexOf(End, StringComparison.Ordinal)]);
+        AssertBlock("commands", Tables());
+        AssertBlock("kask", KaskTable());
     }
 
     [Fact]
@@ -36,13 +27,43 @@ public sealed class CommandPageTests
                 .Intersect(CommandTable.All.Select(command => command.Name))
         );
 
+    private static void AssertBlock(string name, string expected)
+    {
+        var (opening, closing) = ($"<!-- {name} -->\n", $"<!-- /{name} -->");
+        var path = RepositoryRoot.Combine("docs", "redis.md");
+        var page = File.ReadAllText(path).ReplaceLineEndings("\n");
+        Assert.Contains(opening, page, StringComparison.Ordinal);
+        var start = page.IndexOf(opening, StringComparison.Ordinal) + opening.Length;
+        if (Environment.GetEnvironmentVariable("HOLDFAST_WRITE_PAGES") == "1")
+        {
+            page = page[..start] + expected + page[page.IndexOf(closing, StringComparison.Ordinal)..];
+            File.WriteAllText(path, page);
+        }
+
+        Assert.Equal(expected, page[start..page.IndexOf(closing, StringComparison.Ordinal)]);
+    }
+
+    private static string KaskTable()
+    {
+        StringBuilder text = new("\n| family | commands |\n|---|---|\n");
+        foreach (var (family, rows) in CommandTable.Families.ExceptBy(s_notInKasksTable, one => one.Name))
+        {
+            var working = rows.Where(command => command.Need is null).OrderBy(command => command.Name, StringComparer.Ordinal).ToList();
+            if (working.Count > 0)
+            {
+                text.Append(Row(family, string.Join(", ", working.Select(NameOf))));
+            }
+        }
+
+        return text.Append('\n').ToString();
+    }
+
     private static string Tables()
     {
         StringBuilder text = new();
         text.Append(
             "<!-- Written by a test: `HOLDFAST_WRITE_PAGES=1 ./test Unit`. It fails when the tables and the program differ. -->\n\n"
         );
-        text.Append("Commands in **bold** also work for the keys of [Kask's table](#on-cassandra), some with fewer options.\n\n");
         text.Append("| family | rights | commands |\n|---|---|---|\n");
         foreach (var (family, rows) in CommandTable.Families)
         {
@@ -66,7 +87,7 @@ public sealed class CommandPageTests
 
     private static string Row(params string[] cells) => $"| {string.Join(" | ", cells)} |\n";
 
-    private static string NameOf(Command command) => command.Need is null ? $"**`{command.Name}`**" : $"`{command.Name}`";
+    private static string NameOf(Command command) => $"`{command.Name}`";
 
     private static string RightsOf(Command command) =>
         AccessList.ToText(SessionService.RightsFor(command.Operation)).Replace(" and ", ", ", StringComparison.Ordinal);
