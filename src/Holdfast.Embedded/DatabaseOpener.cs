@@ -65,10 +65,9 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
                     AddJournal();
                 }
 
-                // Compactions would take the space that the reserve has released for deletes.
-                bool compacts = !folder.Reserve.IsInUse;
+                // A compaction that meets a damaged block makes RocksDB refuse writes, so none may run before the merge has ended.
                 return Prepare(
-                    RocksDatabase.Open(folder.Database, folder.Clock.CertainMs, create: false, compacts),
+                    RocksDatabase.Open(folder.Database, folder.Clock.CertainMs, create: false, compact: false),
                     RestartJournal
                 );
             }
@@ -132,6 +131,10 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
         if (folder.Reserve.IsInUse)
         {
             Journal.HoldSpace(DiskSpace.FreeBytes(folder.Path));
+        }
+        else
+        {
+            database.ResumeCompactions(); // not while the reserve is in use: they would take the space for deletes
         }
     }
 

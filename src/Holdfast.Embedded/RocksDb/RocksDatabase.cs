@@ -173,7 +173,7 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     public void CompactAll() => rocksdb_compact_range(database, null, 0, null, 0);
 
     /// <summary>
-    /// Turns on compactions, which are off after the database was opened on a full disk. If this fails, the next call tries again.
+    /// Turns on compactions, which are off while the store opens, and after that on a full disk. If this fails, the next call tries again.
     /// </summary>
     public void ResumeCompactions()
     {

@@ -161,7 +161,11 @@ public sealed class DamagedJournalTests : IDisposable
         bytes[20] ^= 4; // its only block of entries
         File.WriteAllBytes(table, bytes);
 
-        await AssertAllThereAsync();
+        // Each start adds a file, so the later ones find a compaction due.
+        for (var start = 0; start < 6; start++)
+        {
+            await AssertAllThereAsync();
+        }
     }
 
     private static string Value(int number) => $"value {number} {new string('x', 1_200)}"; // three sectors
