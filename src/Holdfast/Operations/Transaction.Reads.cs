@@ -207,11 +207,15 @@ internal sealed partial class Transaction
     }
 
     /// <summary>An answer comes on a thread that serves other clients too: a socket thread, or one that delivers their answers.</summary>
-    private ConfiguredTaskAwaitable YieldIfLongAsync(bool hasWaited, long valueBytes = 0) =>
-        Task.CompletedTask.ConfigureAwait(
-            (IsLong || valueBytes >= (UsesFewItems ? LargeCollectionBytes : LargeValueBytes))
-            && (hasWaited || !Thread.CurrentThread.IsThreadPoolThread)
+    /// <remarks>Work that <see cref="IsLong"/> has left that thread before it began. For the context, see <see cref="Continuations"/>.</remarks>
+    private ConfiguredTaskAwaitable YieldIfLongAsync(bool hasWaited, long valueBytes = 0)
+    {
+        var isLarge = valueBytes >= (UsesFewItems ? LargeCollectionBytes : LargeValueBytes);
+        var mustLeave = hasWaited ? IsLong || isLarge : isLarge && !Thread.CurrentThread.IsThreadPoolThread;
+        return Task.CompletedTask.ConfigureAwait(
+            mustLeave
                 ? ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext
                 : ConfigureAwaitOptions.None
         );
+    }
 }

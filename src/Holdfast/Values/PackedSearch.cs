@@ -16,20 +16,24 @@ internal static class PackedSearch
     {
         for (var row = FirstHandle; row < stored.Length; )
         {
-            var nameEnd = EndOf(stored, row);
-            var end = width == 1 ? nameEnd : EndOf(stored, nameEnd);
-            var found = stored[(row + NumberBytes)..nameEnd];
+            var found = ItemAt(stored, row);
+            var rowBytes = NumberBytes + found.Length;
+            rowBytes += width == 1 ? 0 : NumberBytes + ItemAt(stored, row + rowBytes).Length;
             if (found.SequenceEqual(name))
             {
                 return row;
             }
 
             var mayBeginRun = found.Length == name.Length && name.Length >= TailBytes;
-            row += mayBeginRun ? MeasureRun(stored[row..], stored[row..end].Length, name) : end - row;
+            row += mayBeginRun ? MeasureRun(stored[row..], rowBytes, name) : rowBytes;
         }
 
         return null;
     }
+
+    /// <exception cref="ArgumentOutOfRangeException">Its length is damaged.</exception>
+    private static ReadOnlySpan<byte> ItemAt(ReadOnlySpan<byte> stored, int offset) =>
+        stored[(offset + NumberBytes)..EndOf(stored, offset)];
 
     /// <summary>The size of the first row, and of the next rows that have its lengths and do not end their name as the wanted one.</summary>
     /// <remarks>With one size for all rows, the processor loads ahead. Each read is within a row that the loop has checked to fit.</remarks>

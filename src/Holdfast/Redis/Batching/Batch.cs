@@ -49,7 +49,7 @@ internal sealed class Batch : IKeyWriter, IDisposable
         {
             Relaxation = commands.Count == 1 ? first.Call.Command!.Relaxation : Relaxation.None,
             IsLong = isLong,
-            UsesFewItems = commands.Count == 1 && first.Call.Command!.Has(Traits.NamedItems),
+            UsesFewItems = commands.Count == 1 && first.Call.UsesFewItems,
             MayWrite = first.MayWrite && first.Call.MayWrite,
             MayWait = !isShared,
             WritesNamedKeys =

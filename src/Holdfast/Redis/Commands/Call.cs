@@ -12,6 +12,9 @@ internal sealed class Call
     /// <summary>Arguments, or queued commands.</summary>
     private const int ShortWork = 32;
 
+    /// <summary>The name of a command, its key, and two members or a field with its value.</summary>
+    private const int FewItemsArguments = 4;
+
     public Call(Arguments arguments, Client client, RedisServer server)
     {
         (Arguments, Client, Server) = (arguments, client, server);
@@ -47,6 +50,9 @@ internal sealed class Call
             Client.Pending.Queued is { } queue
             && (queue.Count > ShortWork || queue.Exists(queued => IsLongCommand(CommandTable.Find(queued[0].Span)!, queued)))
         );
+
+    /// <summary>Whether it is quick even in a large collection. Each named item costs a search.</summary>
+    public bool UsesFewItems => Command!.Has(Traits.NamedItems) && Arguments.Count <= FewItemsArguments;
 
     /// <summary>As <see cref="Client.IsOnlySubscriber"/>, after the earlier commands of the transaction.</summary>
     public bool IsFromSubscriber =>

@@ -21,8 +21,15 @@ internal static class HashCommands
             async call => Reply.Integer(await FindAsync(call) is not null),
             Traits.NamedItems
         ),
-        new("HSTRLEN", 3, Keys.First, Operation.Read, async call => Reply.Integer((await FindAsync(call))?.Length ?? 0)),
-        new("HMGET", -3, Keys.First, Operation.Read, GetManyAsync),
+        new(
+            "HSTRLEN",
+            3,
+            Keys.First,
+            Operation.Read,
+            async call => Reply.Integer((await FindAsync(call))?.Length ?? 0),
+            Traits.NamedItems
+        ),
+        new("HMGET", -3, Keys.First, Operation.Read, GetManyAsync, Traits.NamedItems),
         new("HGETALL", 2, Keys.First, Operation.Read, async call => Reply.Strings((await ReadAsync(call)).Items, ReplyKind.Map)),
         new("HKEYS", 2, Keys.First, Operation.Read, async call =>
             Reply.Strings((await ReadAsync(call)).Pairs.Select(pair => pair.Field))
@@ -53,7 +60,7 @@ internal static class HashCommands
             Reply.Integer(await FindAsync(call) is null ? await SetAsync(call) : 0)
         ),
         new("HDEL", -3, Keys.First, Operation.Write, DeleteAsync, Traits.NamedItems),
-        new("HINCRBY", 4, Keys.First, ReadAndWrite, AddAsync),
+        new("HINCRBY", 4, Keys.First, ReadAndWrite, AddAsync, Traits.NamedItems),
         new("HINCRBYFLOAT", 4, Keys.First, ReadAndWrite, AddFloatAsync),
     ];
 

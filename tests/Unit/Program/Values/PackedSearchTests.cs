@@ -30,5 +30,17 @@ public sealed class PackedSearchTests
         }
     }
 
+    [Theory]
+    [InlineData(-16)]
+    [InlineData(-12)]
+    [InlineData(1)]
+    [InlineData(int.MaxValue)]
+    public void A_damaged_length_is_an_error(int valueLength)
+    {
+        byte[] stored = [2, 0, 0, 0, 8, 0, 0, 0, .. "one name"u8, .. BitConverter.GetBytes(valueLength)];
+
+        Assert.Throws<ArgumentOutOfRangeException>(() => PackedSearch.Find(stored, "no match"u8, width: 2));
+    }
+
     private static byte[] Bytes(string text) => Encoding.Latin1.GetBytes(text);
 }
