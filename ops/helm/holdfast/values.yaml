@@ -1,4 +1,4 @@
-# docs/containers.md has an example for each engine.
+# docs/containers.md has examples.
 
 # Required: the image that you built from ops/Containerfile, with its tag.
 image: ""
@@ -24,7 +24,8 @@ secrets: {}
 # Further files from Secrets, as NAME: SECRET/KEY. They appear as /etc/holdfast/NAME, for example for sslrootcert in postgres.url.
 files: {}
 
-# WARNING: without secrets.access.file or secrets.tls.client_ca, EVERY POD OF THE CLUSTER CAN READ, CHANGE AND DELETE ALL SESSIONS.
+# WARNING: without secrets.redis.password_file, secrets.access.file or secrets.tls.client_ca,
+# EVERY POD OF THE CLUSTER CAN READ, CHANGE AND DELETE ALL SESSIONS.
 # The chart refuses that unless this is true.
 openToEveryPod: false
 

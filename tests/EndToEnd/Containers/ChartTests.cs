@@ -69,6 +69,14 @@ public sealed class ChartTests
     }
 
     [Fact]
+    public async Task A_password_is_enough_to_keep_other_pods_out()
+    {
+        var chart = await Chart.RenderAsync("secrets: {redis.password_file: holdfast/password}");
+
+        Assert.StartsWith("/etc/holdfast/", chart.Variables["HOLDFAST__REDIS__PASSWORD_FILE"], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Several_pods_have_a_budget_and_a_grace_period_that_follows_the_drain()
     {
         var chart = await Chart.RenderAsync(

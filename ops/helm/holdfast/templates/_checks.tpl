@@ -48,6 +48,6 @@
 {{- end -}}
 
 {{- if and (include "holdfast.isOpen" .) (not .Values.openToEveryPod) -}}
-  {{- fail "every pod of the cluster could read, change and delete all sessions: set secrets.access.file or secrets.tls.client_ca, or accept that with openToEveryPod=true." -}}
+  {{- fail "every pod of the cluster could read, change and delete all sessions: set secrets.redis.password_file, secrets.access.file or secrets.tls.client_ca, or accept that with openToEveryPod=true." -}}
 {{- end -}}
 {{- end -}}

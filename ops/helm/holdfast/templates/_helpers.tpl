@@ -85,8 +85,8 @@ labels:
 {{- merge (include "holdfast.flatten" .Values.secrets | fromJson) (include "holdfast.flatten" .Values.files | fromJson) | toJson -}}
 {{- end -}}
 
-{{/* Not empty if clients need neither a token nor a certificate. */}}
+{{/* Not empty if clients need no password, token or certificate. */}}
 {{- define "holdfast.isOpen" -}}
 {{- $settings := include "holdfast.settings" . | fromJson -}}
-{{- if not (or (get $settings "access.file") (get $settings "tls.client_ca")) -}}open{{- end -}}
+{{- if not (or (get $settings "redis.password_file") (get $settings "access.file") (get $settings "tls.client_ca")) -}}open{{- end -}}
 {{- end -}}
