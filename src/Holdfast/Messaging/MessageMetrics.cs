@@ -23,7 +23,7 @@ internal sealed class MessageMetrics
         _lost = meter.CreateCounter<long>(
             "holdfast_redis_lost_messages_total",
             null,
-            "Those of them that the storage has not confirmed."
+            "Messages and key events that the storage has not confirmed."
         );
         _drops = meter.CreateCounter<long>(
             "holdfast_redis_dropped_subscribers_total",

@@ -108,14 +108,14 @@ internal static class MetricsPage
         ("Requests and the objective", name => name.StartsWith("http_", StringComparison.Ordinal) || name.Contains("_slo_", StringComparison.Ordinal)
             || name.Contains("_storage_", StringComparison.Ordinal) || name.Contains("_limit_", StringComparison.Ordinal)
             || name.Contains("_redis_", StringComparison.Ordinal) || name is "holdfast_refusals_total" or "holdfast_logout_dropped_writes_total"),
-        ("Coordinators", name => name.StartsWith("holdfast_coordinator_", StringComparison.Ordinal)),
-        ("Requests to the cluster", name => name.StartsWith("holdfast_cql_", StringComparison.Ordinal) || name.StartsWith("holdfast_deletes_", StringComparison.Ordinal)
-            || name.StartsWith("db_client_", StringComparison.Ordinal)),
         ("Canary", name => name.StartsWith("holdfast_canary_", StringComparison.Ordinal)),
         ("Session loss", name => name.StartsWith("holdfast_session_", StringComparison.Ordinal)),
         ("Embedded store", name => name.StartsWith("holdfast_embedded_", StringComparison.Ordinal)),
         ("PostgreSQL", name => name.StartsWith("holdfast_postgres_", StringComparison.Ordinal)),
         ("The proxy", name => name.StartsWith("holdfast_proxy_", StringComparison.Ordinal)),
+        ("Cassandra coordinators", name => name.StartsWith("holdfast_coordinator_", StringComparison.Ordinal)),
+        ("Requests to Cassandra", name => name.StartsWith("holdfast_cql_", StringComparison.Ordinal) || name.StartsWith("holdfast_deletes_", StringComparison.Ordinal)
+            || name.StartsWith("db_client_", StringComparison.Ordinal)),
         ("The service", name => name.StartsWith("holdfast_", StringComparison.Ordinal) || name.StartsWith("kask_", StringComparison.Ordinal)),
     ];
 

@@ -13,7 +13,7 @@ internal static class CommandTable
         ("strings", StringCommands.Rows),
         ("counters", CounterCommands.Rows),
         ("keys", KeyCommands.Rows),
-        ("lives", LifeCommands.Rows),
+        ("expiry", LifeCommands.Rows),
         ("hashes", HashCommands.Rows),
         ("sets", SetCommands.Rows),
         ("lists", ListCommands.Rows),

@@ -58,7 +58,7 @@ internal static class UnknownCommands
             advice is null ? $"{start}: Holdfast has no {family}" : $"{start}: Holdfast has no {name}. {advice}",
             refusal: Probes.Include(arguments)
                 ? null
-                : new(RefusalKind.UnknownCommand, $"Holdfast has no {family}, such as {name}", advice ?? Elsewhere)
+                : new(RefusalKind.UnknownCommand, $"Holdfast does not support {name}", advice ?? Elsewhere)
         );
     }
 
