@@ -117,6 +117,9 @@ internal sealed record InstanceView(string Address, string Version, DateTimeOffs
     /// <summary>The name of its machine. A server of an older version sends none.</summary>
     public string? Machine { get; init; }
 
+    /// <summary>All addresses at which it serves sessions, that of HTTP first. A server of an older version sends none.</summary>
+    public IReadOnlyList<string>? Listeners { get; init; }
+
     /// <summary>Why it has taken itself out of the pool; null while it has not.</summary>
     public string? LeftPool { get; init; }
 

@@ -292,6 +292,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current)
             {
                 Machine = Environment.MachineName,
+                Listeners = [.. RedisAddresses.Select(redis => redis.OriginalString).Prepend(_kestrel.HttpAddress?.ToString()).OfType<string>()],
                 LeftPool = _health.LeftPool,
                 WaitingCommands = doors.Sessions.Waits.Waiting,
             },

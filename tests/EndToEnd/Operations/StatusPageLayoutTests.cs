@@ -19,8 +19,11 @@ public sealed class StatusPageLayoutTests
               { writes: 1000, bytes: 1000, newKeys: 0, unknownKeys: 1000 },
             ] } },
             'admin/status': {
-              health: 'healthy', summary: 'Well.', warnings: [], refusals: [], hosts: [], sessions: { summary: '3 sessions' },
-              instance: { machine: 'app1', address: 'http://app1/', version: '1', started: at, isInUse: true },
+              health: 'healthy', summary: 'Well.', warnings: [], sessions: { summary: '3 sessions' },
+              hosts: [{ address: 'db1', state: 'Primary' }, { address: 'db2', state: 'Standby' }],
+              refusals: Array.from({ length: 15 }, (_, n) => (
+                { cause: `<b>cause ${n}`, remedy: `<b>remedy ${n % 3}`, count: 2, last: at, lastClient: '192.0.2.1' })),
+              instance: { machine: 'app1', listeners: ['http://app1/', 'redis://app1:6379'], version: '1', started: at, isInUse: true },
               instances: [{ machine: '<b>app2</b>', address: '<b>app2:8089</b>', state: 'Serving', version: '1', started: at }],
               move: { summary: '<b>copying</b>', done: 25, total: 100 },
             },
@@ -30,6 +33,9 @@ public sealed class StatusPageLayoutTests
             const bottoms = [...document.querySelectorAll('svg')].map(svg => svg.getBoundingClientRect().bottom);
             const zeros = document.querySelectorAll('polyline')[1].getBoundingClientRect().bottom;
             document.body.dataset.zerosAtBottom = bottoms.every(bottom => Math.abs(bottom - zeros) < 4);
+            document.body.dataset.fitsScreen = ['instances', 'storage', 'curves'].every(
+              id => document.getElementById(id).getBoundingClientRect().bottom < 700);
+            document.querySelector('summary').click(); // it must stay open through the next refresh
           }, 1000);
         </script>
         """;
@@ -38,13 +44,7 @@ public sealed class StatusPageLayoutTests
     [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Zeros_lie_at_the_bottom_a_move_has_a_bar_and_text_stays_text()
     {
-        ForeignProgram.SkipUnlessInstalled(Browser);
-        using TemporaryFolder folder = new();
-        string source = await File.ReadAllTextAsync(RepositoryRoot.Combine("src", "Holdfast", "Admin", "status.html"));
-        string file = folder.Write("status.html", source.Replace("<script>", $"{Answers}<script>", StringComparison.Ordinal));
-
-        string[] options = ["--headless", "--no-sandbox", "--disable-gpu", "--window-size=900,700", "--virtual-time-budget=1500"];
-        (_, string page) = await ForeignProgram.RunAsync(folder.Path, Browser, [.. options, "--dump-dom", $"file://{file}"]);
+        string page = await ShowAsync(width: 900);
 
         Assert.Contains("data-zeros-at-bottom=\"true\"", page, StringComparison.Ordinal);
         Assert.Matches("""Move</h2><p[^>]*>&lt;b&gt;copying&lt;/b&gt;</p><progress[^>]* max="100" value="25""", page);
@@ -55,5 +55,42 @@ public sealed class StatusPageLayoutTests
         );
         Assert.Contains("&lt;b&gt;an event&lt;/b&gt;", page, StringComparison.Ordinal);
         Assert.Contains("<title>healthy – Holdfast on app1</title>", page, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1280)]
+    [InlineData(500)]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task Refusals_are_grouped_by_their_remedy_and_leave_the_first_screen_to_the_state(int width)
+    {
+        string page = await ShowAsync(width);
+
+        Assert.Contains("data-fits-screen=\"true\"", page, StringComparison.Ordinal);
+        Assert.Contains("at http://app1/ and redis://app1:6379", page, StringComparison.Ordinal);
+        Assert.Contains("Refused requests: 30,", page, StringComparison.Ordinal);
+        Assert.Equal(3, page.AsSpan().Count("<details"));
+        Assert.Matches(
+            @"open=""""><summary><span[^>]*>10 refused: &lt;b&gt;cause 0 \(and 4 more\).*?>&lt;b&gt;remedy 0<.*cause 12",
+            page
+        );
+    }
+
+    private static async Task<string> ShowAsync(int width)
+    {
+        ForeignProgram.SkipUnlessInstalled(Browser);
+        using TemporaryFolder folder = new();
+        string source = await File.ReadAllTextAsync(RepositoryRoot.Combine("src", "Holdfast", "Admin", "status.html"));
+        string file = folder.Write("status.html", source.Replace("<script>", $"{Answers}<script>", StringComparison.Ordinal));
+
+        string[] options =
+        [
+            "--headless",
+            "--no-sandbox",
+            "--disable-gpu",
+            $"--window-size={width},700",
+            "--virtual-time-budget=3000",
+        ];
+        (_, string page) = await ForeignProgram.RunAsync(folder.Path, Browser, [.. options, "--dump-dom", $"file://{file}"]);
+        return page;
     }
 }

@@ -50,7 +50,8 @@ public sealed class StatusPageTests
         await redis.AskAsync("AUTH", "token");
         await redis.AskAsync("DEL", "k");
 
-        await UntilShownAsync(holdfast, @"1 refused, the last from 127\.0\.0\.1: the caller wiki may not delete", "Check the rights");
+        await UntilShownAsync(holdfast, @"1 refused, the last from 127\.0\.0\.1: the caller wiki may not delete", "Check the rights",
+            $@"/ and redis://127\.0\.0\.1:{holdfast.Redis!.Port}<");
     }
 
     private static Task UntilShownAsync(HoldfastProcess holdfast, params string[] patterns) => Eventually.TrueAsync(
