@@ -97,7 +97,7 @@ public sealed class RefusalTests
         await client.AskAsync("MARKER");
 
         await Eventually.TrueAsync(() => server.Log.Contains("no command of Redis"), "the second cause");
-        Assert.Equal(2, Regex.Count(server.Log, "such as SETBIT"));
+        Assert.Equal(2, Regex.Count(server.Log, "does not support SETBIT"));
         Assert.DoesNotContain("MARKER", server.Log);
         Assert.Equal([1, 5], (await ReadStatusAsync(server)).Select(refusal => (int)refusal!["count"]!).Order());
     }
