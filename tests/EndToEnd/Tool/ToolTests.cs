@@ -37,6 +37,7 @@ public sealed partial class ToolTests(PackedClone clone) : IDisposable
         AssertSame($"{built}/runtimes/{platform}/native/{rocksDb}", package);
         AssertSame($"{built}/runtimes/{platform}/native/{sodium}", package);
         AssertSame($"{built}/holdfast.dll", package);
+        AssertSame(clone.Combine("src/Holdfast/PACKAGE.md"), package);
     }
 
     [Fact]
