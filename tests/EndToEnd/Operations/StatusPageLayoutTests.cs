@@ -70,7 +70,7 @@ public sealed class StatusPageLayoutTests
         Assert.Contains("Refused requests: 30,", page, StringComparison.Ordinal);
         Assert.Equal(3, page.AsSpan().Count("<details"));
         Assert.Matches(
-            @"open=""""><summary><span[^>]*>10 refused: &lt;b&gt;cause 0 \(and 4 more\).*?>&lt;b&gt;remedy 0<.*cause 12",
+            @"open=""""><summary[^>]*><span[^>]*>10 refused: &lt;b&gt;cause 0 \(and 4 more\).*?>&lt;b&gt;remedy 0<.*cause 12",
             page
         );
     }
