@@ -49,7 +49,12 @@ public sealed partial class TwoInstancesTests
         using Browser browser = new(PageAt("5001"));
         await Eventually.TrueAsync(async () => await browser.PressAsync("login") == "ada 0", "a login");
 
-        var info = await ForeignProgram.RunAsync(clone.Path, "bash", "-c", string.Join(' ', CommandsOf("redis-cli ", lines).Single()));
+        var info = await ForeignProgram.RunAsync(
+            clone.Path,
+            "bash",
+            "-c",
+            string.Join(' ', CommandsOf("redis-cli ", lines).Single())
+        );
         Assert.Equal($"process_id:{first.Id}", info.Printed.Trim());
         await KillAndReloadAsync(first, browser);
         await Eventually.TrueAsync(
@@ -68,7 +73,12 @@ public sealed partial class TwoInstancesTests
     private static Testing.HoldfastProcess StartInstance(string folder, string[] command)
     {
         string[] variable = command[0].Split('=');
-        return Testing.HoldfastProcess.Start(folder, command[2..], (variable[0], variable[1]), ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));
+        return Testing.HoldfastProcess.Start(
+            folder,
+            command[2..],
+            (variable[0], variable[1]),
+            ("HOLDFAST__ADMIN__LISTEN_PORT", "0")
+        );
     }
 
     private static async Task KillAndReloadAsync(Testing.HoldfastProcess instance, Browser browser)

@@ -48,7 +48,9 @@ public sealed class CommandPageTests
         StringBuilder text = new("\n| family | commands |\n|---|---|\n");
         foreach (var (family, rows) in CommandTable.Families.ExceptBy(s_notInKasksTable, one => one.Name))
         {
-            var working = rows.Where(command => command.Need is null).OrderBy(command => command.Name, StringComparer.Ordinal).ToList();
+            var working = rows.Where(command => command.Need is null)
+                .OrderBy(command => command.Name, StringComparer.Ordinal)
+                .ToList();
             if (working.Count > 0)
             {
                 text.Append(Row(family, string.Join(", ", working.Select(NameOf))));
