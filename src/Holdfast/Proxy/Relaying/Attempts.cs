@@ -13,7 +13,7 @@ internal sealed class Attempts(InstancePool pool)
 
     private bool _mayStartOver = true;
 
-    public bool HasFailed => _tried.Count > 0;
+    public bool HasFailed { get; private set; }
 
     /// <summary>The instance that gets a strike if another one serves the commands without a hang.</summary>
     public Instance? Suspect { get; set; }
@@ -47,6 +47,7 @@ internal sealed class Attempts(InstancePool pool)
     /// <summary>Keeps commands that are slow everywhere from going back and forth.</summary>
     public void NoteTried(Instance instance)
     {
+        HasFailed = true;
         if (!_tried.Contains(instance))
         {
             _tried.Add(instance);
@@ -55,9 +56,11 @@ internal sealed class Attempts(InstancePool pool)
 
     public void NoteFailure(Instance instance, Goodbye? goodbye)
     {
-        NoteTried(instance);
+        // A missed window of timestamps is no fault of the instance. The write may return there if another instance hangs.
+        HasFailed = true;
         if (goodbye?.Reason != GoodbyeReason.Late)
         {
+            NoteTried(instance);
             _failed.Add(instance);
         }
 
@@ -86,7 +89,7 @@ internal sealed class Attempts(InstancePool pool)
     public void EndBurst()
     {
         _tried.Clear();
-        (Suspect, HasGivenUp) = (null, false);
+        (Suspect, HasFailed, HasGivenUp) = (null, false, false);
     }
 
     private Instance? Choose(bool isLate) =>
