@@ -149,7 +149,7 @@ internal static class StartupChecks
             yield return new(Check.Tombstones,
                 Text($"sessions live {life}, which is not below the table's gc_grace_seconds ({grace}): ")
                 + "a session that was deleted while a replica was away may come back; "
-                + "raise gc_grace_seconds, shorten the lives, or repair every node within that time",
+                + "raise gc_grace_seconds, shorten the TTLs, or repair every node within that time",
                 subject);
         }
 

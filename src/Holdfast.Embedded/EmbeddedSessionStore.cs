@@ -153,7 +153,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        string? writeProblem = _commitThread.IsFailing ? "the log cannot be written" : _space.RefusesValues ? "too little free space" : null;
+        string? writeProblem = _commitThread.IsFailing ? "writes to the disk fail" : _space.RefusesValues ? "too little free space" : null;
         return new(_reader.FindProblem() is { } readProblem ? StoreHealth.Unhealthy(writeProblem ?? readProblem)
             : writeProblem is null ? StoreHealth.Healthy : StoreHealth.Degraded(writeProblem));
     }
@@ -234,7 +234,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     private async Task EndGenerationAsync()
     {
         WriteResult ended = _commitThread.IsFailing
-            ? WriteResult.Unavailable("the log cannot be written")
+            ? WriteResult.Unavailable("writes to the disk fail")
             : await Enqueue(new WriteRequest(default) { EndsGeneration = true }, CancellationToken.None).AsTask()
                 .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         if (ended.Status != StoreStatus.Ok)

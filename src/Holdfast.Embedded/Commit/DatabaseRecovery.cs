@@ -27,14 +27,14 @@ internal sealed class DatabaseRecovery(
     private volatile bool _failing;
     private volatile Exception? _reported;
 
-    /// <summary>The result for writes while the log cannot be written, or else null.</summary>
+    /// <summary>The result for writes while writes to the disk fail, or else null.</summary>
     public WriteResult? Fault => !_failing ? null
         : _outOfSpace ? WriteResult.OutOfSpace(_reason) : WriteResult.Unavailable(_reason);
 
     /// <summary>True from a failure of the log until it has been reopened. Thread-safe.</summary>
     public bool IsBroken => _failing || _reported is not null;
 
-    /// <summary>True while the log cannot be written because the disk is full. Thread-safe.</summary>
+    /// <summary>True while writes to the disk fail because the disk is full. Thread-safe.</summary>
     public bool IsOutOfSpace => _failing && _outOfSpace;
 
     /// <summary>
@@ -85,7 +85,7 @@ internal sealed class DatabaseRecovery(
     private void Break(Exception error, TimeSpan now)
     {
         _outOfSpace = error.IsNoSpace();
-        _reason = _outOfSpace ? "no space left on the data's filesystem" : "the log cannot be written";
+        _reason = _outOfSpace ? "no space left on the data's filesystem" : "writes to the disk fail";
         _schedule.Failed(now);
         _failing = true;
     }

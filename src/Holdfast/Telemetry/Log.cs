@@ -11,8 +11,10 @@ internal static partial class Log
     /// <summary>Kask's id for a request that has none.</summary>
     public const string NoRequestId = "00000000-0000-0000-0000-000000000000";
 
-    /// <summary>Ids from 1000 to 1099 are for lines about a single request.</summary>
-    public static bool IsAboutOneRequest(int id) => id is >= 1000 and < 1100;
+    private const int RefusedId = 1140;
+
+    /// <summary>Refusals, and the ids from 1000 to 1099, are for lines about a single request.</summary>
+    public static bool IsAboutOneRequest(int id) => id is (>= 1000 and < 1100) or RefusedId;
 
     [LoggerMessage(500, LogLevel.Warning, "The canary through {Coordinator} fails at its step '{Step}': {Reason}")]
     public static partial void CanaryFails(this ILogger logger, string coordinator, string step, string reason);
@@ -83,16 +85,16 @@ internal static partial class Log
     [LoggerMessage(1111, LogLevel.Information, "The collector at {Collector} takes {Signal} again")]
     public static partial void CollectorReached(this ILogger logger, string signal, string collector);
 
-    [LoggerMessage(1140, LogLevel.Warning, "Refused a request from {Client} (the application may hide this error): {Cause}. {Remedy}")]
+    [LoggerMessage(RefusedId, LogLevel.Warning, "Refused a request from {Client} (the application may hide this error): {Cause}. {Remedy}")]
     public static partial void Refused(this ILogger logger, string client, string cause, string remedy);
 
-    [LoggerMessage(1141, LogLevel.Information, "A Redis client wrote a string without a time. It expires after {Seconds} s, because {Reason}. With redis.default_ttl: 0 it would stay, as on Redis")]
+    [LoggerMessage(1141, LogLevel.Information, "A Redis client wrote a string without a TTL. It expires after {Seconds} s, because {Reason}. With redis.default_ttl: 0 it would stay, as on Redis")]
     public static partial void DefaultLifeGiven(this ILogger logger, int seconds, string reason);
 
     [LoggerMessage(1142, LogLevel.Warning, "A list of keys leaves out entries that were written without listing.key_file, or with another file. Each is listed from its next write on")]
     public static partial void KeysUnlisted(this ILogger logger);
 
-    [LoggerMessage(1116, LogLevel.Warning, "Serving without a listener for operators ({Problem}): if another server keeps it, set admin.listen_port or admin.socket. Commands that change something need the socket")]
+    [LoggerMessage(1116, LogLevel.Warning, "Serving without an admin listener ({Problem}): if another server keeps it, set admin.listen_port or admin.socket. Commands that change something need the socket")]
     public static partial void NoAdminListener(this ILogger logger, string problem);
 
     [LoggerMessage(1117, LogLevel.Warning, "An operator took this instance out of use ({Reason}): 'holdfast pool' takes it back")]

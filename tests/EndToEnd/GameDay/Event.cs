@@ -11,7 +11,7 @@ namespace Holdfast.Acceptance.GameDay;
 /// <param name="Happen">Breaks the store, and ends when it is whole again.</param>
 internal sealed record Event(string Name, string Title, Func<IStore> CreateStore, Func<IStore, Task> Happen)
 {
-    /// <summary>RestartSec in the unit of systemd.</summary>
+    /// <summary>The time until a killed server is started again. The shipped unit of systemd waits less.</summary>
     public const int RestartSeconds = 1;
 
     public const int AbsenceSeconds = 5;

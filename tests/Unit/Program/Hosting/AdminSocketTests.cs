@@ -46,7 +46,7 @@ public sealed class AdminSocketTests : IDisposable
         await using var first = await TestServer.StartAsync(_options);
         await using var second = await TestServer.StartAsync(_options);
 
-        await second.LogLineAsync($"Serving without a listener for operators ({_options.Admin.Socket} belongs to another process");
+        await second.LogLineAsync($"Serving without an admin listener ({_options.Admin.Socket} belongs to another process");
         Assert.Equal(201, (await second.SendAsync("POST", TestServer.Base + "foo", [1])).Status);
         await second.DisposeAsync();
         Assert.Equal(HttpStatusCode.OK, await AskAsync());
@@ -85,7 +85,7 @@ public sealed class AdminSocketTests : IDisposable
         await using var server = await TestServer.StartAsync(_options);
 
         Assert.Null(server.Server.AdminAddress);
-        await server.LogLineAsync($"Serving without a listener for operators (127.0.0.1:{AdminOptions.DefaultPort}");
+        await server.LogLineAsync($"Serving without an admin listener (127.0.0.1:{AdminOptions.DefaultPort}");
         Assert.Equal(201, (await server.SendAsync("POST", TestServer.Base + "foo", [1])).Status);
         Assert.Equal(HttpStatusCode.OK, await AskAsync());
     }

@@ -134,6 +134,6 @@ public sealed class LivesAndLimitsTests
         Assert.Equal($":{life}\r\n", await client.AskAsync("TTL", "fields"));
         await client.AskAsync("MADEUP");
         await Eventually.TrueAsync(() => log().Contains("no command of Redis"), "a later line");
-        Assert.Equal(life < 0 ? 0 : 1, Regex.Count(log(), "wrote a string without a time"));
+        Assert.Equal(life < 0 ? 0 : 1, Regex.Count(log(), "wrote a string without a TTL"));
     }
 }

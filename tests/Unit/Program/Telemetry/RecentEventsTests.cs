@@ -43,6 +43,7 @@ public sealed class RecentEventsTests : IDisposable
     {
         _events.StorageFailed(StoreOperation.Read, "disk", "request-1");
         _events.BodyUnreadable(400, "request-1");
+        _events.Refused("127.0.0.1", "XADD", "Keep streams in Redis.");
 
         Assert.Empty(_events.Read());
     }
