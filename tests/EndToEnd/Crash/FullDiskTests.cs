@@ -84,7 +84,11 @@ public sealed class FullDiskTests : IDisposable
             await AllDeletedAsync(reopened, stored.Skip(Deleted).Take(Deleted));
             Assert.Null(await GetAsync(reopened, stored[0]));
             await AllThereAsync(reopened, stored.Skip(2 * Deleted + 10));
-            Assert.Equal(StoreStatus.OutOfSpace, (await SetAsync(reopened, "refused", "refused")).Status);
+
+            // The start may have removed files, and the journal has pages left. Only min_free_bytes keeps values out of that space.
+            List<string> fitted = await FillAsync(reopened, from: stored.Count + Together);
+            Assert.True(minFreeMebibytes == 0 || fitted.Count == 0, $"{fitted.Count} values were stored below min_free_bytes");
+            await AllThereAsync(reopened, fitted);
 
             FreeAll(disk);
             await WaitUntilWritableAsync(reopened);
