@@ -5,14 +5,20 @@ namespace Holdfast.Testing;
 /// <summary>The size and the seed of this test run, as <c>./test</c> sets them.</summary>
 internal static class TestRun
 {
-    /// <summary>Name and value of the trait of tests that only <c>./test --long</c> runs.</summary>
+    /// <summary>The name of the trait that keeps a test out of plain <c>./test</c>.</summary>
     public const string Trait = "Run";
 
-    /// <inheritdoc cref="Trait"/>
+    /// <summary>The value for tests that <c>./test --ci</c> and <c>./test --long</c> run.</summary>
+    public const string Ci = "ci";
+
+    /// <summary>The value for tests that only <c>./test --long</c> runs.</summary>
     public const string Long = "long";
 
-    /// <summary>Whether <c>./test --long</c> runs: more seeds and rounds, and the tests with the trait.</summary>
+    /// <summary>Whether <c>./test --long</c> or <c>./test --soak</c> runs: all tests, with more seeds and rounds.</summary>
     public static bool IsLong { get; } = Environment.GetEnvironmentVariable("HOLDFAST_TEST_LONG") == "1";
+
+    /// <summary>Whether <c>./test --soak</c> runs: a long run without a time budget.</summary>
+    public static bool IsSoak { get; } = Environment.GetEnvironmentVariable("HOLDFAST_TEST_SOAK") == "1";
 
     /// <summary>Whether CI runs the tests. There, a missing program fails a test instead of skipping it.</summary>
     public static bool IsCi { get; } = Environment.GetEnvironmentVariable("CI") == "true";
@@ -25,5 +31,5 @@ internal static class TestRun
     public static string Replay => $"HOLDFAST_TEST_SEED={Seed} repeats it";
 
     /// <summary>A number of seeds, rounds or inputs.</summary>
-    public static int Count(int usual, int whenLong) => IsLong ? whenLong : usual;
+    public static int Count(int usual, int whenLong, int? whenSoak = null) => IsSoak ? whenSoak ?? whenLong : IsLong ? whenLong : usual;
 }

@@ -21,11 +21,15 @@ public sealed class IncidentTests(ITestOutputHelper output)
     public static TheoryData<string> Names =>
         [.. IncidentCatalog.All.Except(TestRun.IsLong ? [] : s_longReplays.Select(IncidentCatalog.Named)).Select(incident => incident.Name)];
 
+    [Fact]
+    public void Nobody_notices_the_incident_of_2023() => Nobody_notices("2023-01-24: a node is rebooted and rejoins blind");
+
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Nobody_notices(string name)
     {
-        foreach (int seed in Enumerable.Range(1, TestRun.Count(1, whenLong: 3)))
+        foreach (int seed in Enumerable.Range(1, TestRun.Count(1, whenLong: 1, whenSoak: 3)))
         {
             IncidentRun run = IncidentCatalog.Named(name).Play((ulong)seed);
             output.WriteLine(run.ToString());
@@ -41,6 +45,7 @@ public sealed class IncidentTests(ITestOutputHelper output)
 
     /// <summary>The falsification: the same harness finds what the original system did to its users.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Without_protection_a_third_of_the_requests_fail_while_a_node_is_blind()
     {
         Incident incident = IncidentCatalog.Named("2023-01-24: a node is rebooted and rejoins blind");

@@ -51,6 +51,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     public void A_schedule_that_once_hurt_somebody_does_so_no_more(ulong seed) => Assert.Empty(Course.Run(seed).Violations);
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void No_schedule_of_faults_hurts_a_user_whom_some_coordinator_could_have_served()
     {
         if (ulong.TryParse(Environment.GetEnvironmentVariable("HOLDFAST_SIMULATION_SEED"), CultureInfo.InvariantCulture, out ulong one))
@@ -63,7 +64,7 @@ public sealed class SeedTests(ITestOutputHelper output)
             return;
         }
 
-        int count = int.TryParse(Environment.GetEnvironmentVariable("HOLDFAST_SIMULATION_SEEDS"), CultureInfo.InvariantCulture, out int set) ? set : TestRun.Count(10, whenLong: 200);
+        int count = int.TryParse(Environment.GetEnvironmentVariable("HOLDFAST_SIMULATION_SEEDS"), CultureInfo.InvariantCulture, out int set) ? set : TestRun.Count(10, whenLong: 50, whenSoak: 2_000);
         ulong first = First + (TestRun.IsLong ? (ulong)TestRun.Seed * 10_000 : 0);
         ConcurrentBag<Course> broken = [];
         long requests = 0, failed = 0, lost = 0;

@@ -10,6 +10,7 @@ namespace Holdfast.Acceptance.Cluster;
 public sealed class LeavingThePoolTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_instance_without_its_nodes_leaves_the_pool_and_returns()
     {
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(17);

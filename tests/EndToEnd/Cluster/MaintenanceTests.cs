@@ -52,6 +52,7 @@ public sealed class MaintenanceTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_operator_who_asks_first_restarts_one_host_after_the_other()
     {
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(14);

@@ -2,6 +2,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Commands;
 
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class HealthcheckTests
 {
     [Fact]

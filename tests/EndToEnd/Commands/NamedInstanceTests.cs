@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Tests.Commands;
 
 /// <summary>A command reaches the instance that <c>--port</c> or <c>--data</c> names, and no other.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class NamedInstanceTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Tests.Commands;
 
 /// <summary><c>holdfast top</c> beside a server and a client that writes one key all the time.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class TopCommandTests : IDisposable
 {
     private const string Busy = @"(?m)^ +POST +201 +[1-9][\d.]* *$";

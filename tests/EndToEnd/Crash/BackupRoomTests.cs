@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Crash;
 
 /// <summary>A backup to a disk that is too small for it, and to the disk of the sessions.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class BackupRoomTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-room-");

@@ -10,6 +10,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Crash;
 
 /// <summary>A real disk that sessions have filled takes new ones soon after they have expired.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class ExpiredDiskTests : IDisposable
 {
     private const int Mebibyte = 1024 * 1024;

@@ -11,7 +11,7 @@ public sealed class KillTests
     [InlineData("relaxed")]
     public async Task What_was_acknowledged_before_SIGKILL_is_there_after_a_restart(string durability)
     {
-        int rounds = TestRun.Count(2, whenLong: 20);
+        int rounds = TestRun.Count(2, whenLong: 6, whenSoak: 20);
         Random random = new(TestRun.Seed);
         DirectoryInfo folder = Directory.CreateTempSubdirectory("holdfast-crash-");
         try

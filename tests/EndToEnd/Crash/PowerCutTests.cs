@@ -11,7 +11,7 @@ namespace Holdfast.Acceptance.Crash;
 /// </summary>
 public sealed class PowerCutTests
 {
-    private static int Rounds => TestRun.Count(1, whenLong: 10);
+    private static int Rounds => TestRun.Count(1, whenLong: 3, whenSoak: 10);
 
     [Fact]
     public async Task Sync_has_every_write_that_was_acknowledged()
@@ -59,6 +59,7 @@ public sealed class PowerCutTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Relaxed_has_everything_on_disk_once_it_has_left()
     {
         _ = Prepare();

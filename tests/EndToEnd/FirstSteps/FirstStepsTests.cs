@@ -17,6 +17,7 @@ public sealed partial class FirstStepsTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Dotnet_run_serves_over_data_in_the_folder_where_it_was_typed_and_says_how_to_try_it()
     {
         string project = RepositoryRoot.Combine("src", "Holdfast");

@@ -6,7 +6,7 @@ using Xunit;
 namespace Holdfast.Acceptance.FirstSteps;
 
 /// <summary>Installs the Debian package, which has Holdfast as a native program and needs no .NET on the machine.</summary>
-[Trait(TestRun.Trait, TestRun.Long)]
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed partial class PackageTests : IDisposable
 {
     private const string Installed = "/usr/lib/holdfast/holdfast";
@@ -86,8 +86,7 @@ public sealed partial class PackageTests : IDisposable
     private static async Task<string> RunAsync(string command, params string[] arguments)
     {
         ProcessStartInfo start = new(command, arguments) { RedirectStandardOutput = true };
-        start.Environment["MSBUILDDISABLENODEREUSE"] = "1"; // no build processes are left behind
-        start.Environment["UseSharedCompilation"] = "false";
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1"; // a node that stays would keep the output open
         using Process process = Process.Start(start)!;
         // Beside the other tests, the native compiler can need longer than the limit of a wait. ./test ends a run that hangs.
         string output = await process.StandardOutput.ReadToEndAsync();

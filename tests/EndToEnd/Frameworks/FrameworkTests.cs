@@ -15,20 +15,21 @@ public sealed class FrameworkTests
     public Task Users_of_PHP_stay_logged_in_when_the_store_is_killed() => StayLoggedInAsync(ExampleApplication.StartPhpAsync);
 
     [Fact]
-    [Trait(TestRun.Trait, TestRun.Long)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task Users_of_Express_stay_logged_in_when_the_store_is_killed() => StayLoggedInAsync(ExampleApplication.StartExpressAsync);
 
     [Fact]
-    [Trait(TestRun.Trait, TestRun.Long)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task Users_of_Django_stay_logged_in_when_the_store_is_killed() => StayLoggedInAsync(ExampleApplication.StartDjangoAsync);
 
     /// <summary>ASP.NET Core cannot give a session a new id.</summary>
     [Fact]
-    [Trait(TestRun.Trait, TestRun.Long)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task Users_of_ASPNET_Core_stay_logged_in_when_the_store_is_killed() =>
         StayLoggedInAsync(ExampleApplication.StartAspNetCoreAsync, renewsId: false);
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task Users_of_PHP_stay_logged_in_when_a_coordinator_is_blind() => StayLoggedInOnClusterAsync(ExampleApplication.StartPhpAsync);
 
     [Fact]

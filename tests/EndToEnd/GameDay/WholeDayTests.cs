@@ -13,10 +13,24 @@ namespace Holdfast.Acceptance.GameDay;
 [Collection(nameof(WholeDayTests))]
 public sealed class WholeDayTests
 {
+    /// <summary>Each kind of fault and each set-up with a promise, for the hour of a long run.</summary>
+    private static readonly string[] s_eventsOfLongRun =
+    [
+        "crash",
+        "postgres-failover",
+        "lost-storage",
+        "proxy-restart",
+        "proxy-postgres-dies",
+        "proxy-postgres-freezes",
+        "proxy-cassandra-stops",
+        "proxy-cassandra-lost-storage",
+    ];
+
     [Fact]
     public async Task Holdfast_keeps_its_promises_in_every_event()
     {
-        Event[] events = [.. Option("EVENTS")?.Split(',').Select(Event.Named) ?? Event.All];
+        var names = Option("EVENTS")?.Split(',') ?? (TestRun.IsLong && !TestRun.IsSoak ? s_eventsOfLongRun : null);
+        Event[] events = [.. names?.Select(Event.Named) ?? Event.All];
         TimeSpan pause = TimeSpan.FromSeconds(double.Parse(Option("PAUSE") ?? "0.5", CultureInfo.InvariantCulture));
         using Day day = new(pause) { Attempts = Option("ONCE") is null ? Day.DefaultAttempts : 1 };
         await day.AddAsync(Option("APPLICATIONS")?.Split(',').Distinct().Select(Framework.Named) ?? Framework.All);

@@ -11,7 +11,8 @@ namespace Holdfast.Acceptance.History;
 public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private const int Clients = 16;
-    private const int Kills = 8;
+
+    private static int Kills => TestRun.IsSoak ? 8 : 4;
 
     [Theory]
     [InlineData(false)]

@@ -13,6 +13,7 @@ public sealed class MediaWikiTests(ITestOutputHelper output)
 
     /// <summary>The last step shows that the wiki keeps its logins in the store and nowhere else.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Four_editors_stay_logged_in_when_the_store_restarts_and_are_logged_out_only_when_it_comes_back_empty()
     {
         await Wiki.SkipUnlessInstalledAsync();

@@ -43,6 +43,7 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task It_warns_of_another_writer_but_not_of_keys_that_expire()
     {
         using var redis = await RealRedis.StartAsync();
@@ -96,6 +97,7 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Sealed_entries_go_from_the_embedded_store_to_PostgreSQL_and_on_to_another()
     {
         using TemporaryFolder folder = new();
@@ -115,6 +117,7 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Into_Cassandra_it_takes_what_the_table_can_hold_and_out_of_it_sessions_come_when_used()
     {
         using var redis = await RealRedis.StartAsync();
@@ -158,6 +161,7 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task On_Cassandra_a_copy_undoes_no_write_and_no_delete_that_it_does_not_know_of()
     {
         using var redis = await RealRedis.StartAsync();

@@ -75,7 +75,7 @@ public sealed class ForwardingTests
         );
 
         Random seeds = new(TestRun.Seed);
-        for (var sequence = 0; sequence < TestRun.Count(15, 150); sequence++)
+        for (var sequence = 0; sequence < TestRun.Count(15, whenLong: 40, whenSoak: 150); sequence++)
         {
             var difference = await new RedisComparison(holdfast.Redis!, twin.Address, seeds.Next()).FindDifferenceAsync();
             Assert.True(difference is null, $"{TestRun.Replay}.\n{difference}");
@@ -152,6 +152,7 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Password_and_TLS_are_used_and_a_wrong_one_is_named()
     {
         await ForeignProgram.RequireAsync("redis-server", "--version");

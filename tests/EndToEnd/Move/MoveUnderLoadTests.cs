@@ -10,10 +10,10 @@ namespace Holdfast.Acceptance.Move;
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class MoveUnderLoadTests
 {
-    private const int Million = 1_000_000;
+    private static int Keys => TestRun.IsSoak ? 1_000_000 : 150_000;
 
     /// <summary>The lab keeps six copies of each key in this process, and has one thread.</summary>
-    private const int KeysInTheLab = 100_000;
+    private static int KeysInTheLab => TestRun.IsSoak ? 100_000 : 30_000;
 
     /// <summary>So that a write without a time has no end on every engine.</summary>
     private static readonly (string, string) s_endless = ("HOLDFAST__REDIS__DEFAULT_TTL", "0");
@@ -23,7 +23,7 @@ public sealed class MoveUnderLoadTests
     {
         using var redis = await RealRedis.StartAsync();
         using TemporaryFolder folder = new();
-        await MoveAsync(redis.Address, Million, settings =>
+        await MoveAsync(redis.Address, Keys, settings =>
             HoldfastProcess.StartAsync(folder.Combine("data"), environment: settings)
         );
     }
@@ -34,7 +34,7 @@ public sealed class MoveUnderLoadTests
         using TemporaryFolder folder = new();
         await using var embedded = await Moves.StartEmbeddedAsync(folder, from: null);
         await using var postgres = await RealPostgres.StartPrimaryAsync();
-        await MoveAsync(embedded.Redis!, Million, settings =>
+        await MoveAsync(embedded.Redis!, Keys, settings =>
             Moves.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), settings)
         );
     }

@@ -15,6 +15,7 @@ public sealed partial class RestartTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task One_instance_restarts_on_a_socket_of_systemd(bool keepsConnections)
     {
         using TemporaryFolder folder = new();

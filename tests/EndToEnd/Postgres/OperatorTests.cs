@@ -9,6 +9,7 @@ public sealed class OperatorTests
     private const string Password = "p@ss/word-of-the-test";
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_user_who_may_create_nothing_gets_the_statements_and_logs_in_by_TLS_with_a_password_from_a_file()
     {
         await using RealPostgres server = await RealPostgres.StartPrimaryAsync();

@@ -23,6 +23,7 @@ public abstract class ProgramContract : IAsyncLifetime
     protected virtual async Task AssertDatabase0IsEmptyAsync() => Assert.Equal(":0\r\n", await _store.AskAsync(0, "DBSIZE"));
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Phpredis_with_locking_loses_no_change_of_parallel_requests()
     {
         using Application application = await Application.PhpRedisAsync(_store.Address);
@@ -40,7 +41,7 @@ public abstract class ProgramContract : IAsyncLifetime
     }
 
     [Fact]
-    [Trait(TestRun.Trait, TestRun.Long)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Laravel_limits_logins_and_blocks_parallel_requests()
     {
         using Application application = await Application.LaravelAsync(_store.Address);

@@ -17,6 +17,7 @@ public sealed class OpenPortsTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Changed_ports_take_effect_and_a_start_that_fails_closes_the_ports()
     {
         using ManagedService service = new();

@@ -22,7 +22,7 @@ internal sealed class OtherBuilds : IDisposable
             withRuntime ? "--self-contained" : "--no-self-contained",
             $"--artifacts-path={_folder.Combine("artifacts")}",
             $"--output={_folder.Combine(system)}",
-            "--disable-build-servers",
+            "-nodeReuse:false",
             "-p:RunAnalyzers=false",
             // The lock files name no system, so this build neither reads nor writes them.
             "-p:RestorePackagesWithLockFile=false",

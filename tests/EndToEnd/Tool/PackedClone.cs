@@ -29,8 +29,13 @@ public sealed class PackedClone : IAsyncLifetime
     public async Task<string> RunAsync(string program, params string[] arguments)
     {
         using CancellationTokenSource limit = Eventually.CancelAtLimit();
-        (string, string)[] noBuildServers = [("MSBUILDDISABLENODEREUSE", "1"), ("UseSharedCompilation", "false")];
-        var result = await ForeignProgram.RunAsync(_folder.Path, program, arguments, limit.Token, noBuildServers);
+        var result = await ForeignProgram.RunAsync(
+            _folder.Path,
+            program,
+            arguments,
+            limit.Token,
+            ("MSBUILDDISABLENODEREUSE", "1")
+        );
         Assert.True(result is { Succeeded: true }, $"{program} {string.Join(' ', arguments)}: {result?.Printed}");
         return result!.Value.Printed;
     }

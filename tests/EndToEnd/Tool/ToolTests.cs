@@ -6,7 +6,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Tool;
 
 /// <summary>Packs and installs the .NET tool as docs/dotnet.md says.</summary>
-[Trait(TestRun.Trait, TestRun.Long)]
+[Trait(TestRun.Trait, TestRun.Ci)]
 [Collection(PackedClone.Collection)]
 public sealed partial class ToolTests(PackedClone clone) : IDisposable
 {

@@ -17,7 +17,7 @@ public abstract class KilledTransactionContract
         await store.StartAsync();
         Random random = new(TestRun.Seed);
         CounterPair[] pairs = [.. Enumerable.Range(0, 8).Select(number => new CounterPair(number))];
-        for (int round = 0; round < TestRun.Count(2, whenLong: 10); round++)
+        for (int round = 0; round < TestRun.Count(2, whenLong: 4, whenSoak: 10); round++)
         {
             Task[] loads = [.. pairs.SelectMany(pair => pair.Start(store.Address))];
             int increments = random.Next(1, 30);

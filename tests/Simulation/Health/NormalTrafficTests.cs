@@ -14,7 +14,7 @@ public sealed class NormalTrafficTests(ITestOutputHelper output)
     private const double Rate = 50;
     private const int Keys = 200;
 
-    private static int Minutes => TestRun.Count(10, whenLong: 60);
+    private static int Minutes => TestRun.Count(10, whenLong: 20, whenSoak: 60);
 
     private int _requests;
     private int _failed;

@@ -6,7 +6,7 @@ namespace Holdfast.Simulation.Tests.Proxying;
 /// <summary>Visitors use two proxies while instances fail at random moments. No reply is wrong, and no write takes effect late or twice.</summary>
 public sealed class SeededFaultTests
 {
-    private static IEnumerable<int> Seeds => Enumerable.Range(TestRun.Seed, TestRun.Count(1, whenLong: 12));
+    private static IEnumerable<int> Seeds => Enumerable.Range(TestRun.Seed, TestRun.Count(1, whenLong: 3, whenSoak: 12));
 
     public static TheoryData<StorageKind, Fault, int> SingleFaults { get; } =
         new(
@@ -52,6 +52,7 @@ public sealed class SeededFaultTests
     [Theory]
     [InlineData(StorageKind.Shared)]
     [InlineData(StorageKind.Cassandra)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_seed_decides_the_course(StorageKind kind) => Assert.Equal(Storm(kind, TestRun.Seed), Storm(kind, TestRun.Seed));
 
     /// <summary>Returns the log.</summary>

@@ -17,7 +17,7 @@ public sealed class MessageComparisonTests
         await using var proxy = await ProxyProcess.StartAsync([holdfast.Redis!], Waits.Longest);
 
         await new MessageComparison([holdfast.Redis!, proxy.Redis], redis.Address, TestRun.Seed).RunAsync(
-            TestRun.Count(500, whenLong: 10_000)
+            TestRun.Count(500, whenLong: 2_500, whenSoak: 10_000)
         );
     }
 

@@ -32,12 +32,13 @@ public sealed class RedisComparisonTests
             HoldfastProcess.LongDeadline
         );
 
-        await AssertSameAsync(holdfast.Redis!, redis.Address, sequencesWhenLong: 300);
+        await AssertSameAsync(holdfast.Redis!, redis.Address, sequencesWhenSoak: 300);
 
         Assert.DoesNotContain("\"level\":\"ERROR\"", holdfast.Output, StringComparison.Ordinal);
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Atomic_keys_on_Cassandra_answer_random_commands_as_Redis_does()
     {
         using var redis = await RealRedis.StartAsync();
@@ -51,7 +52,7 @@ public sealed class RedisComparisonTests
         ];
 
         Random seeds = new(TestRun.Seed);
-        for (var sequence = 0; sequence < TestRun.Count(4, 40); sequence++)
+        for (var sequence = 0; sequence < TestRun.Count(4, whenLong: 10, whenSoak: 40); sequence++)
         {
             var difference = await new RedisComparison(
                 holdfast.Redis!,
@@ -64,12 +65,13 @@ public sealed class RedisComparisonTests
     }
 
     /// <summary>For every engine that offers all commands.</summary>
-    internal static async Task AssertSameAsync(Uri holdfast, Uri redis, int sequencesWhenLong = 2_000)
+    internal static async Task AssertSameAsync(Uri holdfast, Uri redis, int sequencesWhenSoak = 2_000)
     {
         Random seeds = new(TestRun.Seed);
         List<string> differences = [];
         HashSet<string> succeeded = [];
-        for (var sequence = 0; sequence < TestRun.Count(60, sequencesWhenLong) && differences.Count < 5; sequence++)
+        var sequences = TestRun.Count(60, whenLong: 60 + (sequencesWhenSoak / 10), sequencesWhenSoak);
+        for (var sequence = 0; sequence < sequences && differences.Count < 5; sequence++)
         {
             RedisComparison comparison = new(holdfast, redis, seeds.Next());
             if (await comparison.FindDifferenceAsync() is { } difference)

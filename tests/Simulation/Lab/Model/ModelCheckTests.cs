@@ -4,7 +4,7 @@ namespace Holdfast.Lab.Tests.Model;
 
 public sealed class ModelCheckTests(ITestOutputHelper output)
 {
-    private static ulong Seeds => (ulong)TestRun.Count(50, whenLong: 500);
+    private static ulong Seeds => (ulong)TestRun.Count(50, whenLong: 100, whenSoak: 500);
 
     /// <summary>Chosen so that in a short run, too, a delete comes back.</summary>
     private static ulong First => (ulong)TestRun.Count(41, whenLong: 1);
