@@ -188,6 +188,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         }
 
         _disposed = true;
+        _metrics.Dispose();
         await _expiry.StopAsync();
         _expiry.Dispose();
         await _commitThread.StopAsync();

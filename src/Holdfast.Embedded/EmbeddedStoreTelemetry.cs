@@ -4,19 +4,20 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded;
 
 /// <summary>The metrics of the embedded store, under the meter <see cref="MeterName"/>.</summary>
-internal sealed class StoreMetrics
+internal sealed class StoreMetrics : IDisposable
 {
     public const string MeterName = "Holdfast.Embedded";
 
+    private readonly Meter? _ownMeter;
     private readonly Histogram<double> _commit;
     private readonly Histogram<double> _sync;
     private readonly Histogram<int> _batch;
     private readonly Counter<long> _failed;
 
-    /// <param name="meters">Creates the meter; null for a meter that lives as long as the process.</param>
+    /// <param name="meters">Creates the meter; null for a meter that ends with the store.</param>
     public StoreMetrics(IMeterFactory? meters, Func<long> freeBytes, Func<long> sizeBytes, Func<string, long> property)
     {
-        Meter meter = meters?.Create(MeterName) ?? new Meter(MeterName);
+        Meter meter = meters?.Create(MeterName) ?? (_ownMeter = new Meter(MeterName));
         InstrumentAdvice<double> disk = new()
         {
             HistogramBucketBoundaries = [.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1],
@@ -41,6 +42,9 @@ internal sealed class StoreMetrics
         LogFailed("write", 0);
         LogFailed("sync", 0);
     }
+
+    /// <summary>Otherwise the gauges would keep a closed store in memory. A factory disposes of its own meters.</summary>
+    public void Dispose() => _ownMeter?.Dispose();
 
     public void Committed(TimeSpan took, int writes)
     {

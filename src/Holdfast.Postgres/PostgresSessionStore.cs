@@ -23,6 +23,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private readonly TimeProvider _time;
     private readonly IdSeal? _ids;
     private readonly List<PrimaryLink> _links;
+    private readonly StoreMetrics _metrics;
     private readonly Chores _chores;
     private readonly Opening _opening;
     private readonly KeyListing _listing;
@@ -55,7 +56,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             time,
             logger
         );
-        StoreMetrics metrics = new(meters, Hosts);
+        StoreMetrics metrics = _metrics = new(meters, Hosts);
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
         _opening = new Opening(Hosts, _chores, options.Timeout, time, logger);
@@ -176,6 +177,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         await Hosts.DisposeAsync().ConfigureAwait(false);
         await Task.WhenAll(draining, _background).ConfigureAwait(false);
         await _chores.DisposeAsync().ConfigureAwait(false);
+        _metrics.Dispose();
     }
 
     /// <inheritdoc cref="Opening.WaitForPrimaryAsync"/>

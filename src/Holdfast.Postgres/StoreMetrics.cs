@@ -4,10 +4,11 @@ using Holdfast.Postgres.Hosts;
 namespace Holdfast.Postgres;
 
 /// <summary>The metrics <c>holdfast_postgres_*</c>.</summary>
-internal sealed class StoreMetrics
+internal sealed class StoreMetrics : IDisposable
 {
     private const string MeterName = "Holdfast.Postgres";
 
+    private readonly Meter? _ownMeter;
     private readonly Counter<long> _statements;
     private readonly Counter<long> _requests;
     private readonly Counter<long> _retries;
@@ -16,7 +17,7 @@ internal sealed class StoreMetrics
     /// <param name="meters">If null, the store creates a meter.</param>
     public StoreMetrics(IMeterFactory? meters, HostWatch hosts)
     {
-        Meter meter = meters?.Create(MeterName) ?? new Meter(MeterName);
+        Meter meter = meters?.Create(MeterName) ?? (_ownMeter = new Meter(MeterName));
         _statements = Counter("statements", "Statements for reads or writes. Each one carries all requests that were waiting");
         _requests = Counter("requests", "Reads or writes that were sent to PostgreSQL");
         _retries = Counter("retries", "Attempts that failed, and were repeated if time was left");
@@ -59,6 +60,9 @@ internal sealed class StoreMetrics
                 description: help
             );
     }
+
+    /// <summary>Otherwise the gauges would keep a closed store in memory. A factory disposes of its own meters.</summary>
+    public void Dispose() => _ownMeter?.Dispose();
 
     public void CountBatch(string operation, int requests)
     {

@@ -24,6 +24,24 @@ public sealed class OpeningTests : IDisposable
     }
 
     [Fact]
+    public async Task A_closed_store_does_not_stay_in_memory()
+    {
+        WeakReference closed = await Task.Run(async () =>
+        {
+            await using EmbeddedSessionStore store = _folder.Open();
+            return new WeakReference(store);
+        });
+
+        await Eventually.TrueAsync(
+            () =>
+            {
+                GC.Collect();
+                return !closed.IsAlive;
+            },
+            "the collection of the store");
+    }
+
+    [Fact]
     public async Task The_folder_is_its_owners_alone()
     {
         await Fill(1);
