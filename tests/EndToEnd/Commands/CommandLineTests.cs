@@ -138,6 +138,7 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_admin_port_of_another_instance_does_not_answer_for_this_one()
     {
         await using var other = HoldfastProcess.Start(_folder.Path, ["serve"], ("HOLDFAST__LISTEN_PORT", "0"), ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));

@@ -15,6 +15,7 @@ public sealed class FailedSyncTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_failed_fsync_in_the_background_is_told_mended_and_loses_nothing()
     {
         LoopMount.SkipUnlessPossible();

@@ -97,6 +97,7 @@ public sealed class FullDiskTests : IDisposable
 
     /// <summary>Each commit takes a page of the journal, so these deletes fill both of its files several times.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Single_deletes_go_on_while_another_program_takes_all_space_that_becomes_free()
     {
         using LoopMount disk = Disk(mebibytes: 1_100);

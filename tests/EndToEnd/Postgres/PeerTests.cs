@@ -9,6 +9,7 @@ namespace Holdfast.Acceptance.Postgres;
 public sealed class PeerTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_status_lists_all_instances_and_names_what_differs_and_who_cannot_be_reached()
     {
         await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();

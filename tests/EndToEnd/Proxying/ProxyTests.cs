@@ -8,6 +8,7 @@ namespace Holdfast.Acceptance.Proxying;
 public sealed class ProxyTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_script_that_a_transaction_has_flushed_is_unknown()
     {
         using TemporaryFolder folder = new();

@@ -29,6 +29,7 @@ public sealed class AtomicFaultTests
 
     [Theory]
     [MemberData(nameof(Faults))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_sick_node_hurts_nobody(string fault, string arguments, int seed)
     {
         using AtomicSite site = new((ulong)seed);

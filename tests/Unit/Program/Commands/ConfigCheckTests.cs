@@ -29,6 +29,7 @@ public sealed class ConfigCheckTests : IDisposable
     [InlineData("listing.key_file: absent", "f.yaml:1: listing.key_file: the file cannot be read")]
     [InlineData("listing.key_file: /dev/null", "must have from 32 bytes")]
     [InlineData("{listing.key_file: key, storage.embedded.path: .}", "lies in the data folder")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_file_that_the_server_could_not_use_is_an_error(string yaml, string expected)
     {
         var (exitCode, output, error) = await CheckAsync(yaml);

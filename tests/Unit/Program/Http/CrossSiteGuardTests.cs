@@ -51,6 +51,7 @@ public sealed class CrossSiteGuardTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Only_without_a_configuration_file_and_on_loopback_the_Host_must_name_loopback()
     {
         using TemporaryFolder folder = new();
