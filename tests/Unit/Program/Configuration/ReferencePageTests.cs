@@ -11,7 +11,7 @@ public sealed class ReferencePageTests
 
     private static readonly (string Title, Func<Setting, string, bool> Contains)[] s_tables =
     [
-        ("Kask's keys", (setting, section) => setting.IsKaskKey && section != "cassandra"),
+        ("Service and HTTP", (setting, section) => setting.IsKaskKey && section != "cassandra"),
         ("Access", (setting, section) => !setting.IsKaskKey && section is "tls" or "access"),
         ("Storage", (_, section) => section is "storage" or "backup"),
         ("Limits", (_, section) => section == "limits"),
