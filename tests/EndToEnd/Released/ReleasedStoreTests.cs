@@ -104,7 +104,7 @@ public sealed class ReleasedStoreTests : IDisposable
             () => server.Output.Contains("has format 5", StringComparison.Ordinal),
             "the new format in the log"
         );
-        Assert.Equal(1, Regex.Count(server.Output, "without a time. It expires after 86400 s"));
+        Assert.Equal(1, Regex.Count(server.Output, "without a TTL. It expires after 86400 s"));
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class AdminSocketTests : IDisposable
         {
             Assert.Equal("600", Convert.ToString((int)File.GetUnixFileMode(_options.Admin.Socket!), 8));
             Assert.Equal(HttpStatusCode.OK, await AskAsync());
-            Assert.DoesNotContain("without a listener", server.Log, StringComparison.Ordinal);
+            Assert.DoesNotContain("without an admin listener", server.Log, StringComparison.Ordinal);
         }
 
         Assert.False(File.Exists(_options.Admin.Socket));
