@@ -51,7 +51,9 @@ public sealed class PasswordTests
             instance.Options.Redis.Password = "secret";
             var proxy = await site.StartAsync();
             var guesser = isThroughProxy ? proxy.Connect() : ConnectTo(instance);
-            var guesses = Enumerable.Range(0, 500).Select(guess => RedisSocket.Encode("AUTH", $"guess-{guess}"));
+
+            // These take ten seconds, and fit into one receive. Unread input would cause a reset, which can discard the replies.
+            var guesses = Enumerable.Range(0, 100).Select(guess => RedisSocket.Encode("AUTH", $"guess-{guess}"));
             await guesser.SendAsync(string.Concat(guesses) + RedisSocket.Encode("QUIT"));
             var firstReply = guesser.ReadReplyAsync();
             await site.PassAsync(1);
