@@ -6,7 +6,9 @@ using Xunit;
 namespace Holdfast.Acceptance.Cluster;
 
 /// <summary><c>lab run SCENARIO --against holdfast</c>, as an operator types it who wants to see what protection does.</summary>
+/// <remarks>As in <see cref="IncidentTests"/>, requests come at a fixed rate with the real timeout, so no other test runs meanwhile.</remarks>
 [Trait(TestRun.Trait, TestRun.Long)]
+[Collection(nameof(IncidentTests))]
 public sealed class LabRunTests(ITestOutputHelper output)
 {
     /// <summary>The incident in little: the node is blind from some thirty seconds on, which a lab's node takes to open when it sees nobody.</summary>
