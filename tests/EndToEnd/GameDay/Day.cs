@@ -19,12 +19,19 @@ internal sealed class Day(TimeSpan pause) : IDisposable
     /// <summary>How often an event is played at most, if the machine stands still each time.</summary>
     public int Attempts { get; init; } = DefaultAttempts;
 
+    /// <summary>
+    /// Whether the store gets the processors first, as on a machine of its own. Otherwise a hundred busy workers of the applications can
+    /// delay a reply past a timeout. Only for a day that runs alone: other tests would starve the applications.
+    /// </summary>
+    public bool StoreComesFirst { get; init; }
+
     public async Task AddAsync(IEnumerable<Framework> frameworks)
     {
         foreach (Framework framework in frameworks)
         {
             Application application = await framework.Create(new Uri("redis://127.0.0.1:0")); // each event has its own store
             application.Setup = "usual";
+            application.HasLowPriority = StoreComesFirst;
             application.Workers = Crowd.ActiveUsers + 8; // also for the latecomers, and for a login
             _applications.Add((framework, application));
         }

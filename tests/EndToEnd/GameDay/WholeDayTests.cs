@@ -32,7 +32,7 @@ public sealed class WholeDayTests
         var names = Option("EVENTS")?.Split(',') ?? (TestRun.IsLong && !TestRun.IsSoak ? s_eventsOfLongRun : null);
         Event[] events = [.. names?.Select(Event.Named) ?? Event.All];
         TimeSpan pause = TimeSpan.FromSeconds(double.Parse(Option("PAUSE") ?? "0.5", CultureInfo.InvariantCulture));
-        using Day day = new(pause) { Attempts = Option("ONCE") is null ? Day.DefaultAttempts : 1 };
+        using Day day = new(pause) { Attempts = Option("ONCE") is null ? Day.DefaultAttempts : 1, StoreComesFirst = true };
         await day.AddAsync(Option("APPLICATIONS")?.Split(',').Distinct().Select(Framework.Named) ?? Framework.All);
         string[] versions = [.. await day.ReadVersionsAsync(), await ServerVersions.ReadAsync()];
 

@@ -31,6 +31,9 @@ internal sealed class Application : IDisposable
     /// <summary>The number of processes that serve PHP, and the variable WORKERS.</summary>
     public int Workers { get; set; } = 4;
 
+    /// <summary>Whether its processes give way to all others.</summary>
+    public bool HasLowPriority { get; set; }
+
     /// <summary>The working directory of the application.</summary>
     public string Folder => _folder.Path;
 
@@ -159,8 +162,8 @@ internal sealed class Application : IDisposable
         Stop();
         _process = ForeignProgram.Start(
             _folder.Path,
-            _program,
-            _arguments,
+            HasLowPriority ? "nice" : _program,
+            HasLowPriority ? ["-n", "15", _program, .. _arguments] : _arguments,
             ("STORE", Store.Authority),
             ("SETUP", Setup),
             ("HOME", _folder.Combine($"home-{++_starts}")), // no file of an earlier process can stand in for the store
