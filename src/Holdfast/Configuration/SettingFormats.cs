@@ -76,8 +76,9 @@ internal static class SettingFormat
     public static SettingFormat<TimeSpan> Duration(TimeSpan minimum, TimeSpan maximum)
     {
         Func<TimeSpan, string> format = value => WithUnit((long)value.TotalMilliseconds, s_timeUnits, "0s");
+        string examples = minimum < TimeSpan.FromMinutes(1) ? "100ms, 5s or 1m" : "15m or 6h";
         return Scalar<TimeSpan>(
-            $"a time with its unit from {format(minimum)} to {format(maximum)}, such as 100ms, 5s or 1m",
+            $"a time with its unit from {format(minimum)} to {format(maximum)}, such as {examples}",
             (text, out value) => TryParseDuration(text, minimum, maximum, out value),
             format,
             explain: text => Amounts.ParseWhole(text) > 0 ? "the unit is missing" : Amounts.ExplainTime(text));
