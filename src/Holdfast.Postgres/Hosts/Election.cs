@@ -20,6 +20,12 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
     /// </summary>
     public static readonly TimeSpan ReadOnlyPause = TimeSpan.FromSeconds(10);
 
+    /// <summary>Intervals are counted, not time, so that a pause of this process does not make a host look silent.</summary>
+    public const int IntervalsUntilSilent = 5;
+
+    /// <summary>The first question also loads the driver. While no host has answered or failed, a longer wait delays no request.</summary>
+    public const int IntervalsUntilSilentAtStart = 25;
+
     /// <summary>One late interval may be a pause of this process.</summary>
     private const int SlowFrom = 2;
     private const int LatenessMax = 10;
@@ -66,6 +72,17 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
     /// <summary>Notes at the end of each interval whether the host has answered its last question at once.</summary>
     public void NotePace(int host, bool isLate) =>
         _lateness[host] = Math.Clamp(_lateness[host] + (isLate ? 1 : -1), 0, LatenessMax);
+
+    /// <summary>Notes that the host has left a question unanswered for so many intervals.</summary>
+    public void NoteWaiting(int host, int intervals, TimeSpan now)
+    {
+        NotePace(host, isLate: true);
+        bool isStarting = _hosts.All(one => one.State == HostState.Connecting);
+        if (intervals >= (isStarting ? IntervalsUntilSilentAtStart : IntervalsUntilSilent))
+        {
+            Failed(host, HostState.Silent, null, now);
+        }
+    }
 
     /// <summary>Notes a server that any connection has led to. If it was promoted, the server in use ends for good.</summary>
     public void Saw(HostAnswer answer, TimeSpan now)

@@ -11,11 +11,8 @@ namespace Holdfast.Postgres.Hosts;
 /// </remarks>
 internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeProvider time)
 {
-    /// <summary>Intervals are counted, not time, so that a pause of this process does not make a host look silent.</summary>
-    private const int IntervalsUntilSilent = 5;
-
     /// <summary>After so many intervals, a question is asked again on a new connection.</summary>
-    private const int IntervalsUntilReconnect = 25;
+    private const int IntervalsUntilReconnect = Election.IntervalsUntilSilentAtStart;
 
     private const int RoundsPerDetails = 5;
 
@@ -50,7 +47,7 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
             int intervals = 1;
             for (; await PauseAsync().ConfigureAwait(false) && !asking.IsCompleted; intervals++)
             {
-                watch.Update(election => NoteWaiting(election, intervals));
+                watch.Update(election => election.NoteWaiting(host, intervals, watch.Now));
                 if (intervals == IntervalsUntilReconnect)
                 {
                     await giveUp.CancelAsync().ConfigureAwait(false);
@@ -82,15 +79,6 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
     {
         await Task.Delay(s_interval, time, watch.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return !watch.Stopping.IsCancellationRequested;
-    }
-
-    private void NoteWaiting(Election election, int intervals)
-    {
-        election.NotePace(host, isLate: true);
-        if (intervals >= IntervalsUntilSilent)
-        {
-            election.Failed(host, HostState.Silent, null, watch.Now);
-        }
     }
 
     private async Task AskAsync(bool withDetails, CancellationToken giveUp)

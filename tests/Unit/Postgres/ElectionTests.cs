@@ -25,6 +25,27 @@ public sealed class ElectionTests
     }
 
     [Fact]
+    public void A_slow_start_of_the_instance_does_not_make_a_host_look_silent()
+    {
+        _election.NoteWaiting(First, Election.IntervalsUntilSilentAtStart - 1, _now);
+        Assert.Equal(HostState.Connecting, _election.Hosts[First].State);
+
+        _election.NoteWaiting(First, Election.IntervalsUntilSilentAtStart, _now);
+        Assert.Equal(HostState.Silent, _election.Hosts[First].State);
+    }
+
+    [Fact]
+    public void A_silent_standby_gets_no_extra_time_at_the_start_once_the_primary_has_answered()
+    {
+        Answer(First, timeline: 1);
+        _now += Election.Lease;
+
+        _election.NoteWaiting(Second, Election.IntervalsUntilSilent, _now);
+
+        Assert.Equal(First, _election.Choose(_now));
+    }
+
+    [Fact]
     public void An_instance_that_was_paused_asks_the_standby_again_before_it_serves()
     {
         Settle(1, null);
