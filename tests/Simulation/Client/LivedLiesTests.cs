@@ -17,7 +17,7 @@ namespace Holdfast.Simulation.Tests.Client;
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class LivedLiesTests(ITestOutputHelper output)
 {
-    private static int Lies => TestRun.Count(5_000, whenLong: 50_000);
+    private static int Lies => TestRun.Count(5_000, whenLong: 20_000, whenSoak: 50_000);
     private const ulong Seed = 20_221_213;
     private const long KeptMax = 32 * 1024 * 1024;
 
