@@ -7,6 +7,10 @@ namespace Holdfast.Testing;
 /// <summary>The built <c>holdfast</c> as a child process, in a folder and an environment of its own.</summary>
 internal sealed class HoldfastProcess : IAsyncDisposable
 {
+    /// <summary><c>./test</c> names the precompiled copy, which starts faster.</summary>
+    private static readonly string s_program =
+        Environment.GetEnvironmentVariable("HOLDFAST_TEST_PROGRAM") ?? Path.Combine(AppContext.BaseDirectory, "holdfast");
+
     private readonly Process _process;
     private readonly StringBuilder _output = new();
     private readonly StringBuilder _error = new();
@@ -51,7 +55,7 @@ internal sealed class HoldfastProcess : IAsyncDisposable
     public static HoldfastProcess StartThrough(
         string[] runner, string folder, string[] arguments, params (string Name, string Value)[] environment) =>
         StartLine(
-            [.. runner, Path.Combine(AppContext.BaseDirectory, "holdfast"), .. arguments], folder,
+            [.. runner, s_program, .. arguments], folder,
             [("HOLDFAST__ADMIN__SOCKET", "admin.sock"), .. environment]); // commands in the same folder find the server
 
     /// <summary>Starts any build of it by a whole command line.</summary>

@@ -62,6 +62,7 @@ public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedP
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Instances_on_PostgreSQL_change_over_together_and_lose_no_change()
     {
         using var redis = await RealRedis.StartAsync();

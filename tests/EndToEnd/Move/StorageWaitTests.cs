@@ -9,6 +9,7 @@ namespace Holdfast.Acceptance.Move;
 public sealed class StorageWaitTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Commands_wait_for_the_old_store_but_not_those_of_a_client_that_has_closed()
     {
         await using KillableRedis redis = new();

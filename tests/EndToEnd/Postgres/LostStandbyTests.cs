@@ -31,6 +31,7 @@ public sealed class LostStandbyTests : IAsyncLifetime
     [Theory]
     [InlineData("pg_cancel_backend")]
     [InlineData("pg_terminate_backend")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_commit_whose_wait_is_ended_is_answered_once_the_standby_has_it_and_applied_once(string ending)
     {
         await using PostgresSessionStore store = await Stores.OpenAsync($"{Url}?options=-c%20client_min_messages%3Derror");
@@ -102,6 +103,7 @@ public sealed class LostStandbyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_write_that_has_failed_is_not_applied_when_its_frozen_primary_wakes()
     {
         await using PostgresSessionStore hasty = await Stores.OpenAsync(Url, timeout: TimeSpan.FromMilliseconds(400));

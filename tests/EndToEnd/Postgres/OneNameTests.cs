@@ -36,6 +36,7 @@ public sealed class OneNameTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [TestRun.Trait, TestRun.Long])]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task After_a_blue_green_switch_a_logout_holds_on_an_instance_that_only_reads(bool readsFromOldServer)
     {
         await using RealPostgres green = await _first.CopyByDumpAsync();

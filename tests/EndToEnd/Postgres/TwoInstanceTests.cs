@@ -6,6 +6,7 @@ namespace Holdfast.Acceptance.Postgres;
 public sealed class TwoInstanceTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Another_instance_neither_hides_a_key_nor_stops_a_logout_nor_a_login()
     {
         var (url, _) = await postgres.NewSchemaAsync();

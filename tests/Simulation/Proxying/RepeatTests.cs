@@ -43,6 +43,7 @@ public sealed class RepeatTests
 
     [Theory]
     [MemberData(nameof(LateAttempts))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_first_attempt_that_comes_late_does_not_delete_the_next_login(
         StorageKind kind,
         string key,

@@ -47,6 +47,7 @@ public sealed class SeededFaultTests
 
     [Theory]
     [MemberData(nameof(Storms))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void While_all_instances_fail_at_random_no_reply_is_wrong(StorageKind kind, int seed) => Storm(kind, seed);
 
     [Theory]
