@@ -5,7 +5,7 @@
 service_name: sessionstore
 base_uri: /sessions/v1/
 
-# Where sessions are served. Without an access file, every client that reaches this address can read and write every session.
+# The HTTP listener. Without a password or an access file, every client that reaches this address can read and write every session.
 listen_address: 127.0.0.1
 #listen_port: 8080
 
@@ -16,6 +16,7 @@ listen_address: 127.0.0.1
 # Sessions for Redis clients: most web frameworks. See docs/redis.md.
 #redis:
 #  listen_port: 6379
+#  password_file: /run/credentials/holdfast.service/password   # see docs/deploy.md
 
 # How long a session lives when its request does not say.
 #default_ttl: 1d
@@ -25,11 +26,6 @@ listen_address: 127.0.0.1
 #  cert: /etc/holdfast/cert.pem
 #  key: /etc/holdfast/key.pem
 #  client_ca: /etc/holdfast/clients.pem   # clients then need a certificate of this authority
-
-# With this section, sessions are in a cluster, and the section 'storage' can go. See docs/cassandra.md.
-#cassandra:
-#  hosts: [10.0.0.1, 10.0.0.2, 10.0.0.3]
-#  local_dc: datacenter1
 
 # A backup each day, of which the last seven stay. The systemd unit may write below /var/lib/holdfast only. See docs/backup.md.
 #backup:

@@ -11,12 +11,12 @@ namespace Holdfast.Commands;
 internal sealed record SettingOption(string Path, Option<string?> Option)
 {
     public static SettingOption Port { get; } =
-        new("listen_port", new("--port", "-p") { Description = "The server's port for sessions.", HelpName = "PORT" });
+        new("listen_port", new("--port", "-p") { Description = "The server's HTTP port.", HelpName = "PORT" });
 
     public static SettingOption Listen { get; } =
         new(
             "listen_address",
-            new("--listen", "-l") { Description = "The address for sessions; 0.0.0.0 for all addresses.", HelpName = "ADDRESS" }
+            new("--listen", "-l") { Description = "The address for HTTP; 0.0.0.0 for all addresses.", HelpName = "ADDRESS" }
         );
 
     public static SettingOption Data { get; } =

@@ -62,7 +62,7 @@ internal static class ConfigurationRules
     public static string? DescribeRedisDefault(string path, HoldfastOptions options) => path switch
     {
         "limits.max_value_bytes" => $"{options.Redis.MaxValueBytes / 1024 / 1024}MiB",
-        "limits.max_ttl" => "any life",
+        "limits.max_ttl" => "any TTL",
         "default_ttl" when options.Redis.DefaultTtl is null && options.Storage.Engine == StorageEngine.Embedded =>
             "no expiry, unless version 0.2 or older made the store",
         "default_ttl" when options.Redis.DefaultTtl is null && options.Storage.Engine == StorageEngine.Postgres => "no expiry",

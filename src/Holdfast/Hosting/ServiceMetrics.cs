@@ -22,7 +22,7 @@ internal static class ServiceMetrics
             "holdfast_ready",
             () => health.IsInUse ? 1 : 0,
             null,
-            "1 while the service asks for requests."
+            "1 while the instance is ready for requests."
         );
         _ = meter.CreateObservableGauge(
             "holdfast_depooled",
@@ -63,7 +63,7 @@ internal static class ServiceMetrics
             "holdfast_log_messages_total",
             () => levels.Select(level => new Measurement<long>(log.Count(level), [new("level", JsonLogFormatter.Name(level))])),
             null,
-            "Log messages by level, including those that repetition kept from being written."
+            "Log messages by level, including those that the rate limit suppressed."
         );
         _ = meter.CreateObservableGauge(
             "holdfast_certificate_expiry_timestamp_seconds",

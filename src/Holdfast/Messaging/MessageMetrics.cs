@@ -18,7 +18,7 @@ internal sealed class MessageMetrics
         _sent = meter.CreateCounter<long>(
             "holdfast_redis_messages_total",
             null,
-            "Messages and key events that this instance has taken to send."
+            "Messages and key events that this instance has accepted for delivery."
         );
         _lost = meter.CreateCounter<long>(
             "holdfast_redis_lost_messages_total",

@@ -44,7 +44,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
 
         if (!options.Redis.HasListener && (isOverSocket || old.HasSocket))
         {
-            Propose("redis.socket", "/run/holdfast/redis.sock", "let the application open it with redis.socket_group");
+            Propose("redis.socket", "/run/holdfast/redis.sock", "set redis.socket_group too; with systemd, see docs/deploy.md");
         }
         else if (old.HasSocket && options.Redis.Socket is null)
         {
@@ -146,7 +146,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
         if (options.Redis.DefaultTtl is { IsNever: false })
         {
             report.Notes.Add(
-                $"{finding}. redis.default_ttl ends new strings, but neither the keys that move in nor other types."
+                $"{finding}. redis.default_ttl gives a TTL to new strings, but not to other types or the keys that move in."
             );
             return;
         }

@@ -71,7 +71,7 @@ internal sealed class ProxyMetrics
             "holdfast_proxy_ejections_total",
             () => proxy.Pool.Ejections,
             null,
-            "Times an instance got no more commands, because it had failed what another could serve."
+            "Times the proxy ejected an instance for failing commands that another instance could serve."
         );
     }
 

@@ -24,7 +24,7 @@ internal sealed class StorageWaits
             "holdfast_redis_waiting_commands",
             () => Waiting,
             null,
-            "Redis commands that the storage has failed, and that wait for it."
+            "Redis commands that are waiting for the storage after a failed attempt."
         );
         _ended = meter.CreateCounter<long>(
             "holdfast_redis_waits_total",

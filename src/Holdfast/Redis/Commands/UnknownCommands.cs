@@ -25,7 +25,7 @@ internal static class UnknownCommands
         (Replication, "FAILOVER PSYNC REPLCONF REPLICAOF SLAVEOF SYNC WAIT"),
         ("functions", "FCALL FCALL_RO FUNCTION"),
         (Management, "ACL BGREWRITEAOF BGSAVE DEBUG LASTSAVE MONITOR OBJECT SAVE SHUTDOWN"),
-        ("commands that sessions do not need", "DUMP LCS LOLWUT MIGRATE MOVE RANDOMKEY RESTORE SORT SORT_RO SWAPDB"),
+        ("other commands", "DUMP LCS LOLWUT MIGRATE MOVE RANDOMKEY RESTORE SORT SORT_RO SWAPDB"),
     ];
 
     private static readonly Dictionary<string, string> s_families = NotOffered
@@ -40,7 +40,7 @@ internal static class UnknownCommands
     {
         var name = arguments.WordAt(0);
         var start = $"ERR unknown command '{Printable(arguments[0].Span)}'";
-        if (FamilyOf(name) is not { } family)
+        if (FamilyOf(name) is null)
         {
             Refusal refusal = new(
                 RefusalKind.UnknownCommand,
@@ -55,7 +55,7 @@ internal static class UnknownCommands
 
         var advice = OperatorAdvice.InsteadOf(name);
         return new(
-            advice is null ? $"{start}: Holdfast has no {family}" : $"{start}: Holdfast has no {name}. {advice}",
+            advice is null ? $"{start}: Holdfast does not support {name}" : $"{start}: Holdfast has no {name}. {advice}",
             refusal: Probes.Include(arguments)
                 ? null
                 : new(RefusalKind.UnknownCommand, $"Holdfast does not support {name}", advice ?? Elsewhere)

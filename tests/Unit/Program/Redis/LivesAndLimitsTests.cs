@@ -82,7 +82,7 @@ public sealed class LivesAndLimitsTests
 
         Assert.Matches("default_ttl: 86400 .*\n# Redis clients: no expiry.*\n# In a file, the line of default_ttl holds", shown);
         Assert.Matches("max_value_bytes: 1MiB .*\n  # Redis clients: 8MiB", shown);
-        Assert.Matches("max_ttl: 34560000 .*\n  # Redis clients: any life", shown);
+        Assert.Matches("max_ttl: 34560000 .*\n  # Redis clients: any TTL", shown);
         Assert.DoesNotContain("Redis clients", Show(shown));
         Assert.DoesNotContain("no expiry", Show("redis.default_ttl: 70"));
 

@@ -92,7 +92,7 @@ public sealed class RedisCommandTests
         await AssertAsync(client,
             ("GET", Arity), ("GET a b", Arity),
             ("WATCH k", NotOnKask("WATCH")), ("GETDEL k", NotOnKask("GETDEL")), ("INCR k", NotOnKask("INCR")),
-            ("geopos k a", "-ERR unknown command 'geopos': Holdfast has no geographic commands\r\n"),
+            ("geopos k a", "-ERR unknown command 'geopos': Holdfast does not support GEOPOS\r\n"),
             ($"{new string('x', 99)}\r\n\u00ff k", $"-ERR unknown command '{new string('x', 32)}': Holdfast has only the commands for sessions\r\n"),
             ("a\r\n+OK k", "-ERR unknown command 'a__+OK': Holdfast has only the commands for sessions\r\n"),
             ("SET k v EX 0", "-ERR invalid expire time in 'set' command\r\n"), ("SETEX k -1 v", "-ERR invalid expire time in 'setex' command\r\n"),
