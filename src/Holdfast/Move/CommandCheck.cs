@@ -74,7 +74,7 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
                 return new("not offered. As a rule only replicas, tools and operators send this.", IsNote: true);
             }
 
-            return new("Holdfast does not support it. That part of the application needs a Redis of its own.");
+            return new("not supported by Holdfast. That part of the application needs a Redis of its own.");
         }
 
         if (name == "CONFIG SET")

@@ -37,8 +37,7 @@ public sealed class CheckTests
         var (exitCode, output) = await CheckAsync(redis, ("HOLDFAST__LIMITS__MAX_VALUE_BYTES", "1000"));
 
         Assert.Equal(1, exitCode);
-        Assert.Contains("would not work: XADD (1 call): Holdfast does not support it.", output);
-        Assert.Contains("would not work: SETBIT (1 call): Holdfast does not support it.", output);
+        Assert.Contains("would not work: SETBIT (1 call), XADD (1 call): not supported by Holdfast.", output);
         Assert.Contains("would not work: KEYS (1 call): this needs the setting listing.key_file", output);
         Assert.Contains("1 key of database 0: Holdfast lacks the type stream", output);
         Assert.Contains("1 key of database 0: the value is larger than limits.max_value_bytes (1000)", output);
