@@ -116,6 +116,8 @@ internal sealed partial class LinuxPlatform : UnixPlatform
     public override IReadOnlyList<string> DefaultSocketPaths(int port) =>
         [SocketIn("/run/holdfast", port), SocketIn(UserSocketFolder, port)];
 
+    public override Epoll? CreateEpoll() => new();
+
     public override void LimitUnacknowledgedTime(Socket socket, TimeSpan limit) =>
         socket.SetRawSocketOption(TcpLevel, TcpUserTimeout, BitConverter.GetBytes((int)limit.TotalMilliseconds));
 

@@ -123,6 +123,9 @@ internal abstract class Platform
     /// <summary>Two connected sockets; null if the system has no such pairs, or the process may open no more files.</summary>
     public virtual (Socket, Socket)? CreateSocketPair() => null;
 
+    /// <summary>Null if the system has no epoll.</summary>
+    public virtual Epoll? CreateEpoll() => null;
+
     /// <summary>Ends a TCP connection after so many unanswered keep-alive probes, if the system can.</summary>
     public virtual void LimitKeepAliveProbes(Socket socket, int count) =>
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, count);

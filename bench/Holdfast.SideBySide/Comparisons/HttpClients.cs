@@ -38,8 +38,7 @@ internal static class HttpClients
     private static string Method(ComparisonRun run) =>
         $"""
             `bench/run http`, with {run.Sessions.Count:N0} keys, values of 1 KiB, and 32 connections that stay open.
-            Holdfast.Load checks every answer. Holdfast has each write on the disk before its answer. Its Redis listener is
-            off, as it is by default. With that listener, it has one socket thread on two cores, and serves HTTP more slowly.
+            Holdfast.Load checks every answer. Holdfast has each write on the disk before its answer.
 
             - *webdis* is an HTTP server in front of Redis with `appendfsync always`. The processor time is that of both.
             - *Bare Kestrel* is the web server below Holdfast, with one handler and a dictionary. *Its twin* is the same program

@@ -13,6 +13,8 @@ internal sealed class BareConnection : DefaultConnectionContext, IConnectionSock
     private static readonly TimeSpan s_handshakePatience = TimeSpan.FromSeconds(10);
     private static long s_lastId;
 
+    private volatile NetworkStream? _plain;
+
     public BareConnection(Socket socket)
         : base(Interlocked.Increment(ref s_lastId).ToString(CultureInfo.InvariantCulture))
     {
@@ -28,7 +30,7 @@ internal sealed class BareConnection : DefaultConnectionContext, IConnectionSock
     public static ConnectionDelegate OpenStream(ConnectionDelegate next, ServerCertificate? certificate, TimeProvider time) =>
         async connection =>
         {
-            await using NetworkStream plain = new(((BareConnection)connection).Socket, ownsSocket: true);
+            await using var plain = ((BareConnection)connection).OpenPlainStream();
             await using var secure = certificate is null ? null : new SslStream(plain);
             if (secure is null || await TryHandshakeAsync(secure, certificate!, time))
             {
@@ -37,13 +39,20 @@ internal sealed class BareConnection : DefaultConnectionContext, IConnectionSock
             }
         };
 
-    public override void Abort(ConnectionAbortedException abortReason) => Socket.Dispose();
+    public override void Abort(ConnectionAbortedException abortReason)
+    {
+        // The stream alone would still deliver what a slow client has not read. But only the stream ends a waiting read.
+        Socket.Dispose();
+        _plain?.Dispose();
+    }
 
     public override ValueTask DisposeAsync()
     {
         Socket.Dispose();
         return base.DisposeAsync();
     }
+
+    private NetworkStream OpenPlainStream() => _plain = SocketThreading.OpenRedisStream(Socket);
 
     private static async Task<bool> TryHandshakeAsync(SslStream stream, ServerCertificate certificate, TimeProvider time)
     {

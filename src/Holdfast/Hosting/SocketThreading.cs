@@ -1,5 +1,8 @@
 using System.Globalization;
+using System.Net.Sockets;
+using Holdfast.Hosting.Receiving;
 using Holdfast.Operations;
+using Holdfast.Systems;
 
 namespace Holdfast.Hosting;
 
@@ -12,6 +15,9 @@ internal static class SocketThreading
 {
     private const string ThreadCountVariable = "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT";
 
+    private static readonly List<ReceiveLoop> s_loops = [];
+    private static uint s_redisClients;
+
     /// <summary>
     /// Sets options that the runtime reads only once. Call this before the first socket and the first thread of the pool are
     /// created. A later call does not change the threads, and requests are only slower.
@@ -20,18 +26,27 @@ internal static class SocketThreading
     {
         if (neverBlocks)
         {
-            // Half of the processors read the sockets and handle the requests. The other half is for the garbage collector and the thread pool.
+            // The requests of one protocol get half of the processors. The other half is for the storage, the garbage collector and the pool.
+            var half = (Environment.ProcessorCount + 1) / 2;
+            while (servesRedis && s_loops.Count < half && Platform.Current.CreateEpoll() is { } epoll)
+            {
+                s_loops.Add(new(epoll));
+            }
+
             // An HTTP request costs so much more than a command that a second thread pays even on two processors.
-            var threads = Math.Max(
-                (Environment.ProcessorCount + 1) / 2,
-                servesRedis ? 1 : Math.Min(Environment.ProcessorCount, 2)
-            );
+            var threads = Math.Max(half, Math.Min(Environment.ProcessorCount, 2));
             RunInline(threads);
             SocketRound.Start(
                 int.TryParse(Environment.GetEnvironmentVariable(ThreadCountVariable), out var chosen) ? chosen : threads
             );
         }
     }
+
+    /// <summary>Returns a stream that owns the socket of a Redis client. The loops take turns. Without one, .NET's threads read it.</summary>
+    public static NetworkStream OpenRedisStream(Socket socket) =>
+        s_loops.Count == 0
+            ? new(socket, ownsSocket: true)
+            : s_loops[(int)(Interlocked.Increment(ref s_redisClients) % s_loops.Count)].Open(socket);
 
     /// <summary>As <see cref="Choose"/>. All work of a proxy is on its sockets, and one thread would limit it.</summary>
     public static void ChooseForProxy() => RunInline(threads: Math.Min(Environment.ProcessorCount, 8));

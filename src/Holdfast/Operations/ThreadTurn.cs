@@ -11,6 +11,9 @@ internal static class ThreadTurn
     [ThreadStatic]
     private static int s_served;
 
+    /// <summary>Says that the thread goes on with another client. The requests of earlier clients do not count against that one.</summary>
+    public static void Begin() => s_served = 0;
+
     /// <summary>Counts a request. If this returns true, the caller yields.</summary>
     public static bool IsOver() => ++s_served % Requests == 0;
 }
