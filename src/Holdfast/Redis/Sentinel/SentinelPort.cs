@@ -90,6 +90,11 @@ internal sealed class SentinelPort(
         var goesOn = true;
         while (goesOn && await stream.ReadAsync(received.AsMemory(kept), stopping) is > 0 and var count)
         {
+            if (ThreadTurn.IsOver())
+            {
+                await Task.Yield();
+            }
+
             ReadOnlyMemory<byte> unread = received.AsMemory(0, kept + count);
             using OutputBuffer output = new();
             goesOn = Answer(dialog, reader, ref unread, await canServe(), output);
