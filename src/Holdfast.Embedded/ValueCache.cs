@@ -7,7 +7,7 @@ namespace Holdfast.Embedded;
 /// <para>The cache never returns a value that is older than an acknowledged write. A write removes its key from the cache. A value that was
 /// read from disk is not cached if its shard had a commit during the read.</para>
 /// <para>A value is cached when it is read for the second time. Values that are read at most once would displace useful values and cost
-/// garbage collections. After the first read, only a hash of the key is kept. A large collection is also cached when it is written.</para>
+/// garbage collections. After the first read, only a hash of the key is kept. A write of a collection can replace its cached value.</para>
 /// </remarks>
 /// <param name="capacityBytes">Memory to use at most, keys and bookkeeping included; 0 keeps nothing.</param>
 internal sealed class ValueCache(long capacityBytes)

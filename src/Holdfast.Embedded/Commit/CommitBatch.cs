@@ -60,7 +60,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
                     _entries[change.Key].State.Renewal!.Apply(change);
                     break;
                 case ChangeKind.Put:
-                    CacheIfEditable(change.Key, Put(change.Key, change.EntryKind, change.Value, change.EndsAtMs), change.Value, change.IsValueImmutable);
+                    PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew:
                     Renew(change, nowMs);
@@ -149,13 +149,20 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         }
     }
 
-    /// <summary>The next change of a large collection then needs no decryption, and can be an edit.</summary>
-    private void CacheIfEditable(SessionKey key, in EntryState written, in ReadOnlySequence<byte> value, bool isImmutable)
+    /// <summary>
+    /// Each change of a collection reads it first. So a collection that is in the cache stays there. A large one always goes there, because
+    /// its next change can then be an edit.
+    /// </summary>
+    private EntryState PutAndCache(SessionKey key, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, bool isImmutable)
     {
-        if (CollectionEdits.Suits(written.Kind, value.Length) && value.Length < cache.EntryMaxBytes)
+        bool isWanted = CollectionEdits.Suits(kind, value.Length) || (kind != EntryKind.Bytes && _entries.GetValueOrDefault(key).IsCached);
+        EntryState written = Put(key, kind, value, endsAtMs);
+        if (isWanted && value.Length < cache.EntryMaxBytes)
         {
             _toCache.Add((key, written.WriteId, isImmutable && WholeArrayOf(value) is { } array ? array : value.ToArray()));
         }
+
+        return written;
 
         static byte[]? WholeArrayOf(in ReadOnlySequence<byte> value) =>
             SequenceMarshal.TryGetArray(value, out ArraySegment<byte> part) && part.Count == part.Array!.Length ? part.Array : null;
@@ -214,7 +221,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         }
 
         known = cache.ShardOf(id).Find(id, out _) is { } cached
-            ? new(cached.State with { Renewal = renewals.Find(cached.State.WriteId) }, new ReadOnlySequence<byte>(cached.Value))
+            ? new(cached.State with { Renewal = renewals.Find(cached.State.WriteId) }, new ReadOnlySequence<byte>(cached.Value), IsCached: true)
             : Read(id, needsValue);
         if (known.State.Renewal is { } renewal && _frozen.Add(renewal))
         {
@@ -263,17 +270,16 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     private void Renew(in Change change, long nowMs)
     {
         (SessionKey id, long endsAtMs) = (change.Key, change.EndsAtMs);
-        (EntryState earlier, ReadOnlySequence<byte>? value, bool isWritten) = _entries[id];
+        (EntryState earlier, ReadOnlySequence<byte>? value, bool isWritten, _) = _entries[id];
         long storedEndMs = endsAtMs > nowMs && !change.IsAbsolute ? Renewal.WithMargin(endsAtMs, nowMs) : endsAtMs;
-        EntryState state = Put(id, earlier.Kind, value!.Value, storedEndMs);
-        CacheIfEditable(id, state, value.Value, isImmutable: !isWritten);
+        EntryState state = PutAndCache(id, earlier.Kind, value!.Value, storedEndMs, isImmutable: !isWritten);
         if (endsAtMs > nowMs)
         {
             Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier.Version, storedEndMs, endsAtMs);
             renewal.SetFrozen(true); // readers may see it before the rest of this batch is decided
             _frozen.Add(renewal);
             renewals.Add(renewal);
-            _entries[id] = new(state with { Renewal = renewal }, value, IsWritten: true);
+            _entries[id] = _entries[id] with { State = state with { Renewal = renewal } };
         }
     }
 
@@ -309,10 +315,11 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
 
         _absent.Remove(id);
         _changed.Add(id);
-        known = new(state, value, IsWritten: true);
+        known = known with { State = state, Value = value, IsWritten = true };
     }
 
     /// <param name="Value">It is there if it was written, cached, or read for a renewal.</param>
     /// <param name="IsWritten">True if this batch has changed the key. The value may then be a caller's memory.</param>
-    private readonly record struct Known(EntryState State, ReadOnlySequence<byte>? Value, bool IsWritten = false);
+    /// <param name="IsCached">True if a condition of this batch has found the key in the cache.</param>
+    private readonly record struct Known(EntryState State, ReadOnlySequence<byte>? Value, bool IsWritten = false, bool IsCached = false);
 }
