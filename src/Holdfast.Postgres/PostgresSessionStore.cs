@@ -73,12 +73,14 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         _reads = new(
             _links[..options.Connections].Select(link => new Reader(link, metrics, () => NowMs)),
             options.CompletesInline,
-            time
+            time,
+            options.EndOfRound
         );
         _commits = new(
             _links[options.Connections..].Select(link => new Writer(link, Hosts, metrics, _writeHealth, () => NowMs)),
             options.CompletesInline,
-            time
+            time,
+            options.EndOfRound
         );
         Sweeper = new Sweeper(Hosts, _chores, metrics, () => NowMs, time, logger);
         _background = OpenAndSweepAsync();

@@ -21,6 +21,9 @@ public sealed class PostgresStoreOptions
     /// <summary>Lets callers continue on the thread that reads PostgreSQL's answer. None of them may block.</summary>
     public bool CompletesInline { get; set; }
 
+    /// <summary>Completes when the calling thread has handed in all requests that it has received. They then share a statement.</summary>
+    internal Func<ValueTask>? EndOfRound { get; set; }
+
     /// <summary>Is asked at each login, and replaces <see cref="Password"/>.</summary>
     internal Func<string>? ReadPassword { get; set; }
 

@@ -3,8 +3,9 @@ using System.Threading.Channels;
 namespace Holdfast.Postgres.Requests;
 
 /// <summary>
-/// A queue with several connections behind it. If all are free, a request leaves at once. Those that arrive meanwhile form
-/// the next batch. It leaves when the statement has returned, or on another connection if it is large or has waited long.
+/// A queue with several connections behind it. If all are free, a request leaves with the others of its round. Those that
+/// arrive meanwhile form the next batch. It leaves when the statement has returned, or on another connection if it is large or has
+/// waited long.
 /// </summary>
 internal sealed class Gatherer<TRequest, TResult>
     where TRequest : Request<TResult>
@@ -24,6 +25,7 @@ internal sealed class Gatherer<TRequest, TResult>
     private static readonly TimeSpan s_crowdPatience = TimeSpan.FromMilliseconds(2);
 
     private readonly TimeProvider _time;
+    private readonly Func<ValueTask>? _endOfRound;
     private readonly Channel<TRequest> _queue;
     private readonly Task _serving;
     private long _queuedBytes;
@@ -32,9 +34,15 @@ internal sealed class Gatherer<TRequest, TResult>
     private TaskCompletionSource? _crowd;
 
     /// <param name="senders">One for each connection.</param>
-    public Gatherer(IEnumerable<ISender<TRequest>> senders, bool completesInline, TimeProvider time)
+    /// <param name="endOfRound"><see cref="PostgresStoreOptions.EndOfRound"/>.</param>
+    public Gatherer(
+        IEnumerable<ISender<TRequest>> senders,
+        bool completesInline,
+        TimeProvider time,
+        Func<ValueTask>? endOfRound = null
+    )
     {
-        _time = time;
+        (_time, _endOfRound) = (time, endOfRound);
         _queue = Channel.CreateUnbounded<TRequest>(new() { AllowSynchronousContinuations = completesInline });
         _serving = Task.WhenAll(senders.Select(ServeAsync));
     }
@@ -74,10 +82,27 @@ internal sealed class Gatherer<TRequest, TResult>
         Interlocked.Add(ref _queuedKeys, -request.Keys);
     }
 
+    /// <summary>Returns false when the queue is closed and empty.</summary>
+    private async ValueTask<bool> WaitForRequestsAsync()
+    {
+        ValueTask<bool> waiting = _queue.Reader.WaitToReadAsync();
+        bool wasIdle = !waiting.IsCompleted;
+        bool isOpen = await waiting.ConfigureAwait(false);
+
+        // The first request wakes all senders on the thread that is still receiving the others. Only one waits for that thread.
+        if (isOpen && wasIdle && _endOfRound is not null && Interlocked.CompareExchange(ref _busy, 1, 0) == 0)
+        {
+            await _endOfRound().ConfigureAwait(false);
+            Interlocked.Decrement(ref _busy);
+        }
+
+        return isOpen;
+    }
+
     private async Task ServeAsync(ISender<TRequest> sender)
     {
         List<TRequest> batch = [];
-        while (await _queue.Reader.WaitToReadAsync().ConfigureAwait(false))
+        while (await WaitForRequestsAsync().ConfigureAwait(false))
         {
             if (Volatile.Read(ref _busy) > 0 && Volatile.Read(ref _queuedKeys) < CrowdKeys)
             {

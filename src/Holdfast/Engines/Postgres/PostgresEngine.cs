@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Holdfast.Configuration;
 using Holdfast.Engines.Features;
 using Holdfast.Health;
+using Holdfast.Operations;
 using Holdfast.Postgres;
 using Holdfast.Postgres.Connecting;
 using Holdfast.Sessions;
@@ -37,6 +38,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     public IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
         options.CompletesInline = true;
+        options.EndOfRound = static async () => await SocketRound.Current;
         options.ReadPassword = ReadPassword;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);
         return _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
