@@ -19,7 +19,8 @@ public sealed class StatusPageLayoutTests
               { writes: 1000, bytes: 1000, newKeys: 0, unknownKeys: 1000 },
             ] } },
             'admin/status': {
-              health: 'healthy', summary: 'Well.', warnings: [], sessions: { summary: '3 sessions' },
+              health: 'healthy', summary: 'Well.', sessions: { summary: '3 sessions' },
+              warnings: Array.from({ length: 6 }, (_, n) => `<b>warning ${n}`),
               hosts: [{ address: 'db1', state: 'Primary' }, { address: 'db2', state: 'Standby' }],
               refusals: Array.from({ length: 15 }, (_, n) => (
                 { cause: `<b>cause ${n}`, remedy: `<b>remedy ${n % 3}`, count: 2, last: at, lastClient: '192.0.2.1' })),
@@ -61,13 +62,14 @@ public sealed class StatusPageLayoutTests
     [InlineData(1280)]
     [InlineData(500)]
     [Trait(TestRun.Trait, TestRun.Long)]
-    public async Task Refusals_are_grouped_by_their_remedy_and_leave_the_first_screen_to_the_state(int width)
+    public async Task Warnings_and_grouped_refusals_leave_the_first_screen_to_the_state(int width)
     {
         string page = await ShowAsync(width);
 
         Assert.Contains("data-fits-screen=\"true\"", page, StringComparison.Ordinal);
         Assert.Contains("at http://app1/ and redis://app1:6379", page, StringComparison.Ordinal);
         Assert.Contains("Refused requests: 30,", page, StringComparison.Ordinal);
+        Assert.Matches("(?s)&lt;b&gt;warning 0.*More warnings: 5.*Storage</h2>.*&lt;b&gt;warning 1.*warning 5", page);
         Assert.Equal(3, page.AsSpan().Count("<details"));
         Assert.Matches(
             @"open=""""><summary[^>]*><span[^>]*>10 refused: &lt;b&gt;cause 0 \(and 4 more\).*?>&lt;b&gt;remedy 0<.*cause 12",
