@@ -7,7 +7,7 @@ using Xunit;
 namespace Holdfast.Acceptance.FirstSteps;
 
 /// <summary>Types the commands of the README's section "Two instances with PostgreSQL", with free ports in place of its own.</summary>
-[Trait(TestRun.Trait, TestRun.Long)]
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed partial class TwoInstancesTests
 {
     private readonly Dictionary<string, string> _ports = [];

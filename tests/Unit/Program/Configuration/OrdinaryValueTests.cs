@@ -85,4 +85,21 @@ public sealed class OrdinaryValueTests
         Assert.Equal(address, configuration.Errors.Count == 0 ? redis.ListenAddress : null);
         Assert.Equal(address is null ? null : 6379, redis.ListenPort);
     }
+
+    [Fact]
+    public void The_option_for_Redis_may_be_the_path_of_a_socket()
+    {
+        var configuration = ConfigurationLoader.Load(
+            "f.yaml",
+            () => Stream.Null,
+            new Dictionary<string, string>(),
+            SettingOption.SplitAddress(("--redis", "redis.listen_port", "/run/holdfast/redis.sock"))
+        );
+
+        Assert.Empty(configuration.Errors);
+        Assert.Equal(
+            ("/run/holdfast/redis.sock", null),
+            (configuration.Options.Redis.Socket, configuration.Options.Redis.ListenPort)
+        );
+    }
 }
