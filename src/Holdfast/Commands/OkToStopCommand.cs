@@ -18,7 +18,7 @@ internal static class OkToStopCommand
         };
         Command command = new(
             "ok-to-stop",
-            "Answers yes if a host of Cassandra or PostgreSQL may stop now. Then no other host gets a yes until this one is back."
+            "Says whether a host of Cassandra or PostgreSQL can stop safely. Once it has approved a host, it refuses all others until that host is back."
         )
         {
             host,
