@@ -34,7 +34,9 @@ internal sealed record ComparisonRun(string Repository, string Folder, string Re
     /// <summary>A comparison's own defaults, unless the command line says otherwise.</summary>
     public RunSettings Settings(int rounds, double seconds) => new(Rounds ?? rounds, TimeSpan.FromSeconds(Seconds ?? seconds));
 
-    public Starter NewStarter() => new(Repository, Directory.CreateDirectory(Path.Combine(Folder, "servers")).FullName);
+    /// <param name="name">Of its folder, which it deletes at its end. Two starters that run at the same time need different ones.</param>
+    public Starter NewStarter(string name = "servers") =>
+        new(Repository, Directory.CreateDirectory(Path.Combine(Folder, name)).FullName);
 
     /// <summary>Whether a program is installed. If not, the output and the page name it.</summary>
     public bool Has(string program)

@@ -26,7 +26,7 @@ internal static class MessageDelays
         Document document = new("Messages and key events", Machine.Describe(TimeProvider.System), Method(keys));
         using (PostgresServer server = new(starter.DataOf("postgres")))
         {
-            await using var pair = run.NewStarter();
+            await using var pair = run.NewStarter("pair");
             var one = await pair.HoldfastAsync(build with { Name = "one" }, Dialect.Redis, server.Url, listing);
             var other = await pair.HoldfastAsync(build with { Name = "other" }, Dialect.Redis, server.Url, listing);
             document.Table(
