@@ -34,7 +34,7 @@ internal sealed record ComparisonRun(string Repository, string Folder, string Re
     /// <summary>A comparison's own defaults, unless the command line says otherwise.</summary>
     public RunSettings Settings(int rounds, double seconds) => new(Rounds ?? rounds, TimeSpan.FromSeconds(Seconds ?? seconds));
 
-    /// <param name="name">Of its folder, which it deletes at its end. Two starters that run at the same time need different ones.</param>
+    /// <param name="name">The folder that the starter uses and then deletes. Starters that run together need different folders.</param>
     public Starter NewStarter(string name = "servers") =>
         new(Repository, Directory.CreateDirectory(Path.Combine(Folder, name)).FullName);
 

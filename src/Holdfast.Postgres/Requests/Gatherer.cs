@@ -3,9 +3,8 @@ using System.Threading.Channels;
 namespace Holdfast.Postgres.Requests;
 
 /// <summary>
-/// A queue with several connections behind it. If all are free, a request leaves with the others of its round. Those that
-/// arrive meanwhile form the next batch. It leaves when the statement has returned, or on another connection if it is large or has
-/// waited long.
+/// A queue with several connections behind it. If all connections are free, the requests of one socket round are sent together. Later
+/// requests form the next batch, which waits for the running statement. A large or old batch takes another connection instead.
 /// </summary>
 internal sealed class Gatherer<TRequest, TResult>
     where TRequest : Request<TResult>

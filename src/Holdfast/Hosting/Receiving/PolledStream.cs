@@ -13,7 +13,7 @@ internal sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     private bool _hasNewInput;
     private bool _hasBoundary;
 
-    // The present read. It belongs to the thread that has begun it, or that has ended its wait.
+    // The present read. One thread at a time uses these fields: the reader, or the thread that ends the wait.
     private ManualResetValueTaskSourceCore<int> _read;
     private Memory<byte> _buffer;
     private CancellationToken _cancellation;

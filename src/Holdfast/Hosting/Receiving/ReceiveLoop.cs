@@ -6,8 +6,8 @@ using Holdfast.Systems;
 namespace Holdfast.Hosting.Receiving;
 
 /// <summary>
-/// A socket thread for Redis clients. .NET's own socket threads try each receive before they wait for it, and that try fails for a client
-/// that has just got its reply. This thread receives only when input has arrived (docs/internals/decisions/threads.md). Thread-safe.
+/// A socket thread for Redis clients. .NET calls recv before waiting for input, and the call finds nothing right after a
+/// reply. This thread receives only when input has arrived (docs/internals/decisions/threads.md). Thread-safe.
 /// </summary>
 internal sealed class ReceiveLoop : IDisposable
 {
