@@ -148,10 +148,11 @@ internal abstract partial class UnixPlatform : Platform
 
     protected static string SocketIn(string folder, int port) => Path.GetFullPath($"{folder}/{port}.sock");
 
-    /// <summary>Opens a folder, for which .NET has no method.</summary>
+    /// <summary>Opens a folder, for which .NET has no method. As with .NET's files, a child process does not inherit it.</summary>
     protected static SafeFileHandle OpenFolder(string path)
     {
-        int descriptor = Open(path, 0);
+        int closeOnExec = OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000; // O_CLOEXEC
+        int descriptor = Open(path, closeOnExec);
         return descriptor >= 0
             ? new SafeFileHandle(descriptor, ownsHandle: true)
             : throw new IOException($"{path}: the folder cannot be opened (errno {Marshal.GetLastPInvokeError()}).");

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Holdfast.Systems;
 using Holdfast.Tests.Architecture;
@@ -87,6 +88,19 @@ public sealed partial class PlatformTests : IDisposable
 
         Assert.Equal("text", File.ReadAllText(_folder.Combine("file")));
         Assert.Throws<IOException>(() => Of(isMac).SyncFolder(_folder.Combine("absent")));
+    }
+
+    /// <summary>Otherwise a program that starts during the sync of a folder keeps its disk from being unmounted.</summary>
+    [Fact]
+    public async Task A_child_process_does_not_inherit_an_open_folder()
+    {
+        using HeldFolder held = Platform.Current.HoldFolder(_folder.Path);
+
+        using var child = Process.Start(new ProcessStartInfo("ls", ["-l", "/proc/self/fd"]) { RedirectStandardOutput = true })!;
+        var inherited = await child.StandardOutput.ReadToEndAsync().WithinLimitAsync();
+
+        Assert.Contains("pipe:", inherited);
+        Assert.DoesNotContain(_folder.Path, inherited);
     }
 
     [Fact]
