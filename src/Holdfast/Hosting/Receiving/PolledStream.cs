@@ -23,7 +23,13 @@ internal sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     private bool _mayHaveMore = true;
 
     public PolledStream(Socket socket, Action closed)
-        : base(socket, ownsSocket: true) => (socket.Blocking, _closed) = (false, closed);
+        : base(socket, ownsSocket: true)
+    {
+        (socket.Blocking, _closed) = (false, closed);
+
+        // On a Unix socket, a receive stops behind a passed descriptor, and epoll does not report that.
+        _hasBoundary = socket.AddressFamily == AddressFamily.Unix;
+    }
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();

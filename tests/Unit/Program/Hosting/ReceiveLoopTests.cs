@@ -71,6 +71,22 @@ public sealed class ReceiveLoopTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_passed_descriptor_does_not_hide_the_bytes_behind_it()
+    {
+        var (client, accepted) = Platform.Current.CreateSocketPair()!.Value;
+        using var closing = client;
+        await using var stream = _loop.Open(accepted);
+        client.Send("a"u8);
+        Assert.Equal(1, await ReadAsync(stream));
+
+        Platform.Current.SendWithSocket(client, "b"u8, _client);
+        Platform.Current.SendWithSocket(client, "c"u8, _client);
+        client.Send("d"u8);
+
+        Assert.Equal(3, await stream.ReadAtLeastAsync(new byte[100], minimumBytes: 3).AsTask().WithinLimitAsync());
+    }
+
+    [Fact]
     public async Task A_read_into_an_empty_buffer_leaves_the_input_to_the_next_read()
     {
         await using var stream = await OpenDrainedAsync();
