@@ -186,14 +186,14 @@ internal static class StartupChecks
         if (facts.GraceSeconds is null)
         {
             yield return NotRun(Check.Tombstones,
-                "gc_grace_seconds cannot be read from system_schema.tables; make sure that it is above the life of sessions");
+                "gc_grace_seconds cannot be read from system_schema.tables; make sure that it is above the TTL of sessions");
         }
 
         if (facts.HintWindow is null)
         {
             yield return NotRun(Check.Hints,
                 "max_hint_window cannot be read from system_views.settings (no grant, or a server without it, such as ScyllaDB); "
-                + "compare it with the life of sessions yourself");
+                + "compare it with the TTL of sessions yourself");
         }
 
         if (facts.Clocks.Count == 0)

@@ -58,7 +58,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         var hasEvicted = (await old.ReadInfoAsync("stats")).EvictedKeys > 0;
         if (hasEvicted)
         {
-            report.Notes.Add("The old store evicts keys when its memory is full. Holdfast never does, so give each key a life.");
+            report.Notes.Add("The old store evicts keys when its memory is full. Holdfast never does, so give each key a TTL.");
         }
 
         var counts = await old.CountAsync();

@@ -67,7 +67,7 @@ internal static class MoveReport
             { Databases: [], Unlisted: > 0 and var left } => Invariant(
                 $"{start}. {move.Source} has {left:N0} sessions that it cannot list. "
             )
-                + "Each comes over when it is used, so at most these are left. The move ends when all have expired there, which those without an end never do. "
+                + "Holdfast copies each one when it is used. The move ends when all have expired there, but a key without a TTL never expires. "
                 + "'holdfast move abandon' ends it sooner, without them.",
             _ => $"{start}, and copies the rest from {move.Source}. Keep it running.",
         };

@@ -36,7 +36,7 @@ internal static class Lives
 
         if (seconds > SessionTtl.MaxSeconds)
         {
-            call.Require(call.Key, Need.LongTtl, "a life of more than twenty years");
+            call.Require(call.Key, Need.LongTtl, "a TTL of more than twenty years");
         }
 
         return Math.Max(end, 1);
