@@ -4,8 +4,8 @@ using Xunit;
 namespace Holdfast.Simulation.Tests.Scale;
 
 /// <summary>
-/// Two data centres of 30 nodes and twenty instances; with HOLDFAST_SCALE_HOSTS, of 150 nodes, so many of which are rebooted in turn, which
-/// takes minutes: docs/internals/scale.md has what came of eleven.
+/// Twenty instances, and two data centres of 30 nodes. HOLDFAST_SCALE_HOSTS sets the number of reboots, and gives each data centre 150 nodes
+/// (docs/internals/scale.md).
 /// </summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class ScaleTests(ITestOutputHelper output)

@@ -21,7 +21,7 @@ public sealed partial class LinkTests
 
     [Theory]
     [InlineData("../CONTRIBUTING.md#add-an-engine", true)]
-    [InlineData("#on-cassandra", true)]
+    [InlineData("#while-the-storage-is-away", true)]
     [InlineData("internals/decisions", true)]
     [InlineData("../CONTRIBUTING.md#add-a-motor", false)]
     [InlineData("#add-an-engine", false)]

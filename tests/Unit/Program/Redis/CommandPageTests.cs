@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Redis;
 
-/// <summary>The tables of commands in docs/redis.md follow from the rows of the program.</summary>
+/// <summary>The tables of commands in the manual follow from the rows of the program.</summary>
 public sealed class CommandPageTests
 {
     /// <summary>Kask's table cannot hold these. Their reads need nothing of a store, but never find anything there.</summary>
@@ -15,8 +15,8 @@ public sealed class CommandPageTests
     [Fact]
     public void The_page_lists_the_commands_that_the_program_has()
     {
-        AssertBlock("commands", Tables());
-        AssertBlock("kask", KaskTable());
+        AssertBlock("redis.md", "commands", Tables());
+        AssertBlock("cassandra.md", "kask", KaskTable());
     }
 
     [Fact]
@@ -27,10 +27,10 @@ public sealed class CommandPageTests
                 .Intersect(CommandTable.All.Select(command => command.Name))
         );
 
-    private static void AssertBlock(string name, string expected)
+    private static void AssertBlock(string file, string name, string expected)
     {
         var (opening, closing) = ($"<!-- {name} -->\n", $"<!-- /{name} -->");
-        var path = RepositoryRoot.Combine("docs", "redis.md");
+        var path = RepositoryRoot.Combine("docs", file);
         var page = File.ReadAllText(path).ReplaceLineEndings("\n");
         Assert.Contains(opening, page, StringComparison.Ordinal);
         var start = page.IndexOf(opening, StringComparison.Ordinal) + opening.Length;
