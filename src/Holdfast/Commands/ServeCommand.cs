@@ -91,11 +91,6 @@ internal static class ServeCommand
             console.MarkupLineInterpolated($"  for operators  {Trimmed(admin)} (/healthz /readyz /metrics)");
         }
 
-        if (storageProblem is not null)
-        {
-            console.MarkupLineInterpolated($"  [yellow]waiting for    the storage: {storageProblem}. Until it answers, requests get 503.[/]");
-        }
-
         foreach (var redis in server.RedisAddresses)
         {
             console.MarkupLineInterpolated($"  Redis clients  {redis.OriginalString}");
@@ -112,13 +107,20 @@ internal static class ServeCommand
         }
 
         console.WriteLine();
-        console.WriteLine("Try it from another terminal:");
+        console.WriteLine(options is { Service.ServesHttp: true, AccessFile: null, Redis.Password: not null }
+            ? "Try it from another terminal, with your Redis password as PASSWORD:"
+            : "Try it from another terminal:");
         foreach (var example in options.Service.ServesHttp ? HttpExamples(server.Address, options) : RedisExamples(server.Address, options))
         {
             console.MarkupLineInterpolated($"  [blue]{example}[/]");
         }
 
         console.WriteLine();
+        if (storageProblem is not null)
+        {
+            console.MarkupLineInterpolated($"[yellow]Holdfast is not ready: {storageProblem}.[/]");
+        }
+
         console.WriteLine("Ctrl+C stops it.");
     }
 

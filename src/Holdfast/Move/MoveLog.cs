@@ -44,4 +44,7 @@ internal static partial class MoveLog
 
     [LoggerMessage(737, LogLevel.Warning, "A failover of the old store would go unnoticed, because {Problem}")]
     public static partial void SentinelsSilent(this ILogger logger, string problem);
+
+    [LoggerMessage(738, LogLevel.Error, "The move cannot begin, and all requests fail: {Reason}")]
+    public static partial void CannotBegin(this ILogger logger, string reason);
 }

@@ -79,7 +79,7 @@ internal sealed class Mover : IAsyncDisposable
             if (_moving.Route is null)
             {
                 await look.WaitAsync(_firstPatience, _time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                ServeWithoutState(_moving.Route is RefusingRoute refusing ? refusing.Reason : "the stores have not answered yet");
+                ServeWithoutState(_moving.Route as RefusingRoute ?? new("the stores have not answered yet", isPermanent: false));
             }
 
             await look;
@@ -192,7 +192,12 @@ internal sealed class Mover : IAsyncDisposable
         }
         catch (StoreFailedException failure)
         {
-            ServeWithoutState(failure.Message);
+            if (failure.IsPermanent && _old is not null && _routed is null && failure.Message != Health.Reason)
+            {
+                _logger.CannotBegin(failure.Message);
+            }
+
+            ServeWithoutState(new(failure.Message, failure.IsPermanent));
         }
     }
 
@@ -205,9 +210,12 @@ internal sealed class Mover : IAsyncDisposable
             if (StoreFailedException.IsOk(result) && keys > 0)
             {
                 throw new StoreFailedException(
-                    "a move needs an empty store, and this one has sessions: name another one, or start without --from and run "
-                        + "'holdfast sessions end-all'"
-                );
+                    "a move needs an empty store, and this one has sessions. Choose an empty folder with --data, or an empty database. "
+                        + "To delete these sessions instead, start without --from and run 'holdfast sessions end-all'"
+                )
+                {
+                    IsPermanent = true,
+                };
             }
         }
 
@@ -297,13 +305,13 @@ internal sealed class Mover : IAsyncDisposable
     }
 
     /// <summary>An instance that is not asked to move serves as always. One entry that cannot be read must not stop all sessions.</summary>
-    private void ServeWithoutState(string reason)
+    private void ServeWithoutState(RefusingRoute refusing)
     {
         lock (_lock)
         {
             if (_routed is null)
             {
-                _moving.Route = _old is null ? new DirectRoute(_store) : new RefusingRoute(reason, isPermanent: false);
+                _moving.Route = _old is null ? new DirectRoute(_store) : refusing;
             }
         }
     }

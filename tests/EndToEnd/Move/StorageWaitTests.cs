@@ -1,11 +1,12 @@
 using Holdfast.Acceptance.Programs;
 using Holdfast.Acceptance.Redis;
+using Holdfast.Acceptance.Redis.Comparison;
 using Xunit;
 using static Holdfast.Acceptance.Move.Moves;
 
 namespace Holdfast.Acceptance.Move;
 
-/// <summary>The old store is away for longer than <c>move.timeout</c>.</summary>
+/// <summary>Commands wait for an old store that is away, but not for a mistake of the operator.</summary>
 public sealed class StorageWaitTests
 {
     [Fact]
@@ -40,5 +41,37 @@ public sealed class StorageWaitTests
 
         Assert.Equal([Bulk("in"), ":1\r\n", Ok], await Task.WhenAll(replies));
         Assert.Equal($"*3\r\n{Bulk("in")}{Bulk("1")}{Bulk("v")}", await redis.Address.AskAsync("MGET session n other"));
+    }
+
+    [Fact]
+    public async Task No_command_waits_for_a_move_that_cannot_begin_and_the_operator_learns_why()
+    {
+        using var redis = await RealRedis.StartAsync();
+        using TemporaryFolder folder = new();
+        await using (var earlier = await StartEmbeddedAsync(folder, from: null))
+        {
+            await earlier.Redis!.AskAsync("SET session in");
+        }
+
+        await using var holdfast = Testing.HoldfastProcess.Start(
+            folder.Path,
+            ["serve", "--port", "0", "--data", folder.Combine("data")],
+            [.. Settings(redis.Address), ("HOLDFAST__ADMIN__LISTEN_PORT", "0"), Waits.Longest]
+        );
+        await holdfast.ServingAsync();
+
+        Assert.StartsWith("-LOADING ", await holdfast.Redis!.AskAsync("GET session"));
+        await Eventually.TrueAsync(
+            () => holdfast.Error.Contains("Holdfast is not ready: ", StringComparison.Ordinal),
+            "the banner"
+        );
+        await Eventually.TrueAsync(
+            () =>
+                holdfast.Output.Contains(
+                    "The move cannot begin, and all requests fail: a move needs an empty store",
+                    StringComparison.Ordinal
+                ),
+            "the error in the log"
+        );
     }
 }

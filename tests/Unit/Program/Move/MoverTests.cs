@@ -186,6 +186,7 @@ public sealed class MoverTests : IAsyncLifetime
 
         Assert.Equal(Error, await instance.ReadAsync("own"));
         Assert.Contains("a move needs an empty store", instance.Mover.Health.Reason);
+        Assert.True((await instance.Mover.Store.ReadAsync(MovingInstance.KeyOf("own"), default)).IsPermanent);
     }
 
     [Fact]
