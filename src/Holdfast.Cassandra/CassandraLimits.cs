@@ -45,7 +45,7 @@ internal static class CassandraLimits
 
     private static readonly Limitation s_messages = new(
         $"Cassandra cannot serve {Limitation.Asked}, because it has no cheap way to pass messages between instances in one order",
-        "Use PostgreSQL, or give the part of the application that needs messages a Redis of its own."
+        "Use PostgreSQL, or use Redis for the part of the application that needs messages."
     );
 
     /// <summary>Kask's table has a text column for the keys of database 0, and Holdfast's own.</summary>

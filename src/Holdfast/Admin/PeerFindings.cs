@@ -33,8 +33,8 @@ internal static class PeerFindings
         if (instance.State == InstanceState.Unreachable)
         {
             var tried = instance.Row.Urls.Count == 0 ? "" : $" at {string.Join(" or ", instance.Row.Urls)}";
-            yield return $"The instance on {NameOf(instance)} does not answer{tried}. Without an answer of a peer, this instance stays "
-                + "in the pool when it loses the storage. If that instance runs, let this one reach it, or set its readiness.advertise_url.";
+            yield return $"The instance on {NameOf(instance)} does not answer{tried}. If this instance loses the storage and reaches no "
+                + "other instance, it keeps reporting ready. If that instance is running, check the network, or set its readiness.advertise_url.";
         }
 
         if (instance.State == InstanceState.LeftPool && index > 0)

@@ -88,7 +88,7 @@ internal static class MoveCheckCommand
                     ? "sampled    none"
                     : Invariant($"sampled    {types}; the largest has {report.LargestBytes:N0} bytes")
             );
-            console.WriteLine($"offered    {string.Join(", ", report.Offered)}");
+            console.WriteLine($"supported  {string.Join(", ", report.Offered)}");
         }
 
         console.WriteLine();

@@ -71,7 +71,7 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
             var family = UnknownCommands.FamilyOf(words[0]);
             if (s_ofTools.Contains(words[0]) || family is UnknownCommands.Replication or UnknownCommands.Management)
             {
-                return new("not offered. As a rule only replicas, tools and operators send this.", IsNote: true);
+                return new("not supported. Usually only replicas, tools and operators send this.", IsNote: true);
             }
 
             return new("not supported by Holdfast. That part of the application needs a Redis of its own.");

@@ -39,7 +39,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         }
 
         report.Notes.Add(
-            $"The commands are those since its start, {server["uptime_in_days"]} days ago, or since CONFIG RESETSTAT."
+            $"This check sees only the commands that the old store has received since its start ({server["uptime_in_days"]} days ago) or since CONFIG RESETSTAT."
         );
         if (await old.FindForbiddenCommandsAsync() is [_, ..] forbidden)
         {

@@ -54,22 +54,22 @@ internal static class MoveReport
     {
         if (move.Phase == MovePhase.Forwarding)
         {
-            return $"The sessions are still in {move.Source}. When all servers use Holdfast, run 'holdfast move finish'. Until then they can go back.";
+            return $"The sessions are still in {move.Source}. When all your servers use Holdfast, run 'holdfast move finish'. Until then, you can switch back.";
         }
 
         var start =
-            $"Holdfast keeps the sessions since {ShortTime.Format(DateTimeOffset.FromUnixTimeMilliseconds(move.ChangedOverMs), now)}";
+            $"Holdfast switched to its own store at {ShortTime.Format(DateTimeOffset.FromUnixTimeMilliseconds(move.ChangedOverMs), now)}";
         return move.Progress switch
         {
             { Databases: [], Unlisted: null } =>
-                $"{start}. {move.Source} can neither list nor count its sessions, so each comes over when it "
-                    + "is used. All that were not used since then can still be left. When they have expired, run 'holdfast move abandon'.",
+                $"{start}. {move.Source} can neither list nor count its sessions, so Holdfast copies each one when it "
+                    + "is used. The old store still has the others. When they have expired, run 'holdfast move abandon'.",
             { Databases: [], Unlisted: > 0 and var left } => Invariant(
                 $"{start}. {move.Source} has {left:N0} sessions that it cannot list. "
             )
                 + "Holdfast copies each one when it is used. The move ends when all have expired there, but a key without a TTL never expires. "
                 + "'holdfast move abandon' ends it sooner, without them.",
-            _ => $"{start}, and copies the rest from {move.Source}. Keep it running.",
+            _ => $"{start}, and is copying the remaining sessions from {move.Source}. Keep the old store running.",
         };
     }
 
@@ -78,12 +78,12 @@ internal static class MoveReport
         var end = (move.IsAbandoned, isClean) switch
         {
             (true, _) =>
-                $"The move from {move.Source} was ended early. Sessions that had not come over are gone. The old store can go.",
+                $"The move from {move.Source} was ended early. Sessions that were not copied are gone. The old store can go.",
             (_, true) => Invariant($"The move is done, with {move.Progress!.Seen:N0} keys. The old store {move.Source} can go."),
             _ => $"The move is done. Read its warnings before the old store {move.Source} goes.",
         };
         return isConfigured
-            ? $"{end} Remove --from or move.from at the next restart. Backups from before now lack sessions."
+            ? $"{end} Remove --from or move.from at the next restart. Make a new backup, because earlier ones lack the moved sessions."
             : end;
     }
 

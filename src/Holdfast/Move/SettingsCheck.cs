@@ -211,7 +211,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
                 habits.KeysWithoutTtl == 0 ? "" : " Some keys have no TTL, and TYPO3 removes such sessions with SCAN.";
             report.Notes.Add(
                 "SCAN and KEYS will be refused. Some programs send them rarely, such as Moodle to end all sessions."
-                    + $"{withoutTtl} If yours does, set listing.key_file before the move: '{CreateListingKey}' creates it."
+                    + $"{withoutTtl} If your application needs SCAN or KEYS, set listing.key_file before the move: '{CreateListingKey}' creates it."
             );
         }
     }

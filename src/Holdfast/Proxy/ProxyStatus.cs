@@ -39,7 +39,7 @@ internal sealed record ProxyStatus(
                 "The proxy serves, but not with all of its instances."
             ),
             _ when serving == 1 => (StatusHealth.Healthy, "The proxy serves. While its one instance restarts, commands wait."),
-            _ => (StatusHealth.Healthy, "The proxy serves with all of its instances. One of them may stop."),
+            _ => (StatusHealth.Healthy, "The proxy serves with all of its instances. You can stop one without an outage."),
         };
         return new(
             health,

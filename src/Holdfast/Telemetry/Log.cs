@@ -67,7 +67,7 @@ internal static partial class Log
     [LoggerMessage(1107, LogLevel.Information, "The storage can serve again")]
     public static partial void StorageReadyAgain(this ILogger logger);
 
-    [LoggerMessage(1109, LogLevel.Warning, "At most {Connections} client connections instead of {Wanted}: this process may open {OpenFiles} files (ulimit -n)")]
+    [LoggerMessage(1109, LogLevel.Warning, "At most {Connections} client connections instead of {Wanted}: this process may open {OpenFiles} files, and not all are for clients. For more clients, raise ulimit -n or LimitNOFILE=")]
     public static partial void ConnectionsLowered(this ILogger logger, int connections, int wanted, int openFiles);
 
     [LoggerMessage(1108, LogLevel.Error, "The background loop '{Loop}' failed and starts again in {DelaySeconds} s")]
@@ -94,7 +94,7 @@ internal static partial class Log
     [LoggerMessage(1142, LogLevel.Warning, "A list of keys leaves out entries that were written without listing.key_file, or with another file. Each is listed from its next write on")]
     public static partial void KeysUnlisted(this ILogger logger);
 
-    [LoggerMessage(1116, LogLevel.Warning, "Serving without an admin listener ({Problem}): if another server keeps it, set admin.listen_port or admin.socket. Commands that change something need the socket")]
+    [LoggerMessage(1116, LogLevel.Warning, "Serving without an admin listener ({Problem}). If another server has it, set admin.listen_port or admin.socket. The status page needs the port, and commands such as 'holdfast backup' need the socket")]
     public static partial void NoAdminListener(this ILogger logger, string problem);
 
     [LoggerMessage(1117, LogLevel.Warning, "An operator took this instance out of use ({Reason}): 'holdfast pool' takes it back")]

@@ -160,7 +160,7 @@ public sealed class SidecarTests
     {
         await proxy.ServingAsync();
         Assert.DoesNotContain("warning: ", proxy.Log, StringComparison.Ordinal);
-        await WaitForAsync(proxy, "One of them may stop");
+        await WaitForAsync(proxy, "You can stop one");
         Assert.Equal("OK", await proxy.RedisAsync([.. login, "SET", "session", "alice"]));
         await instance.StopAsync();
         Assert.Equal("alice", await proxy.RedisAsync([.. login, "GET", "session"]));

@@ -32,7 +32,7 @@ public sealed class ForwardingTests
             Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync(new Uri(holdfast.Sessions, "s"))).StatusCode);
         }
 
-        Assert.Contains("Until then they can go back", (await holdfast.RunAsync("move", "status")).Output);
+        Assert.Contains("Until then, you can switch back", (await holdfast.RunAsync("move", "status")).Output);
         Assert.Contains("\"phase\": \"forwarding\"", await http.GetStringAsync(new Uri(holdfast.Admin, "admin/status")));
 
         // No change is lost when both count at the same time.

@@ -41,7 +41,8 @@ internal sealed record InstanceStatus(
                 $"{problem.TrimEnd('.')}. Check that it runs, that this is its Redis port, and that both or neither use TLS",
             InstanceState.Down => "it has not answered yet",
             InstanceState.Unconfirmed when health.Report?.Storage is null => "it has not read its storage yet",
-            InstanceState.Unconfirmed => "the other instances have not seen it in their storage yet",
+            InstanceState.Unconfirmed =>
+                "the other instances have not seen it in their storage yet. This is normal for a few seconds after its start",
             InstanceState.Refused =>
                 $"it has {(health.Membership.Verdict == Verdict.Copy ? "a copy of the storage, and not that" : "another storage than that")} of the other instances. "
                     + "Remove it from proxy.to, or give it their storage",

@@ -11,7 +11,7 @@ internal static class OperatorAdvice
     public static string? InsteadOf(string name) =>
         name switch
         {
-            "SAVE" or "BGSAVE" or "LASTSAVE" => $"It stores each write without a snapshot. {Backup}",
+            "SAVE" or "BGSAVE" or "LASTSAVE" => $"Holdfast stores each write, and needs no snapshot. {Backup}",
             "BGREWRITEAOF" => $"The storage frees its space by itself. {Backup}",
             "SYNC" => Backup, // redis-cli --rdb sends it
             "SHUTDOWN" => "Stop it with SIGTERM, as 'systemctl stop holdfast' does.",

@@ -31,7 +31,7 @@ internal static class SubscriptionCommands
     private static readonly Refusal s_unsentEvent = new(
         RefusalKind.UnknownCommand,
         "it subscribes to a key event that Holdfast does not send",
-        "Holdfast sends only 'del' and 'expired'. Give the part of the application that needs others a Redis of its own."
+        "Holdfast sends only 'del' and 'expired'. Use Redis for the part of the application that needs other events."
     );
 
     /// <summary>The command for a kind of topic, in capitals.</summary>

@@ -7,8 +7,7 @@ namespace Holdfast.Redis.Commands;
 /// <summary>The commands of Redis that Holdfast does not offer. The log may name only these: any other first word could be a credential.</summary>
 internal static class UnknownCommands
 {
-    public const string Elsewhere =
-        "Holdfast keeps sessions. Give the part of the application that needs this a Redis of its own.";
+    public const string Elsewhere = "Use Redis for the part of the application that needs this command.";
 
     public const string Replication = "replication";
     public const string Management = "commands to manage a Redis server";
