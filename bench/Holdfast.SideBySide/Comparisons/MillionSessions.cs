@@ -77,18 +77,22 @@ internal sealed class MillionSessions(ComparisonRun run)
             all.Add(await RestartAsync(start, sessions));
         }
 
-        foreach (var build in run.Builds)
-        {
-            PageCache.Load(starter.DataOf(build.Name));
-        }
-
-        ReadAtRandom(all, sessions);
+        ReadAtRandom(all, sessions, LoadFiles);
         if (sessions.Count == run.Sizes.Max())
         {
             foreach (var contestant in all)
             {
+                LoadFiles(contestant);
                 await ReadBesideWritesAsync(contestant, sessions);
                 await contestant.KillAsync(); // Its compactions would fall into the turn of the next.
+            }
+        }
+
+        void LoadFiles(Contestant contestant)
+        {
+            if (contestant.Name != Starter.Redis) // It reads its files only at its start.
+            {
+                PageCache.Load(starter.DataOf(contestant.Name));
             }
         }
     }
@@ -133,9 +137,9 @@ internal sealed class MillionSessions(ComparisonRun run)
         return $"over {s_restPatience.TotalSeconds} s";
     }
 
-    private void ReadAtRandom(List<Contestant> all, SessionSet sessions)
+    private void ReadAtRandom(List<Contestant> all, SessionSet sessions, Action<Contestant> loadFiles)
     {
-        var rounds = ComparisonRun.Measure("Random GET", all, _settings, Generator.Of(sessions, Operation.GetHit)).Rounds;
+        var rounds = ComparisonRun.Measure("Random GET", all, _settings, Read).Rounds;
         foreach (var contestant in all)
         {
             var name = contestant.Name;
@@ -146,6 +150,12 @@ internal sealed class MillionSessions(ComparisonRun run)
                     + $"| {Document.Share(rounds, name, Starter.Redis)} | {rounds.Figures(name, s => s.ProcessorUs).Median:F1} "
                     + $"| {rounds.Figures(name, s => s.P99Ms).Median:F2}"
             );
+        }
+
+        Sample Read(Contestant contestant, TimeSpan length, int round)
+        {
+            loadFiles(contestant);
+            return Generator.Of(sessions, Operation.GetHit)(contestant, length, round);
         }
     }
 
@@ -183,7 +193,7 @@ internal sealed class MillionSessions(ComparisonRun run)
             caches. Further builds of Holdfast start from a copy of the first one's files. Holdfast.Load checks every reply.
 
             - The start is measured once, from the command to the first answer to a `GET`. The files are read into the page
-              cache before it, and again before *Random GET*. That cache does not count as resident memory.
+              cache before it, and again before each later turn of Holdfast. That cache does not count as resident memory.
             - The *first GETs* come from 32 clients in the {seconds * FirstRounds:0.##} s after that answer. The next server
               starts when this one is at rest.
             - *Random GET* then draws evenly from all sessions, with 32 clients.
