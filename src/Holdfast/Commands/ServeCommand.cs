@@ -13,6 +13,8 @@ namespace Holdfast.Commands;
 /// <summary><c>holdfast serve</c>: runs the service until the process is stopped.</summary>
 internal static class ServeCommand
 {
+    private const string Password = "PASSWORD";
+
     public static Command Create(Terminal terminal)
     {
         Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C). With --port 0, it takes any free port.");
@@ -107,8 +109,8 @@ internal static class ServeCommand
         }
 
         console.WriteLine();
-        console.WriteLine(options is { Service.ServesHttp: true, AccessFile: null, Redis.Password: not null }
-            ? "Try it from another terminal, with your Redis password as PASSWORD:"
+        console.WriteLine(options.Service.ServesHttp && TokenPlaceholder(options) == Password
+            ? $"Try it from another terminal, with your Redis password as {Password}:"
             : "Try it from another terminal:");
         foreach (var example in options.Service.ServesHttp ? HttpExamples(server.Address, options) : RedisExamples(server.Address, options))
         {
@@ -127,18 +129,21 @@ internal static class ServeCommand
     private static string[] HttpExamples(Uri address, HoldfastOptions options)
     {
         var (url, quote) = ($"{Trimmed(address)}{options.Service.BaseUri}greeting", Platform.Current.Hints.Quote);
-        var token = options.AccessFile is not null ? "TOKEN" : options.Redis.Password is not null ? "PASSWORD" : null;
         var curl = $"{Platform.Current.Hints.Curl} {(address.Scheme == "https" ? "-k " : "")}"
-            + (token is null ? "" : $"-H {quote}Authorization: Bearer {token}{quote} ");
+            + (TokenPlaceholder(options) is { } token ? $"-H {quote}Authorization: Bearer {token}{quote} " : "");
         return [$"{curl}-i -X POST --data-binary {quote}hello{quote} {url}", $"{curl}-i {url}", $"{curl}-i -X DELETE {url}"];
     }
 
     private static string[] RedisExamples(Uri address, HoldfastOptions options)
     {
         var cli = (address.Scheme == "unix" ? $"redis-cli -s {address.LocalPath}" : $"redis-cli -u {address.OriginalString}")
-            + (options.AccessFile is null && options.Redis.Password is null ? "" : " --askpass");
+            + (TokenPlaceholder(options) is null ? "" : " --askpass");
         return [$"{cli} SET greeting hello", $"{cli} GET greeting", $"{cli} DEL greeting"];
     }
+
+    /// <summary>What stands for the credential in an example. Null if clients need none.</summary>
+    private static string? TokenPlaceholder(HoldfastOptions options) =>
+        options.AccessFile is not null ? "TOKEN" : options.Redis.Password is not null ? Password : null;
 
     private static string Trimmed(Uri address) => address.GetLeftPart(UriPartial.Authority);
 }
