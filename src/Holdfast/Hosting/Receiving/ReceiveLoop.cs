@@ -28,7 +28,7 @@ internal sealed class ReceiveLoop : IDisposable
         _thread.UnsafeStart();
     }
 
-    /// <summary>Returns a stream that owns the socket. Its reads continue on this thread if they have to wait.</summary>
+    /// <summary>Returns a stream that owns the socket. Reads that have to wait continue on this thread, or on its helper.</summary>
     /// <exception cref="IOException">The kernel cannot watch another socket.</exception>
     public NetworkStream Open(Socket socket)
     {
@@ -68,6 +68,7 @@ internal sealed class ReceiveLoop : IDisposable
     {
         var time = TimeProvider.System;
         BusyPolling polling = new(Environment.ProcessorCount);
+        RoundInputs roundInputs = new(Serve, time, Environment.ProcessorCount);
         while (!_isStopping)
         {
             _round.End();
@@ -83,11 +84,13 @@ internal sealed class ReceiveLoop : IDisposable
 
             Volatile.Write(ref _isAsleep, false);
             polling.Note(inputs, time.GetElapsedTime(began));
-            foreach (var (id, hasBoundary) in inputs)
-            {
-                ThreadTurn.Begin();
-                _streams.GetValueOrDefault(id)?.NoteInput(hasBoundary);
-            }
+            roundInputs.Serve(inputs);
         }
+    }
+
+    private void Serve(SocketInput input)
+    {
+        ThreadTurn.Begin();
+        _streams.GetValueOrDefault(input.Id)?.NoteInput(input.HasBoundary);
     }
 }

@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using Holdfast.Hosting.Receiving;
+using Holdfast.Systems;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace Holdfast.Tests.Hosting;
+
+public sealed class RoundInputsTests
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly ConcurrentQueue<(long Id, bool IsOnPool)> _served = new();
+
+    [Theory]
+    [InlineData(2, 100, 10)]
+    [InlineData(2, 4, 50)]
+    [InlineData(1, 100, 50)]
+    public async Task Quick_inputs_or_few_inputs_or_one_processor_need_no_helper(int processors, int count, int microseconds)
+    {
+        var hadHelper = false;
+        RoundInputs? round = null;
+        round = RoundOf(microseconds, processors, then: _ => hadHelper |= round!.HasHelper);
+
+        await ServeAsync(round, count);
+
+        Assert.False(hadHelper);
+        Assert.Equal(Ids(count).Select(id => (id, false)), _served);
+    }
+
+    [Fact]
+    public async Task A_pool_thread_serves_the_slow_inputs_behind_one_that_hangs_in_every_round()
+    {
+        const int Count = 20;
+        var round = RoundOf(microseconds: 50, processors: 2, then: _ => HangIf(IsThirdOfSocketThread(), until: Count));
+
+        for (var rounds = 0; rounds < 3; rounds++)
+        {
+            _served.Clear();
+            await ServeAsync(round, Count);
+
+            await Eventually.TrueAsync(() => _served.Count == Count && !round.HasHelper, "the end of the helper");
+            Assert.Equal(Ids(Count), _served.Select(input => input.Id).Order());
+            Assert.InRange(_served.Count(input => !input.IsOnPool), 2, 3);
+        }
+    }
+
+    [Fact]
+    public async Task The_socket_thread_does_not_wait_for_a_helper_that_hangs()
+    {
+        const int Count = 20;
+        var round = RoundOf(microseconds: 50, processors: 2, then: isOnPool =>
+        {
+            HangIf(IsThirdOfSocketThread(), until: 4); // so the helper gets an input
+            HangIf(isOnPool, until: 2 * Count);
+        });
+
+        await ServeAsync(round, Count);
+        await ServeAsync(round, Count);
+
+        await Eventually.TrueAsync(() => !round.HasHelper, "the end of the helper");
+        Assert.Equal(2 * Count, _served.Count);
+        Assert.Single(_served, input => input.IsOnPool);
+    }
+
+    private static IEnumerable<long> Ids(int count) => Enumerable.Range(0, count).Select(id => (long)id);
+
+    private static Task ServeAsync(RoundInputs round, int count) =>
+        Task
+            .Factory.StartNew(
+                () => round.Serve([.. Ids(count).Select(id => new SocketInput(id, HasBoundary: false))]),
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            )
+            .WithinLimitAsync();
+
+    private bool IsThirdOfSocketThread() =>
+        !Thread.CurrentThread.IsThreadPoolThread && _served.Count(input => !input.IsOnPool) == 3;
+
+    /// <param name="until">The number of inputs that must have begun.</param>
+    private void HangIf(bool hangs, int until) =>
+        Assert.True(SpinWait.SpinUntil(() => !hangs || _served.Count >= until, Eventually.Limit));
+
+    private RoundInputs RoundOf(int microseconds, int processors, Action<bool> then) =>
+        new(
+            input =>
+            {
+                var isOnPool = Thread.CurrentThread.IsThreadPoolThread;
+                _served.Enqueue((input.Id, isOnPool));
+                _time.Advance(TimeSpan.FromMicroseconds(microseconds));
+                then(isOnPool);
+            },
+            _time,
+            processors
+        );
+}
