@@ -143,6 +143,7 @@ internal sealed class EntryReader(
         if (!entry.Bytes.IsEmpty)
         {
             pace.EndRead(began);
+            FileReads.Note();
         }
 
         return true;

@@ -68,7 +68,7 @@ internal sealed class ReceiveLoop : IDisposable
     {
         var time = TimeProvider.System;
         BusyPolling polling = new(Environment.ProcessorCount);
-        RoundInputs roundInputs = new(Serve, time, Environment.ProcessorCount);
+        RoundInputs roundInputs = new(Serve, Environment.ProcessorCount);
         while (!_isStopping)
         {
             _round.End();

@@ -1,23 +1,21 @@
 using System.Collections.Concurrent;
+using Holdfast.Sessions;
 using Holdfast.Systems;
 
 namespace Holdfast.Hosting.Receiving;
 
 /// <summary>
-/// Serves the inputs of a <see cref="ReceiveLoop"/>. If they are slow, as reads of table files are, one pool thread takes a share of them
+/// Serves the inputs of a <see cref="ReceiveLoop"/>. If most of them need a read of a file, one pool thread takes a share of them
 /// (docs/internals/decisions/threads.md).
 /// </summary>
 /// <param name="serve">Must be thread-safe, also for two inputs of one socket.</param>
-internal sealed class RoundInputs(Action<SocketInput> serve, TimeProvider time, int processors) : IThreadPoolWorkItem
+internal sealed class RoundInputs(Action<SocketInput> serve, int processors) : IThreadPoolWorkItem
 {
-    /// <summary>The first input of a round is often slow only because the thread has slept.</summary>
-    private const int MinServed = 2;
+    /// <summary>One read of a file says nothing about the other inputs.</summary>
+    private const int MinFileReads = 2;
 
-    /// <summary>Quicker inputs are not the bottleneck. A second thread would only take the processor from the clients or the commit thread.</summary>
-    private static readonly TimeSpan s_slowInput = TimeSpan.FromMicroseconds(15);
-
-    /// <summary>Less work is done before a pool thread wakes up.</summary>
-    private static readonly TimeSpan s_minWorkLeft = TimeSpan.FromMicroseconds(150);
+    /// <summary>Fewer inputs are served before a pool thread wakes up.</summary>
+    private const int MinWaiting = 6;
 
     private readonly ConcurrentQueue<SocketInput> _waiting = new();
     private volatile bool _hasHelper;
@@ -33,10 +31,10 @@ internal sealed class RoundInputs(Action<SocketInput> serve, TimeProvider time, 
             _waiting.Enqueue(input);
         }
 
-        var began = time.GetTimestamp();
+        var readsBefore = FileReads.OfThisThread;
         for (var served = 1; TryServeNext(); served++)
         {
-            if (!_hasHelper && NeedsHelper(began, served))
+            if (!_hasHelper && NeedsHelper(served, FileReads.OfThisThread - readsBefore))
             {
                 _hasHelper = true;
                 ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
@@ -51,12 +49,8 @@ internal sealed class RoundInputs(Action<SocketInput> serve, TimeProvider time, 
         _hasHelper = false;
     }
 
-    private bool NeedsHelper(long began, int served) =>
-        processors > 1
-        && served >= MinServed
-        && time.GetElapsedTime(began) / served is var each
-        && each > s_slowInput
-        && each * _waiting.Count > s_minWorkLeft;
+    private bool NeedsHelper(int served, long fileReads) =>
+        processors > 1 && fileReads >= MinFileReads && 2 * fileReads > served && _waiting.Count >= MinWaiting;
 
     private bool TryServeNext()
     {

@@ -1,25 +1,28 @@
 using System.Collections.Concurrent;
 using Holdfast.Hosting.Receiving;
+using Holdfast.Sessions;
 using Holdfast.Systems;
-using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Holdfast.Tests.Hosting;
 
 public sealed class RoundInputsTests
 {
-    private readonly FakeTimeProvider _time = new();
     private readonly ConcurrentQueue<(long Id, bool IsOnPool)> _served = new();
 
     [Theory]
-    [InlineData(2, 100, 10)]
-    [InlineData(2, 4, 50)]
-    [InlineData(1, 100, 50)]
-    public async Task Quick_inputs_or_few_inputs_or_one_processor_need_no_helper(int processors, int count, int microseconds)
+    [InlineData(2, 100, 4)]
+    [InlineData(2, 7, 1)]
+    [InlineData(1, 100, 1)]
+    public async Task Few_reads_of_files_or_few_inputs_or_one_processor_need_no_helper(
+        int processors,
+        int count,
+        int readsFileEvery
+    )
     {
         var hadHelper = false;
         RoundInputs? round = null;
-        round = RoundOf(microseconds, processors, then: _ => hadHelper |= round!.HasHelper);
+        round = RoundOf(readsFileEvery, processors, then: _ => hadHelper |= round!.HasHelper);
 
         await ServeAsync(round, count);
 
@@ -28,10 +31,10 @@ public sealed class RoundInputsTests
     }
 
     [Fact]
-    public async Task A_pool_thread_serves_the_slow_inputs_behind_one_that_hangs_in_every_round()
+    public async Task A_pool_thread_serves_the_reads_of_files_behind_one_that_hangs_in_every_round()
     {
         const int Count = 20;
-        var round = RoundOf(microseconds: 50, processors: 2, then: _ => HangIf(IsThirdOfSocketThread(), until: Count));
+        var round = RoundOf(readsFileEvery: 1, processors: 2, then: _ => HangIf(IsThirdOfSocketThread(), until: Count));
 
         for (var rounds = 0; rounds < 3; rounds++)
         {
@@ -48,7 +51,7 @@ public sealed class RoundInputsTests
     public async Task The_socket_thread_does_not_wait_for_a_helper_that_hangs()
     {
         const int Count = 20;
-        var round = RoundOf(microseconds: 50, processors: 2, then: isOnPool =>
+        var round = RoundOf(readsFileEvery: 1, processors: 2, then: isOnPool =>
         {
             HangIf(IsThirdOfSocketThread(), until: 4); // so the helper gets an input
             HangIf(isOnPool, until: 2 * Count);
@@ -81,16 +84,19 @@ public sealed class RoundInputsTests
     private void HangIf(bool hangs, int until) =>
         Assert.True(SpinWait.SpinUntil(() => !hangs || _served.Count >= until, Eventually.Limit));
 
-    private RoundInputs RoundOf(int microseconds, int processors, Action<bool> then) =>
+    private RoundInputs RoundOf(int readsFileEvery, int processors, Action<bool> then) =>
         new(
             input =>
             {
                 var isOnPool = Thread.CurrentThread.IsThreadPoolThread;
                 _served.Enqueue((input.Id, isOnPool));
-                _time.Advance(TimeSpan.FromMicroseconds(microseconds));
+                if (input.Id % readsFileEvery == 0)
+                {
+                    FileReads.Note();
+                }
+
                 then(isOnPool);
             },
-            _time,
             processors
         );
 }
