@@ -1,12 +1,11 @@
 namespace Holdfast.Sessions;
 
-/// <summary>Tells a socket thread that its requests are slow, because the store reads their entries from files on this thread.</summary>
+/// <summary>Counts the entries that each thread has read from table files. A socket thread with many such reads asks for help.</summary>
 internal static class FileReads
 {
     [ThreadStatic]
     private static long s_count;
 
-    /// <summary>The number of such entries so far.</summary>
     public static long OfThisThread => s_count;
 
     public static void Note() => s_count++;

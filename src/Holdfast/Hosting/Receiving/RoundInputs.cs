@@ -5,8 +5,8 @@ using Holdfast.Systems;
 namespace Holdfast.Hosting.Receiving;
 
 /// <summary>
-/// Serves the inputs of a <see cref="ReceiveLoop"/>. If most of them need a read of a file, one pool thread takes a share of them
-/// (docs/internals/decisions/threads.md).
+/// Serves the inputs of a <see cref="ReceiveLoop"/>. If the first ones of a round mostly read files, a pool thread takes a
+/// share of the rest (docs/internals/decisions/threads.md).
 /// </summary>
 /// <param name="serve">Must be thread-safe, also for two inputs of one socket.</param>
 internal sealed class RoundInputs(Action<SocketInput> serve, int processors) : IThreadPoolWorkItem
@@ -14,7 +14,7 @@ internal sealed class RoundInputs(Action<SocketInput> serve, int processors) : I
     /// <summary>One read of a file says nothing about the other inputs.</summary>
     private const int MinFileReads = 2;
 
-    /// <summary>Fewer inputs are served before a pool thread wakes up.</summary>
+    /// <summary>With fewer waiting inputs, the socket thread finishes before a pool thread wakes up.</summary>
     private const int MinWaiting = 6;
 
     private readonly ConcurrentQueue<SocketInput> _waiting = new();

@@ -80,9 +80,9 @@ public sealed class RoundInputsTests
     private bool IsThirdOfSocketThread() =>
         !Thread.CurrentThread.IsThreadPoolThread && _served.Count(input => !input.IsOnPool) == 3;
 
+    /// <summary>It asserts nothing, because an exception on a pool thread would end the process. The counts of the test show a timeout.</summary>
     /// <param name="until">The number of inputs that must have begun.</param>
-    private void HangIf(bool hangs, int until) =>
-        Assert.True(SpinWait.SpinUntil(() => !hangs || _served.Count >= until, Eventually.Limit));
+    private void HangIf(bool hangs, int until) => SpinWait.SpinUntil(() => !hangs || _served.Count >= until, Eventually.Limit);
 
     private RoundInputs RoundOf(int readsFileEvery, int processors, Action<bool> then) =>
         new(
