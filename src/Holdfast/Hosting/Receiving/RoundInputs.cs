@@ -11,7 +11,7 @@ namespace Holdfast.Hosting.Receiving;
 /// <param name="serve">Must be thread-safe, also for two inputs of one socket.</param>
 internal sealed class RoundInputs(Action<SocketInput> serve, int processors) : IThreadPoolWorkItem
 {
-    /// <summary>One read of a file says nothing about the other inputs.</summary>
+    /// <summary>A single cache miss is common, and must not wake a pool thread.</summary>
     private const int MinFileReads = 2;
 
     /// <summary>With fewer waiting inputs, the socket thread finishes before a pool thread wakes up.</summary>
