@@ -7,12 +7,15 @@ namespace Holdfast.Hosting;
 /// <summary>Selects the meters, and exports them as Prometheus text, with Kask's names unchanged.</summary>
 internal static class MetricsExport
 {
+    /// <summary>The only meter that belongs to the process, and not to a server.</summary>
+    private const string RuntimeMeter = "System.Runtime";
+
     private static readonly string[] s_meters =
     [
         RequestMetrics.MeterName,
         "Holdfast.*", // the stores and their clients
         "Microsoft.AspNetCore.Server.Kestrel",
-        "System.Runtime",
+        RuntimeMeter,
     ];
 
     /// <summary>
@@ -37,12 +40,7 @@ internal static class MetricsExport
             .WithMetrics(metrics =>
                 metrics
                     .AddMeter(s_meters)
-                    .OfThisServer()
-                    .AddView(instrument =>
-                        s_perCoordinator.Contains(instrument.Name)
-                            ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax }
-                            : null
-                    )
+                    .AddViewOfThisServer()
                     .AddPrometheusExporter(exporter =>
                     {
                         exporter.ScopeInfoEnabled = false;
@@ -50,17 +48,27 @@ internal static class MetricsExport
                     })
             );
 
-    /// <summary>OpenTelemetry selects meters by name alone. A second server in the same process, as in tests, has the same names.</summary>
-    private static MeterProviderBuilder OfThisServer(this MeterProviderBuilder metrics) =>
+    /// <summary>There must be only one view, because OpenTelemetry exports an instrument if any view keeps it.</summary>
+    private static MeterProviderBuilder AddViewOfThisServer(this MeterProviderBuilder metrics) =>
         ((IDeferredMeterProviderBuilder)metrics).Configure(
             (services, builder) =>
             {
-                var own = services.GetService<IMeterFactory>();
-                builder.AddView(instrument =>
-                    own is null || instrument.Meter.Scope is null || instrument.Meter.Scope == own
-                        ? null
-                        : MetricStreamConfiguration.Drop
-                );
+                var own = services.GetRequiredService<IMeterFactory>();
+                builder.AddView(instrument => ChooseStream(instrument, own));
             }
         );
+
+    /// <summary>
+    /// OpenTelemetry selects meters by name alone. Another server or store in the same process, as in tests, has the same names.
+    /// </summary>
+    /// <returns>Null for the default stream.</returns>
+    private static MetricStreamConfiguration? ChooseStream(Instrument instrument, IMeterFactory own)
+    {
+        if (instrument.Meter.Scope != own && instrument.Meter.Name != RuntimeMeter)
+        {
+            return MetricStreamConfiguration.Drop;
+        }
+
+        return s_perCoordinator.Contains(instrument.Name) ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax } : null;
+    }
 }

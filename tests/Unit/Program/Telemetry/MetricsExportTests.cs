@@ -17,12 +17,8 @@ public sealed class MetricsExportTests
     public async Task However_often_coordinators_change_their_addresses_each_has_its_series()
     {
         const int coordinators = 128;
-        var services = new ServiceCollection();
-        services.AddLogging();
-        services.AddMetricsExport();
-        await using var provider = services.BuildServiceProvider();
-        Assert.NotNull(provider.GetRequiredService<MeterProvider>()); // it listens from now
-        using Meter meter = new("Holdfast.Cql");
+        await using var provider = StartExport();
+        var meter = provider.GetRequiredService<IMeterFactory>().Create("Holdfast.Cql");
         var generation = 0;
         meter.CreateObservableCounter("holdfast_coordinator_attempts", () =>
             from coordinator in Enumerable.Range(0, coordinators)
@@ -44,6 +40,35 @@ public sealed class MetricsExportTests
             coordinators * Outcomes,
             told.Split('\n').Count(line => line.StartsWith("holdfast_coordinator_attempts_total{", StringComparison.Ordinal)
                 && line.Contains("coordinator=\"10.7.0.", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("holdfast_embedded_log_failures")]
+    [InlineData("holdfast_coordinator_attempts")]
+    public async Task Other_servers_and_stores_of_the_process_do_not_change_a_series(string name)
+    {
+        await using var server = StartExport();
+        await using var otherServer = StartExport();
+        using Meter withoutServer = new("Holdfast.Store");
+        server.GetRequiredService<IMeterFactory>().Create("Holdfast.Store").CreateCounter<long>(name).Add(1);
+        otherServer.GetRequiredService<IMeterFactory>().Create("Holdfast.Store").CreateCounter<long>(name).Add(20);
+        withoutServer.CreateCounter<long>(name).Add(300);
+
+        var lines = (await ScrapeAsync(server)).Split('\n');
+
+        Assert.Equal([$"{name}_total{{}} 1"], lines.Where(line => line.StartsWith("holdfast_", StringComparison.Ordinal)));
+        Assert.Contains(lines, line => line.StartsWith("dotnet_gc_", StringComparison.Ordinal));
+    }
+
+    private static ServiceProvider StartExport()
+    {
+        var services = new ServiceCollection();
+        services.AddLogging();
+        services.AddMetrics();
+        services.AddMetricsExport();
+        var provider = services.BuildServiceProvider();
+        Assert.NotNull(provider.GetRequiredService<MeterProvider>()); // it listens from now
+        return provider;
     }
 
     private static async Task<string> ScrapeAsync(ServiceProvider provider)
