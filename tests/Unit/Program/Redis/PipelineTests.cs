@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.Configuration;
 using Holdfast.Sessions;
 using Xunit;
@@ -162,13 +163,19 @@ public sealed class PipelineTests
         );
 
         Assert.Equal([":1", "$1\r\nv", "$-1", ":1", "+PONG", ":1", ":1"], replies);
-        Assert.Equal(commits, await CountDiskCommitsAsync());
         Assert.Matches(@"^:3[89]\d{3}\r", await client.AskAsync("TTL", "b"));
 
-        async Task<string> CountDiskCommitsAsync() =>
-            (await server.AdminAsync("/metrics"))
-                .Split('\n')
-                .Single(line => line.StartsWith("holdfast_embedded_batch_size_count", StringComparison.Ordinal));
+        // The exporter caches its answer, so only a count that has changed is known to be new.
+        await client.AskAsync("SET", "c", "v");
+        await Eventually.TrueAsync(async () => await CountDiskCommitsAsync() != commits, "the commit of SET");
+        Assert.Equal(commits + 1, await CountDiskCommitsAsync());
+
+        async Task<int> CountDiskCommitsAsync()
+        {
+            var lines = (await server.AdminAsync("/metrics")).Split('\n');
+            var count = lines.Single(line => line.StartsWith("holdfast_embedded_batch_size_count", StringComparison.Ordinal));
+            return int.Parse(count.Split(' ')[1], CultureInfo.InvariantCulture);
+        }
     }
 
     [Fact]
