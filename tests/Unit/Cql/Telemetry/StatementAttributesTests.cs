@@ -14,10 +14,16 @@ public sealed class StatementAttributesTests
     {
         CqlStatement get = new("get", "SELECT value FROM kask.values WHERE key = ?", ConsistencyLevel.LocalQuorum);
         Instrument? latency = null;
-        using MeterListener listener = new();
-        listener.InstrumentPublished = (instrument, _) => latency = instrument.Name == "db.client.operation.duration" ? instrument : latency;
-        listener.Start();
         using Meters meters = new();
+        using MeterListener listener = new();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter.Scope == meters && instrument.Name == "db.client.operation.duration")
+            {
+                latency = instrument;
+            }
+        };
+        listener.Start();
         await using CqlCluster cluster = new(
             new CqlClusterOptions { ContactPoints = [], Keyspace = "kask" }, [get], TimeProvider.System, NullLoggerFactory.Instance, meters);
 
@@ -39,6 +45,7 @@ public sealed class StatementAttributesTests
 
         public Meter Create(MeterOptions options)
         {
+            options.Scope = this;
             _meters.Add(new Meter(options));
             return _meters[^1];
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using System.Text.RegularExpressions;
 using Holdfast.Configuration;
 using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
@@ -298,7 +299,10 @@ public sealed class StorageWaitTests
         recorder.BeforeCommit = _ => Task.FromResult(WriteResult.Ok);
 
         Assert.All(await replies, reply => Assert.Equal("+OK", reply));
-        Assert.DoesNotContain("holdfast_limit_hits_total{limit=\"max_buffered_bytes\"} 0\n", await server.AdminAsync("/metrics"));
+        await Eventually.TrueAsync(
+            async () => Regex.IsMatch(await server.AdminAsync("/metrics"), """limit="max_buffered_bytes"\} [1-9]"""),
+            "the hit of the limit"
+        );
     }
 
     [Fact]
