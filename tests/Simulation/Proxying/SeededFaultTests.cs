@@ -23,6 +23,7 @@ public sealed class SeededFaultTests
     [Theory]
     [MemberData(nameof(SingleFaults))]
     [InlineData(StorageKind.Cassandra, Fault.FailClients, 251_254)] // a write misses its window, and then hangs on the other instance
+    [InlineData(StorageKind.Cassandra, Fault.FailClients, 87_163)] // a repeat waits for a window on an ejected instance that has recovered
     public void While_one_instance_fails_at_a_time_every_command_that_can_be_repeated_is_served(
         StorageKind kind,
         Fault fault,

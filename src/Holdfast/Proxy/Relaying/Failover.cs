@@ -24,7 +24,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
     /// <summary>That of the link.</summary>
     public Instance Instance => _instance!;
 
-    public Fencing Fencing { get; } = new(context.Services.Time);
+    public Fencing Fencing { get; } = new();
 
     /// <summary>Whether the instance has refused the client's login on a new link.</summary>
     public bool HasLostLogin { get; private set; }
@@ -185,7 +185,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
     {
         using CancellationTokenSource abandoned = new();
         watch.BeginPreparing(instance, abandoned);
-        var mayRepeat = true;
+        var (mayRepeat, wait) = (true, TimeSpan.Zero);
         try
         {
             if (Link is null)
@@ -207,10 +207,10 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
                 );
             }
 
-            mayRepeat =
-                HasLostLogin
-                || !MustFenceBefore(context.Burst.First)
-                || await Fencing.TryRaiseLostAsync(Link, instance, abandoned.Token);
+            if (!HasLostLogin && MustFenceBefore(context.Burst.First))
+            {
+                (mayRepeat, wait) = await Fencing.RaiseLostAsync(Link, instance, abandoned.Token);
+            }
         }
         catch (Exception failed) when (failed is IOException or OperationCanceledException)
         {
@@ -220,6 +220,12 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         }
 
         var wasAbandoned = watch.End() != Remedy.Wait;
+        if (wait > TimeSpan.Zero)
+        {
+            // This wait is the proxy's own, so it must not count as a hang of the instance.
+            await watch.PauseAsync(Task.Delay(wait, _services.Time));
+        }
+
         if (!mayRepeat)
         {
             RepeatRule.Apply(context.Burst.Pending, context.State.Queued, repeatsWrites: false);

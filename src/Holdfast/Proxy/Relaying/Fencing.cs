@@ -10,7 +10,7 @@ namespace Holdfast.Proxy.Relaying;
 /// The next link first raises the fence of the lost one. If the storage orders writes by timestamps, each attempt also gets a window of
 /// timestamps. A repeat's window begins after the lost attempt's window. So the storage keeps the repeat, even if a clock is wrong.
 /// </remarks>
-internal sealed class Fencing(TimeProvider time)
+internal sealed class Fencing
 {
     private const long FirstWindow = 250 * TimeSpan.MicrosecondsPerMillisecond;
     private const long LongestWindow = 16 * FirstWindow;
@@ -30,7 +30,7 @@ internal sealed class Fencing(TimeProvider time)
     /// <summary>The client has neither read nor written a later timestamp on its earlier links.</summary>
     private long _seen;
 
-    /// <summary>Whether <see cref="TryRaiseLostAsync"/> must come before the next write.</summary>
+    /// <summary>Whether <see cref="RaiseLostAsync"/> must come before the next write.</summary>
     public bool IsDue => _lost is not null;
 
     /// <summary>Whether a link has been told to write ahead of its clock. It would do so for its next client too.</summary>
@@ -69,31 +69,28 @@ internal sealed class Fencing(TimeProvider time)
         return hasFence || link.WasClosed;
     }
 
-    /// <summary>Raises the fence of the lost link. Returns false if its writes must not be repeated.</summary>
+    /// <summary>Raises the fence of the lost link.</summary>
+    /// <returns>Whether its writes may be repeated, and how long the next write must wait for the end of its window.</returns>
     /// <exception cref="IOException">The new link has ended.</exception>
-    public async Task<bool> TryRaiseLostAsync(Link link, Instance instance, CancellationToken cancellationToken)
+    public async Task<(bool MayRepeat, TimeSpan Wait)> RaiseLostAsync(
+        Link link,
+        Instance instance,
+        CancellationToken cancellationToken
+    )
     {
         var lost = _lost!;
         if (instance.Report is not { HasFences: true })
         {
             _lost = null;
-            return lost.WasClosed;
+            return (lost.WasClosed, TimeSpan.Zero);
         }
 
         var isRaised = await TryRaiseAsync(link, lost.Name, cancellationToken);
+        (_lost, _after) = (null, Math.Max(_after, lost.Until));
 
         // A timestamp in the future would hide the next writes of other instances.
-        if (lost.Until - instance.Timestamp is > 0 and var ahead)
-        {
-            await Task.Delay(
-                TimeSpan.FromMicroseconds(Math.Min(ahead, lost.Window + LongestWaitForClock)),
-                time,
-                cancellationToken
-            );
-        }
-
-        (_lost, _after) = (null, Math.Max(_after, lost.Until));
-        return isRaised;
+        var ahead = lost.Until - instance.Timestamp ?? 0;
+        return (isRaised, TimeSpan.FromMicroseconds(Math.Clamp(ahead, 0, lost.Window + LongestWaitForClock)));
     }
 
     /// <summary>Returns the name of a fence that is still due, once. The client may never write again, so someone else must raise it too.</summary>
