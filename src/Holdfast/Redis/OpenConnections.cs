@@ -11,6 +11,12 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>
+    /// A connection that serves only one page ends by itself within this time. If it is closed just after phpredis 5 has sent a command,
+    /// phpredis reconnects, and waits a minute for the reply on the new connection.
+    /// </summary>
+    private static readonly TimeSpan s_pageTime = TimeSpan.FromMilliseconds(500);
+
     private readonly ConcurrentDictionary<long, RedisConnection> _open = [];
     private Task _asking = Task.CompletedTask;
 
@@ -28,12 +34,16 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
         }
     }
 
+    /// <summary>A connection that stays gets errors, because no command reaches the storage while the instance is out of the pool.</summary>
+    private static bool MustLeave(RedisConnection connection) =>
+        connection.IsOfProxy ? !connection.IsProbeOfProxy : connection.Age >= s_pageTime;
+
     private void Tick()
     {
         List<RedisConnection>? closed = null;
         foreach (var (_, connection) in _open)
         {
-            if (health.LeftPool is not null && !connection.IsProbeOfProxy)
+            if (health.LeftPool is not null && MustLeave(connection))
             {
                 connection.Close();
             }

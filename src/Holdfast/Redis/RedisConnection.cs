@@ -56,6 +56,10 @@ internal sealed class RedisConnection : IDisposable
 
     public WaitingClient Waiting => _client.Waiting;
 
+    public TimeSpan Age => _client.Age;
+
+    public bool IsOfProxy => _client.Link is not null;
+
     public bool IsProbeOfProxy => _client.Link is { IsProbe: true };
 
     /// <param name="access">Null to let everybody do everything.</param>

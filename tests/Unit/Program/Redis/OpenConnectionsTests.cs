@@ -1,0 +1,88 @@
+using System.Net;
+using System.Net.Sockets;
+using Holdfast.Health;
+using Holdfast.Hosting;
+using Holdfast.Redis;
+using Holdfast.Tests.Engines;
+using Holdfast.Tests.Health;
+using Holdfast.Tests.Http;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace Holdfast.Tests.Redis;
+
+/// <summary>What happens to the connections of an instance that has left the pool.</summary>
+public sealed class OpenConnectionsTests : IDisposable
+{
+    private const string Reason = "another instance can read";
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly TemporaryFolder _folder = new();
+    private readonly MeasuredMeters _meters = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly ServiceHealth _health;
+    private readonly Doors _doors;
+
+    public OpenConnectionsTests()
+    {
+        KasksTable store = new(new MemoryStore(_time), _time);
+        _health = new(requireBackend: false, new(_folder.Combine("depooled")), _time, NullLogger.Instance);
+        _health.Use(store);
+        SelfReport report = new(store, _health, null, _time, _stopping.Token);
+        _doors = new(TestServer.Options(), store, access: null, _health, report, _meters, _time, NullLogger.Instance);
+        _ = _doors.RedisConnections.WatchAsync(_stopping.Token);
+    }
+
+    [Fact]
+    public async Task An_old_connection_is_closed_at_once_and_a_new_one_after_half_a_second()
+    {
+        await using var old = await ConnectAsync();
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await using var page = await ConnectAsync();
+
+        _health.LeftPool = Reason;
+        _time.Advance(TimeSpan.FromMilliseconds(400));
+
+        Assert.True(await old.IsClosedAsync());
+        Assert.StartsWith("-LOADING", await page.AskAsync("GET", "a"));
+        Assert.StartsWith("-LOADING", await page.AskAsync("SET", "a", "1"));
+        _time.Advance(TimeSpan.FromMilliseconds(100));
+        Assert.True(await page.IsClosedAsync());
+    }
+
+    [Fact]
+    public async Task A_new_connection_is_served_if_the_instance_returns_first()
+    {
+        await using var old = await ConnectAsync();
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await using var page = await ConnectAsync();
+        _health.LeftPool = Reason;
+        _time.Advance(TimeSpan.FromMilliseconds(400));
+        Assert.True(await old.IsClosedAsync());
+
+        _health.LeftPool = null;
+
+        Assert.Equal("+OK\r\n", await page.AskAsync("SET", "a", "1"));
+    }
+
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        _stopping.Dispose();
+        _meters.Dispose();
+        _folder.Dispose();
+    }
+
+    /// <summary>Returns a connection that the instance has answered once.</summary>
+    private async Task<RedisSocket> ConnectAsync()
+    {
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+        var client = await RedisSocket.ConnectAsync(new Uri($"redis://{listener.LocalEndpoint}"));
+        BareConnection served = new(await listener.AcceptSocketAsync(TestContext.Current.CancellationToken));
+        _ = BareConnection.OpenStream(_doors.Redis, certificate: null, _time)(served);
+        Assert.Equal("$-1\r\n", await client.AskAsync("GET", "a"));
+        return client;
+    }
+}
