@@ -79,7 +79,8 @@ internal sealed class EarlyConnection
         {
             _receiving = _stream.ReadAsync(_received, CancellationToken.None).AsTask();
             waited = _receiving.IsCompleted ? waited : TimeSpan.Zero;
-            if (await Task.WhenAny(opened, _receiving).WaitAsync(stopping) == opened)
+            await Task.WhenAny(opened, _receiving).WaitAsync(stopping);
+            if (opened.IsCompleted) // WhenAny may learn of it only after a later receive
             {
                 break;
             }
