@@ -12,10 +12,10 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// A connection that serves only one page ends by itself within this time. If it is closed just after phpredis 5 has sent a command,
-    /// phpredis reconnects, and waits a minute for the reply on the new connection.
+    /// A connection that serves only one page usually ends by itself within this time. If it is closed just after phpredis 5 has sent a
+    /// command, phpredis reconnects, and waits a minute for the reply. A longer time lets a client's pool reuse it for more users.
     /// </summary>
-    private static readonly TimeSpan s_pageTime = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_pageTime = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentDictionary<long, RedisConnection> _open = [];
     private Task _asking = Task.CompletedTask;

@@ -35,14 +35,14 @@ public sealed class OpenConnectionsTests : IDisposable
     }
 
     [Fact]
-    public async Task An_old_connection_is_closed_at_once_and_a_new_one_after_half_a_second()
+    public async Task An_old_connection_is_closed_at_once_and_a_new_one_after_a_tenth_of_a_second()
     {
         await using var old = await ConnectAsync();
-        _time.Advance(TimeSpan.FromSeconds(1));
+        _time.Advance(TimeSpan.FromMilliseconds(1050));
         await using var page = await ConnectAsync();
 
         _health.LeftPool = Reason;
-        _time.Advance(TimeSpan.FromMilliseconds(400));
+        _time.Advance(TimeSpan.FromMilliseconds(50));
 
         Assert.True(await old.IsClosedAsync());
         Assert.StartsWith("-LOADING", await page.AskAsync("GET", "a"));
@@ -55,10 +55,10 @@ public sealed class OpenConnectionsTests : IDisposable
     public async Task A_new_connection_is_served_if_the_instance_returns_first()
     {
         await using var old = await ConnectAsync();
-        _time.Advance(TimeSpan.FromSeconds(1));
+        _time.Advance(TimeSpan.FromMilliseconds(1050));
         await using var page = await ConnectAsync();
         _health.LeftPool = Reason;
-        _time.Advance(TimeSpan.FromMilliseconds(400));
+        _time.Advance(TimeSpan.FromMilliseconds(50));
         Assert.True(await old.IsClosedAsync());
 
         _health.LeftPool = null;
