@@ -1,3 +1,4 @@
+using Holdfast.Acceptance.Programs;
 using Xunit;
 
 namespace Holdfast.Acceptance.Frameworks;
@@ -61,15 +62,14 @@ internal sealed class ExampleApplication : IDisposable
 
     public static async Task<ExampleApplication> StartAspNetCoreAsync(Uri store)
     {
+        string example = RepositoryRoot.Combine("examples", "aspnetcore");
+        string built = await DotnetBuilds.RequireAsync(Path.Combine(example, "aspnetcore.csproj"), Path.Combine(example, "Program.cs"));
         ExampleApplication application = new("aspnetcore", store);
-        string folder = application._folder.Path;
-        await ForeignProgram.RequireAsync("dotnet", "restore", folder, "-nodeReuse:false");
-        using CancellationTokenSource limit = Eventually.CancelAtLimit();
-        string[] build = ["build", "--no-restore", "-o", "built", "-nodeReuse:false", "-p:UseSharedCompilation=false"];
-        var built = await ForeignProgram.RunAsync(folder, "dotnet", build, limit.Token);
-        Assert.True(built is { Succeeded: true }, built?.Printed);
         return await application.StartAsync(
-            "dotnet", [Path.Combine("built", "aspnetcore.dll"), "--urls", $"{application.Address}"], ("HOME", folder)); // its keys for cookies are there
+            "dotnet",
+            [Path.Combine(built, "aspnetcore.dll"), "--urls", $"{application.Address}"],
+            ("ConnectionStrings__sessions", store.Authority),
+            ("HOME", application._folder.Path)); // its keys for cookies are there
     }
 
     public void Dispose()

@@ -87,27 +87,10 @@ internal sealed class Application : IDisposable
 
     public static async Task<Application> AspNetCoreAsync(Uri store, string source)
     {
+        string built = await DotnetBuilds.RequireAsync(source);
         Application application = new(store, "dotnet", address => ["built/aspnetcore.dll", "--urls", $"http://{address}"]);
-        try
-        {
-            // A copy, because the settings of this repository apply to every build inside it.
-            TemporaryFolder folder = application._folder;
-            string copy = folder.Write("aspnetcore.cs", await File.ReadAllTextAsync(source));
-            string[] options = ["--artifacts-path", folder.Combine("artifacts"), "--disable-build-servers"];
-            await ForeignProgram.RequireAsync("dotnet", ["restore", copy, .. options]);
-            var built = await ForeignProgram.RunAsync(
-                folder.Path,
-                "dotnet",
-                ["build", copy, "--no-restore", "-o", "built", .. options]
-            );
-            Assert.True(built.Succeeded, built.Printed);
-            return application;
-        }
-        catch
-        {
-            application.Dispose();
-            throw;
-        }
+        Directory.CreateSymbolicLink(application._folder.Combine("built"), built);
+        return application;
     }
 
     /// <summary>An application with the packages of examples/express.</summary>
