@@ -228,7 +228,7 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
     [Trait(TestRun.Trait, TestRun.Ci)]
     public void Reads_that_wait_for_one_dead_replica_send_nothing_to_the_other_data_centre(double rate)
     {
-        int[] failed = [.. Enumerable.Range(TestRun.Seed, TestRun.Count(3, whenLong: 8, whenSoak: 40)).Where(seed => CountRemoteAttempts(rate, seed) > 0)];
+        int[] failed = [.. Enumerable.Range(TestRun.Seed, TestRun.Count(3, whenLong: 4, whenSoak: 40)).Where(seed => CountRemoteAttempts(rate, seed) > 0)];
 
         Assert.True(failed.Length == 0, $"The data centre changed with the seeds {string.Join(", ", failed)}. {TestRun.Replay}.");
     }

@@ -64,7 +64,7 @@ public sealed class SeedTests(ITestOutputHelper output)
             return;
         }
 
-        int count = int.TryParse(Environment.GetEnvironmentVariable("HOLDFAST_SIMULATION_SEEDS"), CultureInfo.InvariantCulture, out int set) ? set : TestRun.Count(10, whenLong: 50, whenSoak: 2_000);
+        int count = int.TryParse(Environment.GetEnvironmentVariable("HOLDFAST_SIMULATION_SEEDS"), CultureInfo.InvariantCulture, out int set) ? set : TestRun.Count(10, whenLong: 25, whenSoak: 2_000);
         ulong first = First + (TestRun.IsLong ? (ulong)TestRun.Seed * 10_000 : 0);
         ConcurrentBag<Course> broken = [];
         long requests = 0, failed = 0, lost = 0;

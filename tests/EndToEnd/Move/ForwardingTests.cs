@@ -75,7 +75,7 @@ public sealed class ForwardingTests
         );
 
         Random seeds = new(TestRun.Seed);
-        for (var sequence = 0; sequence < TestRun.Count(15, whenLong: 40, whenSoak: 150); sequence++)
+        for (var sequence = 0; sequence < TestRun.Count(15, whenLong: 20, whenSoak: 150); sequence++)
         {
             var difference = await new RedisComparison(holdfast.Redis!, twin.Address, seeds.Next()).FindDifferenceAsync();
             Assert.True(difference is null, $"{TestRun.Replay}.\n{difference}");

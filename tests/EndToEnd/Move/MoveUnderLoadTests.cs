@@ -10,7 +10,7 @@ namespace Holdfast.Acceptance.Move;
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class MoveUnderLoadTests
 {
-    private static int Keys => TestRun.IsSoak ? 1_000_000 : 150_000;
+    private static int Keys => TestRun.IsSoak ? 1_000_000 : 75_000;
 
     /// <summary>The lab keeps six copies of each key in this process, and has one thread.</summary>
     private static int KeysInTheLab => TestRun.IsSoak ? 100_000 : 30_000;

@@ -23,7 +23,7 @@ public sealed class AtomicFaultTests
                 "cut eqiad-2 for=15s",
                 "cut-dc codfw-1 for=15s",
             }
-            from round in Enumerable.Range(0, TestRun.Count(1, whenLong: 3, whenSoak: 8))
+            from round in Enumerable.Range(0, TestRun.Count(1, whenLong: 2, whenSoak: 8))
             select (fault.Split(' ')[0], fault[(fault.IndexOf(' ', StringComparison.Ordinal) + 1)..], TestRun.Seed + round)
         );
 

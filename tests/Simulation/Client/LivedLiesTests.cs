@@ -17,9 +17,9 @@ namespace Holdfast.Simulation.Tests.Client;
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class LivedLiesTests(ITestOutputHelper output)
 {
-    private static int Lies => TestRun.Count(5_000, whenLong: 20_000, whenSoak: 50_000);
+    private static int Lies => TestRun.Count(5_000, whenLong: 10_000, whenSoak: 50_000);
     private const ulong Seed = 20_221_213;
-    private const long KeptMax = 32 * 1024 * 1024;
+    private static long KeptMax => (TestRun.IsSoak ? 32 : 16) * 1024 * 1024;
 
     private static readonly TimeSpan s_longest = TimeSpan.FromHours(2);
 

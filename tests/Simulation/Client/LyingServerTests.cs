@@ -23,7 +23,7 @@ public sealed class LyingServerTests(ITestOutputHelper output)
     private const int Lies = 100_000;
 
     // Of the others each is met on its own: a cluster that believes them takes a while to come back, again and again.
-    private static int Lived => TestRun.Count(1_000, whenLong: 10_000);
+    private static int Lived => TestRun.Count(1_000, whenLong: 5_000, whenSoak: 10_000);
     private const ulong Seed = 20_230_124;
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class LyingServerTests(ITestOutputHelper output)
         lab.Scheduler.RunFor(TimeSpan.FromSeconds(3));
         Assert.Equal(200, served);
         Assert.Equal(3, cluster.Coordinators().Count);
-        Assert.InRange(after - before, long.MinValue, 64 * 1024 * 1024);
+        Assert.InRange(after - before, long.MinValue, 32 * 1024 * 1024);
         ReadLies(transport);
 
         async Task CountAsync(int i)

@@ -46,7 +46,7 @@ public sealed class RebootLoopTests(ITestOutputHelper output)
 
     private async Task<(int Requests, int Failed, int AwayMost, IReadOnlyList<string> Violations)> RebootAsync(bool asksFirst)
     {
-        using SimulatedSite site = new((ulong)TestRun.Seed, new SiteOptions { Rate = TestRun.Count(20, whenLong: 100, whenSoak: 1000) });
+        using SimulatedSite site = new((ulong)TestRun.Seed, new SiteOptions { Rate = TestRun.Count(20, whenLong: 50, whenSoak: 1000) });
         ILookup<string, HostStops> instances = new[] { "eqiad", "eqiad", "codfw", "codfw" }.ToLookup(name => name, name => StartInstance(site, name));
         int awayMost = 0;
         Visit(TimeSpan.FromSeconds(10));

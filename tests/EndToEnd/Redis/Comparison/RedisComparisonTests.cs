@@ -70,7 +70,7 @@ public sealed class RedisComparisonTests
         Random seeds = new(TestRun.Seed);
         List<string> differences = [];
         HashSet<string> succeeded = [];
-        var sequences = TestRun.Count(60, whenLong: 60 + (sequencesWhenSoak / 10), sequencesWhenSoak);
+        var sequences = TestRun.Count(60, whenLong: 90, sequencesWhenSoak);
         for (var sequence = 0; sequence < sequences && differences.Count < 5; sequence++)
         {
             RedisComparison comparison = new(holdfast, redis, seeds.Next());

@@ -59,7 +59,7 @@ public sealed class StreamIdTableTests
                     Assert.Equal(owed.Count(o => !o.Request.IsAbandoned), table.InFlight);
                 }
             },
-            iter: TestRun.Count(2_000, whenLong: 20_000));
+            iter: TestRun.Count(2_000, whenLong: 10_000, whenSoak: 20_000));
     }
 
     [Theory]

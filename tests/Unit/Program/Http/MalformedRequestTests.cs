@@ -8,7 +8,7 @@ namespace Holdfast.Tests.Http;
 /// </summary>
 public sealed class MalformedRequestTests(ITestOutputHelper output)
 {
-    private static int Rounds => TestRun.Count(300, whenLong: 2_400);
+    private static int Rounds => TestRun.Count(300, whenLong: 1_200, whenSoak: 2_400);
     private const string Target = TestServer.Base + "foo";
 
     [Fact]

@@ -8,7 +8,7 @@ public sealed class ContentionTests
 {
     private const int Clients = 16;
 
-    private static readonly int s_rounds = TestRun.Count(20, whenLong: 300);
+    private static readonly int s_rounds = TestRun.Count(20, whenLong: 150, whenSoak: 300);
 
     [Fact]
     public async Task Each_increment_gets_a_number_of_its_own()

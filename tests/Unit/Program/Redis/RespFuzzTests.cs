@@ -15,7 +15,7 @@ public sealed class RespFuzzTests
     [Fact]
     public void Arrays_and_lines_give_their_words_back_wherever_they_are_split()
     {
-        for (var round = 0; round < TestRun.Count(300, whenLong: 2_000, whenSoak: 20_000); round++)
+        for (var round = 0; round < TestRun.Count(300, whenLong: 1_000, whenSoak: 20_000); round++)
         {
             var commands = Enumerable.Range(0, 3).Select(_ => DrawWords(MaxArgumentBytes)).ToList();
             var bytes = string.Concat(commands.Select(Encode));
@@ -30,7 +30,7 @@ public sealed class RespFuzzTests
     public void Damaged_commands_are_read_alike_at_once_and_byte_by_byte()
     {
         HashSet<string> seen = [];
-        for (var round = 0; round < TestRun.Count(10_000, whenLong: 100_000, whenSoak: 1_000_000); round++)
+        for (var round = 0; round < TestRun.Count(10_000, whenLong: 50_000, whenSoak: 1_000_000); round++)
         {
             var bytes = Damage(string.Concat(Enumerable.Range(0, 3).Select(_ => Encode(DrawWords(MaxArgumentBytes + 2)))));
 
