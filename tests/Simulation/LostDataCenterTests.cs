@@ -173,6 +173,7 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
     [InlineData("half-open", "eqiad-1", "15s", Rate)]
     [InlineData("pause", "eqiad", "900ms", Rate)]
     [InlineData("pause", "eqiad-1", "15s", 0.5)] // one slow answer on a quiet site
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void One_sick_node_or_a_short_pause_sends_nothing_to_the_other_data_centre(string fault, string nodes, string lasts, double rate)
     {
         using RequestSite site = new();

@@ -6,6 +6,7 @@ namespace Holdfast.Simulation.Tests;
 public sealed class RemoteFallbackTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Without_the_fallback_nothing_is_sent_to_the_other_data_centre()
     {
         using RequestSite site = new(set: options => options with { RemoteFallback = false });

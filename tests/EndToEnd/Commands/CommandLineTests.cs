@@ -24,6 +24,7 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("config show")]
     [InlineData("config check")]
     [InlineData("config check --config")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_wrong_configuration_is_told_in_full_with_exit_code_78_and_nothing_is_started(string command)
     {
         _folder.Write("bad.yaml", Bad);
@@ -69,6 +70,7 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_Kask_file_whose_certificates_are_missing_says_which_setting_names_them()
     {
         var sample = RepositoryRoot.Combine("tests", "Unit", "Program", "Configuration", "kask-sample.yaml");
@@ -177,6 +179,7 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_foreign_folder_is_named_and_left_alone()
     {
         Directory.CreateDirectory(_folder.Combine("holdfast-data"));
@@ -204,6 +207,7 @@ public sealed class CommandLineTests : IDisposable
     [Theory]
     [InlineData("no-such-file.pem")]
     [InlineData("garbage.pem")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_certificate_that_cannot_be_used_is_named_by_its_setting(string file)
     {
         _folder.Write("garbage.pem", "no certificate");
@@ -219,6 +223,7 @@ public sealed class CommandLineTests : IDisposable
 
     /// <summary>Only one of them gets the default port for operators.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Two_instances_that_start_at_the_same_time_both_serve()
     {
         using TemporaryFolder one = new();

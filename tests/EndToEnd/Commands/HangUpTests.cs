@@ -16,6 +16,7 @@ public sealed class HangUpTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task New_connections_get_the_new_certificate_and_a_broken_one_is_not_taken()
     {
         var (certificate, key) = (_folder.Combine("cert.pem"), _folder.Combine("key.pem"));

@@ -13,6 +13,7 @@ public sealed class ServiceUnitTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_service_has_no_diagnostic_port_and_writes_no_core_dump()
     {
         var variables = _unit.Where(line => line.StartsWith(Variable, StringComparison.Ordinal)).Select(line => line[Variable.Length..].Split('=', 2));

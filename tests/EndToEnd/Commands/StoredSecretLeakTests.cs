@@ -18,6 +18,7 @@ public sealed class StoredSecretLeakTests(StoredSecretLeakTests.Filled filled) :
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Not_when_a_table_cannot_be_read()
     {
         await filled.CopyTablesToAsync(_folder);
@@ -80,6 +81,7 @@ public sealed class StoredSecretLeakTests(StoredSecretLeakTests.Filled filled) :
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Not_when_the_folder_is_refused()
     {
         await filled.CopyLogToAsync(_folder);

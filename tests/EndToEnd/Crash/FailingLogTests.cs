@@ -67,6 +67,7 @@ public sealed class FailingLogTests : IDisposable
 
     /// <summary>The recovery can still apply the failed write.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task After_a_failed_write_the_delete_of_its_key_is_not_acknowledged_before_the_recovery()
     {
         ForeignProgram.Require(File.Exists("/usr/bin/prlimit"), "needs prlimit");
@@ -81,6 +82,7 @@ public sealed class FailingLogTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_Redis_command_waits_until_the_log_works_again_and_takes_effect_once()
     {
         ForeignProgram.Require(File.Exists("/usr/bin/prlimit"), "needs prlimit");

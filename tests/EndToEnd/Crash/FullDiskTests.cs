@@ -123,6 +123,7 @@ public sealed class FullDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task When_the_reserve_is_used_up_deletes_are_refused_and_nothing_acknowledged_is_lost()
     {
         const int MinFreeBytes = 8 * 1024 * 1024;

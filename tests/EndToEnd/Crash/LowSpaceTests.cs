@@ -15,6 +15,7 @@ public sealed class LowSpaceTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Values_are_answered_507_and_the_log_says_why_while_reads_and_deletes_go_on()
     {
         LoopMount.SkipUnlessPossible();

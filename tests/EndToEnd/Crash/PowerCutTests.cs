@@ -27,6 +27,7 @@ public sealed class PowerCutTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Relaxed_misses_nothing_that_was_acknowledged_before_the_last_whole_sync()
     {
         int rounds = Prepare();

@@ -7,6 +7,7 @@ namespace Holdfast.Acceptance.Move;
 public sealed class CheckTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_site_with_sessions_passes_twice_and_nothing_is_changed()
     {
         using var redis = await RealRedis.StartAsync();
@@ -118,6 +119,7 @@ public sealed class CheckTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_engine_of_the_configuration_decides()
     {
         using var redis = await RealRedis.StartAsync();

@@ -49,6 +49,7 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_first_field_that_is_deleted_and_set_again_becomes_the_last()
     {
         using var old = await RealRedis.StartAsync();
@@ -99,6 +100,7 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_old_store_that_is_away_gives_errors_and_never_missing()
     {
         await using KillableRedis redis = new();

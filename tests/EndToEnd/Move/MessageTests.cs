@@ -8,6 +8,7 @@ namespace Holdfast.Acceptance.Move;
 public sealed class MessageTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Messages_and_key_events_reach_both_sides_once_and_go_on_after_the_finish()
     {
         using var redis = await RealRedis.StartAsync();

@@ -44,6 +44,7 @@ public sealed class StorageWaitTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task No_command_waits_for_a_move_that_cannot_begin_and_the_operator_learns_why()
     {
         using var redis = await RealRedis.StartAsync();

@@ -25,6 +25,7 @@ public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<Run
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_page_of_metrics_says_what_the_program_measures()
     {
         string page = MetricsPage.Write(await ScrapesAsync());

@@ -49,6 +49,7 @@ public sealed partial class RestartTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_socket_of_systemd_that_no_setting_names_is_logged()
     {
         using TemporaryFolder folder = new();

@@ -48,6 +48,7 @@ public sealed class LostStandbyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_repeated_logout_waits_for_the_standby_although_the_session_looks_gone()
     {
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(

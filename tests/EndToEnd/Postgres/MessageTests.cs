@@ -10,6 +10,7 @@ namespace Holdfast.Acceptance.Postgres;
 public sealed class MessageTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Spring_hears_of_the_sessions_of_the_other_instance_and_the_database_has_no_id()
     {
         var (url, schema) = await postgres.NewSchemaAsync();

@@ -9,6 +9,7 @@ public sealed class StorageWaitTests
     private static readonly (string, string)[] s_settings = [Waits.Longest, ("HOLDFAST__POSTGRES__TIMEOUT", "1s")];
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Commands_wait_for_a_restart_but_not_those_of_a_client_that_has_closed()
     {
         await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();

@@ -59,6 +59,7 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_renewal_leaves_the_sealed_entry_and_the_indexed_date_as_they_are()
     {
         (string url, string schema) = await postgres.NewSchemaAsync();
@@ -75,6 +76,7 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
 
     /// <summary>Each round is a minute, after which the test vacuums as autovacuum would.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_table_stops_growing_within_an_hour_of_renewals_and_expiries()
     {
         const int LoginsPerMinute = 60;

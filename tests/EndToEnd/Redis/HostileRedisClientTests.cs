@@ -15,6 +15,7 @@ public class HostileRedisClientTests
     protected virtual bool HasProxy => false;
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Random_bytes_change_nothing()
     {
         using TemporaryFolder folder = new();
@@ -53,6 +54,7 @@ public class HostileRedisClientTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Ten_thousand_commands_in_one_go_are_answered_in_order()
     {
         const int Rounds = 2_500;
@@ -94,6 +96,7 @@ public class HostileRedisClientTests
 
     /// <summary>Half a value each, and then answers that nobody reads. Without limits, the process would hold all of them.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Large_values_that_are_half_sent_or_not_read_do_not_fill_the_memory()
     {
         const int Clients = 300;
@@ -128,6 +131,7 @@ public class HostileRedisClientTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_value_over_the_limit_is_refused_and_the_connection_goes_on()
     {
         using TemporaryFolder folder = new();

@@ -34,6 +34,7 @@ public sealed class RedisToolTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Redis_cli_loads_lists_measures_and_watches()
     {
         ForeignProgram.SkipUnlessInstalled(Cli, "/usr/bin/script");
@@ -63,6 +64,7 @@ public sealed class RedisToolTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Haproxy_finds_the_primary_with_its_tcp_check()
     {
         ForeignProgram.SkipUnlessInstalled("/usr/sbin/haproxy");

@@ -70,6 +70,7 @@ public sealed class ReleasedStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_time_of_the_last_backup_is_kept()
     {
         await InstallAsync("format-2-data");
@@ -108,6 +109,7 @@ public sealed class ReleasedStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Old_entries_are_counted_and_flushed_and_those_of_the_service_are_not()
     {
         await InstallAsync("format-2-data");

@@ -90,6 +90,7 @@ public sealed class PatternTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_pattern_is_removed_only_when_it_has_no_live_entry()
     {
         using AtomicSite site = new();

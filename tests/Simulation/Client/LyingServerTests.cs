@@ -27,6 +27,7 @@ public sealed class LyingServerTests(ITestOutputHelper output)
     private const ulong Seed = 20_230_124;
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Lies_end_connections_and_nothing_else()
     {
         SimulatedLab lab = new(Seed, new ClusterOptions { Datacenters = [new("eqiad", 3), new("codfw", 3)] });

@@ -24,6 +24,7 @@ public sealed class NormalTrafficTests(ITestOutputHelper output)
     /// a session that the other one wrote.
     /// </summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Normal_traffic_through_two_instances_has_no_confirmed_loss_and_no_stale_read()
     {
         using WatchedSite site = new(31, instances: 2);

@@ -22,8 +22,6 @@ public sealed class SeededFaultTests
 
     [Theory]
     [MemberData(nameof(SingleFaults))]
-    [InlineData(StorageKind.Cassandra, Fault.FailClients, 251_254)] // a write misses its window, and then hangs on the other instance
-    [InlineData(StorageKind.Cassandra, Fault.FailClients, 87_163)] // a repeat waits for a window on an ejected instance that has recovered
     public void While_one_instance_fails_at_a_time_every_command_that_can_be_repeated_is_served(
         StorageKind kind,
         Fault fault,
@@ -45,6 +43,17 @@ public sealed class SeededFaultTests
             Assert.Empty(fault == Fault.Stop ? visitors.SelectMany(visitor => visitor.Doubts) : []);
             Assert.InRange(visitors.Max(visitor => visitor.LongestWait).TotalSeconds, 0, kind == StorageKind.Alone ? 9 : 1.5);
         });
+
+    [Theory]
+    [InlineData(251_254)] // a write misses its window, and then hangs on the other instance
+    [InlineData(87_163)] // a repeat waits for a window on an ejected instance that has recovered
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public void On_Cassandra_commands_are_also_served_in_rare_orders_of_events(int seed) =>
+        While_one_instance_fails_at_a_time_every_command_that_can_be_repeated_is_served(
+            StorageKind.Cassandra,
+            Fault.FailClients,
+            seed
+        );
 
     [Theory]
     [MemberData(nameof(Storms))]

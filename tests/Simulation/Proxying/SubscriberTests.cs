@@ -56,6 +56,7 @@ public sealed class SubscriberTests : IDisposable
         );
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void It_is_disconnected_when_its_instance_has_dropped_its_messages() =>
         Run(
             async (_, proxy) =>

@@ -46,6 +46,7 @@ public sealed class WriteTimeTests
     [InlineData("read")]
     [InlineData("renew")]
     [InlineData("delete")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Requests_right_after_writes_do_not_push_timestamps_ahead_of_the_clock(string request)
     {
         using RequestSite site = new(store: new CassandraStoreOptions { DeleteConsistency = ConsistencyLevel.LocalQuorum });

@@ -29,6 +29,7 @@ public sealed class ExpiryTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Compaction_changes_no_answer_and_reclaims_what_has_expired()
     {
         await using EmbeddedSessionStore store = Open(cached: false);

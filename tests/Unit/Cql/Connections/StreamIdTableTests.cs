@@ -15,6 +15,7 @@ public sealed class StreamIdTableTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void No_history_of_sends_abandons_and_late_answers_gives_an_answer_to_another_request()
     {
         Gen<(Step Step, int Pick)[]> histories = Gen.Select(Gen.Enum<Step>(), Gen.Int[0, 1_000]).Array[0, 400];

@@ -147,6 +147,7 @@ public sealed class DamagedJournalTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_damaged_mark_in_a_table_file_costs_no_write_of_the_journal(bool hasRotated)
     {
         await using (var store = _folder.Open())

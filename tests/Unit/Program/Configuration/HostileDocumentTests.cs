@@ -86,6 +86,7 @@ public sealed class HostileDocumentTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Ten_thousand_mistakes_are_told_as_a_hundred() =>
         Assert.Equal(100, Reading.Problems(string.Concat(Enumerable.Range(0, 10_000).Select(number => $"k{number}: 1\n"))).Length);
 

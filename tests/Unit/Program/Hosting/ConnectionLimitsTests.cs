@@ -67,6 +67,7 @@ public sealed class ConnectionLimitsTests
 
     /// <summary>As after a restart. Linux drops connections that do not fit the queue, and a dropped one waits for a second or more.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_thousand_clients_connect_at_once_while_the_process_is_busy()
     {
         const int Clients = 1_000;

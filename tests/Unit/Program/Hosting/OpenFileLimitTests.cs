@@ -42,6 +42,7 @@ public sealed class OpenFileLimitTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_first_requests_load_no_assembly()
     {
         using TemporaryFolder folder = new();

@@ -89,6 +89,7 @@ public sealed class RedisSocketTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Without_HTTP_its_port_is_not_taken_and_commands_still_find_the_instance()
     {
         using TcpListener other = new(IPAddress.Loopback, 0);

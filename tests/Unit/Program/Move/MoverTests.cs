@@ -62,6 +62,7 @@ public sealed class MoverTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_list_during_the_copy_has_the_keys_of_both_stores()
     {
         await using var instance = await StartAsync(_store, _old);

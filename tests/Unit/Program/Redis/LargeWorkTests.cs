@@ -18,6 +18,7 @@ public sealed class LargeWorkTests
     [InlineData("SADD k {0}", "SADD k {1}", "SCARD k", ":1001")]
     [InlineData("ZADD k 5 {0}", "ZADD k {1} {1}", "ZCARD k", ":1001")]
     [InlineData("SET k {0}", "APPEND k x", "STRLEN k", ":4001000")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Many_edits_of_a_large_value_fit_into_a_small_budget(string create, string edit, string check, string result)
     {
         await using var server = await EmbeddedServer.StartAsync(
@@ -64,6 +65,7 @@ public sealed class LargeWorkTests
     [InlineData("SADD hot {0}", true)]
     [InlineData("SET session{0} v,SADD hot {0},EXPIRE hot 36000", true)]
     [InlineData("MULTI,SADD hot {0},EXEC", false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_hot_set_refuses_no_login(string login, bool isShared)
     {
         const int Logins = 40;

@@ -17,6 +17,7 @@ public sealed class WriterSummaryTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Among_any_number_of_writers_the_memory_is_bounded_and_each_count_is_nearly_whole(int seed)
     {
         Random random = new(seed);

@@ -75,6 +75,7 @@ public sealed class EntryValueTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_hash_follows_its_model()
     {
         HashValue hash = new(default, s_meter);
@@ -119,6 +120,7 @@ public sealed class EntryValueTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Ten_times_the_edits_allocate_about_ten_times_as_much()
     {
         Assert.InRange(Allocated(100_000) / (double)Allocated(10_000), 5, 20);
