@@ -22,7 +22,7 @@ public sealed class LyingServerTests(ITestOutputHelper output)
 {
     private const int Lies = 100_000;
 
-    // Of the others each is met on its own: a cluster that believes them takes a while to come back, again and again.
+    // The number of lies for the running client. It is small, because the client needs time to recover from each lie.
     private static int Lived => TestRun.Count(1_000, whenLong: 5_000, whenSoak: 10_000);
     private const ulong Seed = 20_230_124;
 
