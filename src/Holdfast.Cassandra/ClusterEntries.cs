@@ -132,7 +132,8 @@ internal sealed class ClusterEntries(
         using CqlRows? row = read.Rows;
         long written = row is not null && row.Read() ? SessionRow.WriteTime(row, column: 0) ?? 0 : 0;
         await Cluster.ObserveTimestampAsync(written).ConfigureAwait(false); // the next write of this instance must win
-        long? timestamp = await Cluster.StampAsync(fence, written + TimestampGenerator.AfterRead).ConfigureAwait(false);
+        long afterWrite = long.CreateSaturating((Int128)written + TimestampGenerator.AfterRead); // a delete also wins a tie
+        long? timestamp = await Cluster.StampAsync(fence, afterWrite).ConfigureAwait(false);
         return (timestamp, read.Outcome == CqlOutcome.Success);
     }
 }

@@ -14,10 +14,22 @@ internal static class ProxyCommands
     /// <summary>The name of a link has so many hexadecimal digits.</summary>
     public const int NameLength = 32;
 
+    /// <summary>No link has this name. A proxy raises its fence to time a commit.</summary>
+    public const string TrialName = "00000000000000000000000000000000";
+
+    /// <summary>A write may be at most this far ahead of the clock, in microseconds. Other instances follow its timestamp that far.</summary>
+    public const long FurthestAhead = 10 * TimeSpan.MicrosecondsPerSecond;
+
     /// <summary>No instance stays frozen for longer, and then goes on.</summary>
     private const long FenceTtlMs = 30 * TimeSpan.MillisecondsPerDay;
 
     private static readonly SearchValues<byte> s_digits = SearchValues.Create("0123456789abcdef"u8);
+
+    private static readonly Refusal s_farWindow = new(
+        RefusalKind.Limit,
+        "PROXY WINDOW asks for timestamps more than 10 s ahead of this instance's clock",
+        "Synchronize the clocks of all instances. If the client is no 'holdfast proxy', find out why it sends this command."
+    );
 
     private static readonly Subcommands s_subcommands = new(
         [new("PROBE", 2, ProbeAsync), new("RESET", 2, Reset), new("WINDOW", 4, OpenWindow), new("FENCE", 3, FenceAsync)],
@@ -75,9 +87,18 @@ internal static class ProxyCommands
         return Reply.Ok;
     }
 
+    /// <summary>A window that begins too late begins earlier instead. An error would not stop the writes that are pipelined behind it.</summary>
     private static Reply OpenWindow(Call call)
     {
-        LinkOf(call).Fence.OpenWindow(after: call.IntegerAt(2, least: 0), until: call.IntegerAt(3, least: 0));
+        var (link, sessions) = (LinkOf(call), call.Server.Sessions);
+        var (after, until) = (call.IntegerAt(2, least: 0), call.IntegerAt(3, least: 0));
+        var latest = (sessions.Store.NowMs * TimeSpan.MicrosecondsPerMillisecond) + FurthestAhead;
+        if (after > latest)
+        {
+            sessions.Refusals.Report(s_farWindow, call.Client.Address);
+        }
+
+        link.Fence.OpenWindow(Math.Min(after, latest), until);
         return Reply.Ok;
     }
 
@@ -95,15 +116,28 @@ internal static class ProxyCommands
             throw Errors.Forbidden(caller, Rights.Write);
         }
 
-        var sessions = call.Server.Sessions;
-        Change raise = new(ChangeKind.Put, Fence.KeyOf(NameAt(call, 2)))
+        var outcome = await StoreFenceAsync(call.Server, caller, NameAt(call, 2));
+        return outcome == Outcome.Done ? Reply.Ok : throw OperationException.StorageFailed(outcome);
+    }
+
+    /// <summary>A fence is an ordinary write. Where that is not possible, it counts as part of a logout, within the caller's quota.</summary>
+    private static async ValueTask<Outcome> StoreFenceAsync(RedisServer server, Caller? caller, string name)
+    {
+        var sessions = server.Sessions;
+        Change raise = new(ChangeKind.Put, Fence.KeyOf(name))
         {
             Value = new("1"u8.ToArray()),
             EndsAtMs = sessions.Store.NowMs + FenceTtlMs,
-            IsTombstone = true, // a logout is repeated on a full disk too
         };
-        var outcome = await sessions.CommitAsync([raise]);
-        return outcome == Outcome.Done ? Reply.Ok : throw OperationException.StorageFailed(outcome);
+        if (name == TrialName)
+        {
+            return await sessions.CommitAsync([raise]); // always the same entry, so it needs no quota
+        }
+
+        var mayWrite = caller?.Rights.HasFlag(Rights.Write) is not false;
+        return mayWrite && await sessions.CommitAsync([raise]) is not Outcome.OutOfSpace and var outcome
+            ? outcome
+            : await server.FenceQuota.StoreAsync(caller, () => sessions.CommitAsync([raise with { IsTombstone = true }]));
     }
 
     private static ProxyLink LinkOf(Call call) =>

@@ -16,6 +16,8 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public SelfReport Report => report;
 
+    public FenceQuota FenceQuota { get; } = new(sessions.Time);
+
     public ScriptCache Scripts { get; } = new();
 
     public ScriptThreads ScriptThreads { get; } = new(sessions.Time);
