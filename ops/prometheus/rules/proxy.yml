@@ -42,7 +42,7 @@ groups:
         for: 1m
         labels: { severity: ticket }
         annotations:
-          summary: 'Proxy {{ $labels.instance }} refuses {{ $value }} of its instances, because they have another storage'
+          summary: 'Proxy {{ $labels.instance }} refuses {{ $value }} of its instances: another storage, a missing password, or no Holdfast'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/runbook.md#proxyinstancerefused
       # An instance that an operator took out of use is "leaving": InstanceDepooled is enough.

@@ -48,6 +48,7 @@ internal static class OwnRow
     {
         var texts = s_mustAgree.ToDictionary(path => path, path => Settings.ByPath[path].Show(options) ?? "");
         texts["sessions.final_logout_prefixes"] = string.Join('\0', options.FinalLogout.Prefixes.Order(StringComparer.Ordinal));
+        texts["the use of redis.password or access.file"] = $"{(options.Redis.Password ?? options.AccessFile) is not null}";
         var digests = texts.ToDictionary(text => text.Key, text => InstanceRow.Digest(Encoding.UTF8.GetBytes(text.Value)));
         digests[ListingSecret.Setting] = InstanceRow.Digest(ListingSecret.Read(options.ListingKeyFile, dataFolder: null));
         return digests;

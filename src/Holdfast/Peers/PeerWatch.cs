@@ -27,7 +27,7 @@ internal sealed class PeerWatch : IDisposable
     private readonly ServiceHealth _health;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private volatile Listed _listed = new([], 0);
+    private volatile Listed _listed = new([], 0, HasOwn: false);
     private volatile Peer[] _peers = [];
     private bool _isListed;
 
@@ -67,8 +67,13 @@ internal sealed class PeerWatch : IDisposable
     /// <summary>The key whose read shows that the instance can read. It need not exist.</summary>
     public SessionKey Probe { get; init; } = InternalKeys.Probe;
 
-    /// <summary>The id of this process, and those of the others that the storage lists.</summary>
-    public (string Own, string[] Others) ReadIds() => (_own.Id, Array.ConvertAll(_listed.Rows, row => row.Id));
+    /// <summary>The id of this process, those of the others that the storage lists, and whether a recent read has found its own row.</summary>
+    public (string Own, string[] Others, bool IsListed) ReadIds()
+    {
+        var listed = _listed;
+        var isRecent = _store.NowMs - listed.AtMs <= 3 * s_listInterval.TotalMilliseconds;
+        return (_own.Id, Array.ConvertAll(listed.Rows, row => row.Id), listed.HasOwn && isRecent);
+    }
 
     public PeerAnswer Answer() => new(_own.Id, _own.Place, ReadOwnState());
 
@@ -174,8 +179,8 @@ internal sealed class PeerWatch : IDisposable
     {
         if (await _list.UpdateAsync(rows => InstanceList.Renew(rows, _own, !_isListed, _store.NowMs), stopping) is { } listed)
         {
-            _isListed |= listed.Exists(row => row.Id == _own.Id);
-            _listed = new([.. listed.Where(row => row.Id != _own.Id)], _store.NowMs);
+            _listed = new([.. listed.Where(row => row.Id != _own.Id)], _store.NowMs, listed.Exists(row => row.Id == _own.Id));
+            _isListed |= _listed.HasOwn;
         }
     }
 
@@ -201,5 +206,5 @@ internal sealed class PeerWatch : IDisposable
     }
 
     /// <summary>The rows of the peers, and when they were read.</summary>
-    private sealed record Listed(InstanceRow[] Rows, long AtMs);
+    private sealed record Listed(InstanceRow[] Rows, long AtMs, bool HasOwn);
 }

@@ -33,6 +33,7 @@ internal sealed class ProxyServices
         Writers = new(time);
         Pool = new(new InstanceNames(options.Proxy.Instances, network, time, logger), network, Limits, time, logger);
         Abandoned = new(Pool, Scripts, time, logger);
+        Trials = new(Scripts, time);
         Metrics = new(meters, this);
     }
 
@@ -57,6 +58,8 @@ internal sealed class ProxyServices
     public WaitingWrites Writes { get; } = new();
 
     public AbandonedLinks Abandoned { get; }
+
+    public CommitTrials Trials { get; }
 
     public int Clients => _relays.Count;
 

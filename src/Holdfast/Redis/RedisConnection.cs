@@ -148,6 +148,7 @@ internal sealed class RedisConnection : IDisposable
                 return;
             }
 
+            var isAbandoned = ProxyLink.IsAbandoned(_client);
             var round = SocketRound.Current;
             _received.Advance(count);
             Waiting.NoteReceive();
@@ -170,6 +171,7 @@ internal sealed class RedisConnection : IDisposable
                         await RunPipelineAsync();
                     }
 
+                    _client.HasQuit |= isAbandoned && ProxyLink.CouldUndoLogout(call);
                     if (!_client.HasQuit) // an error of the command before it can close the connection
                     {
                         _pipeline.Add(call);

@@ -15,7 +15,7 @@ namespace Holdfast.Redis;
 internal sealed class SelfReport(
     IEntryStore store,
     ServiceHealth health,
-    Func<(string Own, string[] Others)>? readIds,
+    Func<(string Own, string[] Others, bool IsListed)>? readIds,
     TimeProvider time,
     CancellationToken stopping
 )
@@ -27,6 +27,7 @@ internal sealed class SelfReport(
 
     private readonly Lock _lock = new();
     private readonly IWriteTimestamps? _timestamps = store.GetFeature<IWriteTimestamps>();
+    private readonly UsualLatency _readLatency = new();
     private long? _began;
     private long? _failedToCreate;
     private volatile bool _hasRead;
@@ -46,18 +47,23 @@ internal sealed class SelfReport(
             await reading.WaitAsync(s_firstWait, time).ConfigureAwait(Continuations.Quietly);
         }
 
-        var hangs = !reading.IsCompleted && time.GetElapsedTime(began) >= s_hang;
+        var hangs = !reading.IsCompleted && IsHang(time.GetElapsedTime(began));
+        var ids = readIds?.Invoke();
         return new(Process, BuildInfo.Version.Split('+')[0])
         {
             CanRead = _hasRead && !hangs && health.LeftPool is null && health.ReadMove().CanRead,
             Storage = _storage,
-            Peers = readIds?.Invoke().Others,
+            ReadMs = (long)_readLatency.Value.TotalMilliseconds,
+            Peers = ids?.Others,
+            IsListed = ids?.IsListed,
             IsLeaving = health.Phase == ServicePhase.Draining || health.DepoolReason is not null,
             Timestamp = _timestamps?.NextTimestamp(),
         };
     }
 
     private static string DrawId() => RandomNumberGenerator.GetHexString(16, lowercase: true);
+
+    private bool IsHang(TimeSpan latency) => UsualLatency.IsHang(latency, _readLatency.Value, s_hang);
 
     private (Task Reading, long Began) KeepReading()
     {
@@ -77,7 +83,14 @@ internal sealed class SelfReport(
         await Task.Yield();
         try
         {
+            var began = time.GetTimestamp();
             var read = await store.ReadAsync(InternalKeys.StorageId, stopping);
+            var latency = time.GetElapsedTime(began);
+            if (read.Status is StoreStatus.Ok or StoreStatus.NotFound)
+            {
+                _readLatency.Add(latency);
+            }
+
             if (read.Status == StoreStatus.NotFound && await TryCreateIdAsync())
             {
                 read = await store.ReadAsync(InternalKeys.StorageId, stopping);
@@ -85,7 +98,9 @@ internal sealed class SelfReport(
 
             using var value = read.Entry?.Value;
             _storage = value is null ? _storage : Encoding.ASCII.GetString(value.Copy());
-            _hasRead = read.Status is StoreStatus.Ok or StoreStatus.NotFound;
+
+            // One late answer is no recovery. The next read shows whether the storage is quick again, or stays that slow.
+            _hasRead = read.Status is StoreStatus.Ok or StoreStatus.NotFound && !IsHang(latency);
         }
         catch (Exception) // the canaries log the faults of a store
         {

@@ -20,6 +20,7 @@ public sealed class PeerTests
             url,
             ("HOLDFAST__SESSIONS__FINAL_LOGOUT", "60s"),
             ("HOLDFAST__SESSIONS__FINAL_LOGOUT_PREFIXES", "sess:"),
+            ("HOLDFAST__REDIS__PASSWORD", "secret"),
             ("HOLDFAST__LISTING__KEY_FILE", folder.Write("listing.key", new string('k', 32))),
             ("HOLDFAST__READINESS__ADVERTISE_URL", $"http://127.0.0.1:{Ports.Free()}")
         );
@@ -33,6 +34,7 @@ public sealed class PeerTests
         Assert.Contains("readiness.advertise_url", status);
         Assert.Contains("warning: sessions.final_logout must be the same", status);
         Assert.Contains("warning: listing.key_file must be the same", status);
+        Assert.Contains("warning: the use of redis.password or access.file must be the same", status);
         Assert.DoesNotContain("default_ttl", status);
 
         other.Signal(HoldfastProcess.SigTerm);

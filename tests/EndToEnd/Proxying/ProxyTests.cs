@@ -1,5 +1,6 @@
 using Holdfast.Acceptance.Programs;
 using Holdfast.Acceptance.Redis;
+using Holdfast.Acceptance.Redis.Comparison;
 using Xunit;
 
 namespace Holdfast.Acceptance.Proxying;
@@ -7,6 +8,29 @@ namespace Holdfast.Acceptance.Proxying;
 /// <summary>The command <c>holdfast proxy</c> in front of real instances. Simulation has its choices and its repeats.</summary>
 public sealed class ProxyTests
 {
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task A_real_Redis_is_refused_with_or_without_a_password()
+    {
+        using var open = await RealRedis.StartAsync();
+        using var locked = await RealRedis.StartAsync("--requirepass", "secret");
+        await using var proxy = await ProxyProcess.ListenAsync(
+            ["--redis", "0", "--to", $"{open.Address.Authority},{locked.Address.Authority}"],
+            ("HOLDFAST__REDIS__STORAGE_WAIT", "0s")
+        );
+
+        await Eventually.TrueAsync(
+            async () => (await proxy.ReadStatusAsync()).Instances is [{ State: "refused" }, { State: "refused" }],
+            "two refused servers"
+        );
+
+        await using var client = await RedisSocket.ConnectAsync(proxy.Redis);
+        Assert.StartsWith("-LOADING", await client.AskAsync("GET", "a"), StringComparison.Ordinal);
+        Assert.All((await proxy.ReadStatusAsync()).Instances, server =>
+            Assert.Contains("a real Redis", server.Reason, StringComparison.Ordinal)
+        );
+    }
+
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_script_that_a_transaction_has_flushed_is_unknown()

@@ -210,6 +210,55 @@ public sealed class ChoiceTests
         });
 
     [Fact]
+    public void An_instance_that_cannot_write_its_row_is_no_copy_and_serves_when_the_other_dies() =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            await proxy.Connect().ExpectAsync("SET a 1 -> +OK");
+            site.Instances[1].WritesItsRow = false;
+            await site.SufferAsync(site.Instances[1], Fault.Kill, TimeSpan.FromSeconds(1));
+            await site.PassAsync(30);
+            Assert.Equal("serving unconfirmed", proxy.States);
+            Assert.Contains("it has not written its row", site.Log, StringComparison.Ordinal);
+
+            site.Instances[0].Kill();
+
+            await proxy.Connect().ExpectAsync("GET a -> $1 1");
+        });
+
+    [Fact]
+    public void An_instance_that_restarts_with_TLS_is_not_called_stopped() =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            await site.SufferAsync(site.Instances[0], Fault.Stop, TimeSpan.FromSeconds(5));
+            Assert.Equal("stopped serving", proxy.States);
+
+            site.Instances[0].RejectsHandshakes = true;
+
+            await site.PassAsync(2);
+            Assert.Equal("down serving", proxy.States);
+            Assert.Contains("both or neither use TLS", site.Log, StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public void An_instance_whose_storage_is_far_slower_stays_ejected_until_it_recovers() =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            site.Instances[0].Storage.Delay = TimeSpan.FromMilliseconds(170);
+
+            await site.PassAsync(3);
+            for (var until = site.Now + TimeSpan.FromSeconds(10); site.Now < until; await site.PassAsync(0.05))
+            {
+                Assert.Equal("ejected serving", proxy.States);
+            }
+
+            site.Instances[0].Storage.Delay = TimeSpan.Zero;
+            await site.UntilAllServeAsync(proxy);
+        });
+
+    [Fact]
     public void The_first_address_sets_the_storage_although_it_reads_that_later() =>
         Run(async site =>
         {

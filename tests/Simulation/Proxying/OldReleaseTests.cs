@@ -48,6 +48,46 @@ public sealed class OldReleaseTests
             }
         );
 
+    [Theory]
+    [InlineData(Fault.Freeze, 10, "+OK")]
+    [InlineData(Fault.LoseStorage, 10, "+OK")]
+    [InlineData(Fault.Freeze, 60, "-")]
+    public void A_write_does_not_move_to_an_instance_that_cannot_fence(Fault fault, int seconds, string reply) =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            var current = site.AddInstance();
+            site.AddInstance().IsOldRelease = true;
+            var proxy = await site.StartAsync();
+            var page = proxy.Connect();
+            Assert.Same(current, await site.InstanceOfAsync(page));
+            var suffering = site.SufferAsync(current, fault, TimeSpan.FromSeconds(seconds));
+
+            var saved = await page.SayAsync("SET a user");
+            await proxy.Connect().ExpectAsync("DEL a -> :");
+
+            await suffering;
+            await site.PassAsync(5);
+            await page.ExpectAsync("GET a -> $-1");
+            Assert.StartsWith(reply, saved, StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public void A_write_moves_past_the_old_release_to_an_instance_that_can_fence() =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            var (frozen, old, _) = (site.AddInstance(), site.AddInstance(), site.AddInstance());
+            old.IsOldRelease = true;
+            var page = (await site.StartAsync()).Connect();
+            Assert.Same(frozen, await site.InstanceOfAsync(page));
+            frozen.Freeze();
+
+            await page.ExpectAsync("SET a user -> +OK", "DEL a -> :1");
+
+            frozen.Thaw();
+            await site.PassAsync(5);
+            await page.ExpectAsync("GET a -> $-1");
+        });
+
     private static void Run(Func<ProxySite, SimulatedProxy, Task> test) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {

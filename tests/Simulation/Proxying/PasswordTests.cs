@@ -50,7 +50,7 @@ public sealed class PasswordTests
             var instance = site.AddInstance();
             instance.Options.Redis.Password = "secret";
             var proxy = await site.StartAsync();
-            var guesser = isThroughProxy ? proxy.Connect() : ConnectTo(instance);
+            var guesser = isThroughProxy ? proxy.Connect() : instance.Connect();
 
             // These take ten seconds, and fit into one receive. Unread input would cause a reset, which can discard the replies.
             var guesses = Enumerable.Range(0, 100).Select(guess => RedisSocket.Encode("AUTH", $"guess-{guess}"));
@@ -66,10 +66,72 @@ public sealed class PasswordTests
             Assert.StartsWith("-WRONGPASS", await firstReply, StringComparison.Ordinal);
         });
 
-    private static RedisSocket ConnectTo(SimulatedInstance instance)
-    {
-        var (client, served) = SimulatedStream.Connect(instance.Network);
-        instance.Accept(served);
-        return new(client);
-    }
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(0, true)]
+    public void An_instance_without_the_password_gets_no_command_even_as_the_last(int open, bool areOldRelease) =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            site.AddInstance().IsOldRelease = site.AddInstance().IsOldRelease = areOldRelease;
+            var locked = site.Instances[1 - open];
+            (locked.Options.Redis.Password, locked.Network.Delay) = ("secret", TimeSpan.FromMilliseconds(20));
+            site.Instances.ForEach(instance => instance.Start());
+            var proxy = site.StartProxy();
+
+            await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => proxy.Connect().ExpectAsync("GET a -> -NOAUTH")));
+            await site.PassAsync(5);
+            await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => proxy.Connect().ExpectAsync("GET a -> -NOAUTH")));
+            locked.Kill();
+            await proxy.Connect().ExpectAsync("GET a -> -LOADING");
+
+            Assert.Equal(0, site.Instances[open].Reads);
+            Assert.Contains("is refused: it serves clients without a password", site.Log, StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public void An_instance_that_restarts_without_its_password_is_refused_while_the_other_is_down() =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            site.AddInstance().Options.Redis.Password = site.AddInstance().Options.Redis.Password = "secret";
+            var proxy = await site.StartAsync();
+            site.Instances[0].Kill();
+            site.Instances[1].Options.Redis.Password = null;
+
+            await site.SufferAsync(site.Instances[1], Fault.Kill, TimeSpan.FromSeconds(1));
+
+            await site.PassAsync(5);
+            Assert.Equal("down refused", proxy.States);
+        });
+
+    [Theory]
+    [InlineData(null, "new", 0.1)]
+    [InlineData("old", "new", 0.1)]
+    [InlineData("old", null, 1.5)] // commands wait while the last instance with the password restarts
+    public void The_password_is_added_changed_and_removed_one_instance_at_a_time(string? old, string? next, double longestWait) =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            site.AddInstance().Options.Redis.Password = site.AddInstance().Options.Redis.Password = old;
+            var proxy = await site.StartAsync();
+
+            for (var changing = ChangeAsync(); !changing.IsCompleted; await site.PassAsync(0.5))
+            {
+                var began = site.Now;
+                Assert.Matches("^(.PONG|-NOAUTH)", await proxy.Connect().SayAsync("PING"));
+                Assert.InRange((site.Now - began).TotalSeconds, 0, longestWait);
+            }
+
+            Assert.Equal("serving serving", proxy.States);
+            await proxy.Connect().ExpectAsync($"AUTH default {next ?? old} -> +OK", "SET a 1 -> +OK");
+
+            async Task ChangeAsync()
+            {
+                foreach (var instance in site.Instances)
+                {
+                    instance.Options.Redis.Password = next;
+                    await site.SufferAsync(instance, Fault.Stop, TimeSpan.FromSeconds(1));
+                    await site.PassAsync(5);
+                }
+            }
+        });
 }

@@ -14,7 +14,7 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
     private volatile Answer? _answer;
     private volatile InstanceState _state = InstanceState.Down;
     private int _clients;
-    private bool _mayMove;
+    private volatile bool _hasSaidGoodbye;
 
     public InstanceAddress Address => address;
 
@@ -26,6 +26,12 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
     /// <summary>The answer that the state follows from; null before the first.</summary>
     public InstanceReport? Report => _answer?.Report;
 
+    /// <summary>Whether it can stop the writes of a lost link.</summary>
+    public bool CanFence => Report is { HasFences: true };
+
+    /// <inheritdoc cref="InstanceHealth.ReadLatency"/>
+    public TimeSpan ReadLatency => _answer?.ReadLatency ?? TimeSpan.Zero;
+
     /// <summary>The clients that have a link to it.</summary>
     public int Clients => Volatile.Read(ref _clients);
 
@@ -36,15 +42,21 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
     /// <summary>Takes over what the pool has concluded. The state comes first, so that no client takes a new process for admitted.</summary>
     public void Publish(InstanceState state)
     {
-        _state = state;
+        (_state, _hasSaidGoodbye) = (state, Health.HasSaidGoodbye);
         if (Health.Report is { } report && !ReferenceEquals(report, Report))
         {
-            _answer = new(report, time.GetTimestamp());
+            _answer = new(report, time.GetTimestamp(), Health.ReadLatency);
         }
     }
 
     /// <summary>Whether a link leads to the process that was last probed.</summary>
     public bool IsCurrent(Link link) => link.Process == Report?.Process;
+
+    /// <summary>The state of the process behind a link. Another server may have taken its address.</summary>
+    public InstanceState StateOf(Link link) =>
+        !IsCurrent(link) ? InstanceState.Down
+        : _hasSaidGoodbye ? InstanceState.Stopped
+        : State;
 
     /// <summary>Opens a link for a probe.</summary>
     public Task<Link> ConnectAsync(CancellationToken cancellationToken) =>
@@ -110,14 +122,7 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
         link.Dispose();
     }
 
-    /// <summary>Returns true once in each tick. While the storage is slow for all, few writes are then sent twice.</summary>
-    public bool TryMoveWrite() => Interlocked.Exchange(ref _mayMove, false);
-
-    public void Tick()
-    {
-        Volatile.Write(ref _mayMove, true);
-        CloseIdle(State.TakesCommands() ? s_idleTimeout : TimeSpan.Zero);
-    }
+    public void Tick() => CloseIdle(State.TakesCommands() ? s_idleTimeout : TimeSpan.Zero);
 
     /// <summary>Closes the links that have been idle for at least this time.</summary>
     public void CloseIdle(TimeSpan age)
@@ -147,5 +152,5 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
         }
     }
 
-    private sealed record Answer(InstanceReport Report, long At);
+    private sealed record Answer(InstanceReport Report, long At, TimeSpan ReadLatency);
 }

@@ -1,3 +1,4 @@
+using Holdfast.Health;
 using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Proxy.Instances;
@@ -9,17 +10,21 @@ internal sealed class InstanceHealth
     /// <summary>A quarter of a second, and the tick by which the time of a probe is uncertain.</summary>
     private static readonly TimeSpan s_overdue = TimeSpan.FromMilliseconds(300);
 
+    /// <summary>An instance that stops can fail a handshake. One that keeps failing them has started again.</summary>
+    private static readonly TimeSpan s_lastHandshakes = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan s_strikeMemory = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_firstEjection = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_longestEjection = TimeSpan.FromSeconds(32);
     private const int MaxStrikes = 3;
 
     private readonly Queue<TimeSpan> _strikes = [];
+    private readonly UsualLatency _roundTrip = new();
     private TimeSpan? _askedAt;
     private TimeSpan? _failingSince;
     private TimeSpan? _returnsAt;
     private TimeSpan _ejection;
-    private bool _hasStopped;
+    private TimeSpan? _handshakesFailSince;
 
     /// <summary>The last answer; null before the first.</summary>
     public InstanceReport? Report { get; private set; }
@@ -27,17 +32,26 @@ internal sealed class InstanceHealth
     /// <summary>Why the last probe has failed; null if it has not.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>Whether the last probe has found a server that is no instance of Holdfast.</summary>
+    public bool IsOtherServer { get; private set; }
+
+    /// <summary>Whether the process of the last report has begun an orderly stop.</summary>
+    public bool HasSaidGoodbye { get; private set; }
+
+    /// <summary>How long a client's read usually takes: the way to the instance, and from there to the storage.</summary>
+    public TimeSpan ReadLatency => _roundTrip.Value + TimeSpan.FromMilliseconds(Report?.ReadMs ?? 0);
+
     /// <summary>When the last probe was sent that found it able to read; null if none has.</summary>
     public TimeSpan? ProvenAt { get; private set; }
 
-    /// <summary>Only <see cref="StorageChoice"/> changes it.</summary>
+    /// <summary>Only <see cref="StorageChoice"/> and <see cref="LoginChoice"/> change it.</summary>
     public Membership Membership { get; } = new();
 
     public int Ejections { get; private set; }
 
     public void NoteAsked(TimeSpan now) => _askedAt ??= now;
 
-    public void NoteAnswer(InstanceReport report, TimeSpan now)
+    public void NoteAnswer(InstanceReport report, TimeSpan roundTrip, TimeSpan now)
     {
         if (report.Process != Report?.Process)
         {
@@ -46,12 +60,17 @@ internal sealed class InstanceHealth
         }
 
         ProvenAt = report.CanRead ? _askedAt ?? now : ProvenAt;
-        (Report, Problem, _askedAt, _hasStopped) = (report, null, null, false);
+        (Report, Problem, _askedAt) = (report, null, null);
+        (HasSaidGoodbye, IsOtherServer, _handshakesFailSince) = (false, false, null);
+        _roundTrip.Add(roundTrip);
     }
 
-    /// <param name="isOrderly">Whether the instance has said goodbye.</param>
-    public void NoteFailure(string problem, bool isOrderly) =>
-        (Problem, _askedAt, _hasStopped) = (problem, null, _hasStopped || isOrderly);
+    public void NoteFailure(ProbeFailure kind, string problem, TimeSpan now)
+    {
+        (Problem, _askedAt, IsOtherServer) = (problem, null, kind == ProbeFailure.OtherServer);
+        HasSaidGoodbye |= kind == ProbeFailure.Goodbye;
+        _handshakesFailSince = kind == ProbeFailure.Handshake ? _handshakesFailSince ?? now : null;
+    }
 
     /// <summary>Notes that another instance has served a command on which this one has failed or hung.</summary>
     public void NoteStrike(TimeSpan now)
@@ -66,22 +85,31 @@ internal sealed class InstanceHealth
     /// <summary>Whether it has answered its last probe in time, and can read.</summary>
     public bool IsWell(TimeSpan now) => Problem is null && Report is { CanRead: true } && !IsSilent(now);
 
-    /// <param name="otherProvenAt">The latest <see cref="ProvenAt"/> of the other serving instances; null if none serves.</param>
-    public InstanceState Judge(TimeSpan now, TimeSpan? otherProvenAt)
+    /// <param name="others">The other instances that serve, and are well.</param>
+    public InstanceState Judge(TimeSpan now, IReadOnlyList<InstanceHealth> others)
     {
         if (Problem is not null || Report is null)
         {
-            return _hasStopped ? InstanceState.Stopped : InstanceState.Down;
+            var listensAgain = now - _handshakesFailSince >= s_lastHandshakes;
+            return IsOtherServer ? InstanceState.Refused
+                : HasSaidGoodbye && !listensAgain ? InstanceState.Stopped
+                : InstanceState.Down;
         }
 
-        if (Membership.Verdict is not (Verdict.Shares or Verdict.Unchecked))
+        if (Membership is { Verdict: Verdict.OtherStorage or Verdict.Copy } or { Login: LoginVerdict.TooOpen })
         {
-            return Membership.Verdict == Verdict.Pending ? InstanceState.Unconfirmed : InstanceState.Refused;
+            return InstanceState.Refused;
         }
 
-        _failingSince = IsWell(now) ? null : _failingSince ?? now;
+        if (Membership is { Verdict: Verdict.Pending } or { Login: LoginVerdict.Pending })
+        {
+            return InstanceState.Unconfirmed;
+        }
+
+        var isFailing = others.Any(other => !IsWell(now) || UsualLatency.IsHang(ReadLatency, other.ReadLatency, s_overdue));
+        _failingSince = isFailing ? _failingSince ?? now : null;
         var isStruckOut = _strikes.Count == MaxStrikes && now - _strikes.Peek() <= s_strikeMemory;
-        if (otherProvenAt >= _failingSince + s_overdue || (isStruckOut && otherProvenAt is not null))
+        if (others.Any(other => isStruckOut || UsualLatency.IsHang(other.ProvenAt - _failingSince, other.ReadLatency, s_overdue)))
         {
             Eject(now);
         }
@@ -93,7 +121,7 @@ internal sealed class InstanceHealth
             : InstanceState.Serving;
     }
 
-    private bool IsSilent(TimeSpan now) => now - _askedAt >= s_overdue;
+    private bool IsSilent(TimeSpan now) => UsualLatency.IsHang(now - _askedAt, _roundTrip.Value, s_overdue);
 
     /// <summary>Probes only read. So an instance that fails only commands returns, and stays out twice as long if it fails again soon.</summary>
     private void Eject(TimeSpan now)

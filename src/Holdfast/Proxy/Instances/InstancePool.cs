@@ -139,12 +139,14 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
     private void Judge()
     {
         var all = _all;
-        StorageChoice.Judge(Array.ConvertAll(all, one => one.Health), _now);
+        var healths = Array.ConvertAll(all, one => one.Health);
+        StorageChoice.Judge(healths, _now);
+        LoginChoice.Judge(healths, _now);
         foreach (var one in all)
         {
             var others = all.Where(other => other != one && other.State == InstanceState.Serving && other.Health.IsWell(_now));
             var ejections = one.Health.Ejections;
-            one.Publish(one.Health.Judge(_now, others.Max(other => other.Health.ProvenAt)));
+            one.Publish(one.Health.Judge(_now, [.. others.Select(other => other.Health)]));
             Interlocked.Add(ref _ejections, one.Health.Ejections - ejections);
             NoteChange(one);
         }

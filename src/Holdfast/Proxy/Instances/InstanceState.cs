@@ -10,7 +10,7 @@ internal enum InstanceState
     /// <summary>It is about to stop, or an operator has taken it out of use.</summary>
     Leaving,
 
-    /// <summary>It answers probes, but has lately failed what another could serve.</summary>
+    /// <summary>It answers probes, but has lately failed what another could serve, or is far slower.</summary>
     Ejected,
 
     /// <summary>It answers, and cannot read its storage.</summary>
@@ -26,7 +26,7 @@ internal enum InstanceState
     /// <summary>The proxy has not checked its storage yet.</summary>
     Unconfirmed,
 
-    /// <summary>It has another storage.</summary>
+    /// <summary>It has another storage, lacks the password of the others, or is no instance of Holdfast.</summary>
     Refused,
 }
 

@@ -33,16 +33,25 @@ internal sealed record InstanceStatus(
         {
             InstanceState.Serving => null,
             InstanceState.Leaving => "it is about to stop, or was taken out of use",
-            InstanceState.Ejected => "it has failed what another instance could serve. It returns by itself",
+            InstanceState.Ejected => "it has failed what another instance could serve, or is far slower. It returns by itself",
             InstanceState.NoStorage => "it cannot read its storage. Run 'holdfast status' on its machine",
             InstanceState.Silent => "it does not answer. Check its machine, and the network",
             InstanceState.Stopped => "it has closed its connections in order",
             InstanceState.Down when health.Problem is { } problem =>
                 $"{problem.TrimEnd('.')}. Check that it runs, that this is its Redis port, and that both or neither use TLS",
             InstanceState.Down => "it has not answered yet",
+            InstanceState.Unconfirmed when health.Membership.Login == LoginVerdict.Pending =>
+                "it has no password, and the other instances have not answered yet",
             InstanceState.Unconfirmed when health.Report?.Storage is null => "it has not read its storage yet",
+            InstanceState.Unconfirmed when health.Report.IsListed is false =>
+                "it has not written its row into the storage yet. If that lasts, run 'holdfast status' on its machine",
             InstanceState.Unconfirmed =>
                 "the other instances have not seen it in their storage yet. This is normal for a few seconds after its start",
+            InstanceState.Refused when health.IsOtherServer =>
+                "it is not the Redis port of Holdfast 0.3.0 or later, and may be a real Redis with other sessions. Remove it from proxy.to",
+            InstanceState.Refused when health.Membership.Verdict is not (Verdict.OtherStorage or Verdict.Copy) =>
+                "it serves clients without a password or token, and another instance does not. "
+                    + "Give all instances the same redis.password and access.file",
             InstanceState.Refused =>
                 $"it has {(health.Membership.Verdict == Verdict.Copy ? "a copy of the storage, and not that" : "another storage than that")} of the other instances. "
                     + "Remove it from proxy.to, or give it their storage",

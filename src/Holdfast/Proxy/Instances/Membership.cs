@@ -14,10 +14,12 @@ internal enum Verdict
     Copy,
 }
 
-/// <summary>What <see cref="StorageChoice"/> remembers of one address.</summary>
+/// <summary>What <see cref="StorageChoice"/> and <see cref="LoginChoice"/> remember of one address.</summary>
 internal sealed class Membership
 {
     public Verdict Verdict { get; set; }
+
+    public LoginVerdict Login { get; set; }
 
     /// <summary>The process that the verdict is about.</summary>
     public string? Process { get; set; }
@@ -25,7 +27,7 @@ internal sealed class Membership
     /// <summary>Admitted instances that have found each other have the same group. An older group has a lower number.</summary>
     public int Group { get; set; }
 
-    /// <summary>When the check of that process's storage began.</summary>
+    /// <summary>Since when that process and a witness have both been in their own lists of peers.</summary>
     public TimeSpan? Since { get; set; }
 
     /// <summary>The id that this address last had while it was admitted. It outlasts the process.</summary>

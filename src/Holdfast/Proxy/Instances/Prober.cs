@@ -18,7 +18,11 @@ internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider 
     /// <summary>0.3.0 answers this without a login, and tells its operator nothing of it.</summary>
     private static readonly Arguments s_oldProbe = Arguments.Of("RESET");
 
+    /// <summary>0.3.0 reports a refusal of this to its operator. So a server that has refused it is asked again only after a failed probe.</summary>
+    private static readonly Arguments s_loginCheck = Arguments.Of("HELLO", "2");
+
     private Link? _link;
+    private bool _oldReleaseNeedsLogin;
 
     /// <summary>Runs until it is stopped.</summary>
     public async Task RunAsync(CancellationToken stopping)
@@ -48,8 +52,10 @@ internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider 
         try
         {
             _link ??= await instance.ConnectAsync(either.Token);
+            var began = time.GetTimestamp();
             var report = await AskAsync(_link, either.Token);
-            pool.Note(instance, (health, now) => health.NoteAnswer(report, now));
+            var roundTrip = time.GetElapsedTime(began);
+            pool.Note(instance, (health, now) => health.NoteAnswer(report, roundTrip, now));
             return true;
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException or JsonException)
@@ -64,15 +70,28 @@ internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider 
             }
 
             var problem = failure is IOException ? failure.Message : "its report cannot be read";
-            pool.Note(instance, (health, _) => health.NoteFailure(problem, isOrderly));
+            var kind = failure switch
+            {
+                HandshakeException { IsOtherServer: true } => ProbeFailure.OtherServer,
+                HandshakeException => ProbeFailure.Handshake,
+                _ => isOrderly ? ProbeFailure.Goodbye : ProbeFailure.Unreachable,
+            };
+            _oldReleaseNeedsLogin = false;
+            pool.Note(instance, (health, now) => health.NoteFailure(kind, problem, now));
             return true;
         }
     }
 
-    private static async Task<InstanceReport> AskAsync(Link link, CancellationToken cancellationToken)
+    private async Task<InstanceReport> AskAsync(Link link, CancellationToken cancellationToken)
     {
-        var isOld = link.Process.Length == 0;
-        var reply = await link.AskAsync(isOld ? s_oldProbe : s_probe, cancellationToken);
-        return isOld ? InstanceReport.OfOldRelease : InstanceReport.Parse((Link.StringIn(reply) ?? reply).Span);
+        if (link.Process.Length > 0)
+        {
+            var reply = await link.AskAsync(s_probe, cancellationToken);
+            return InstanceReport.Parse((Link.StringIn(reply) ?? reply).Span);
+        }
+
+        var answer = await link.AskAsync(_oldReleaseNeedsLogin ? s_oldProbe : s_loginCheck, cancellationToken);
+        _oldReleaseNeedsLogin |= answer.Span.StartsWith("-NOAUTH"u8);
+        return InstanceReport.OfOldRelease with { NeedsLogin = _oldReleaseNeedsLogin };
     }
 }

@@ -10,7 +10,7 @@ namespace Holdfast.Proxy.Instances;
 internal static class StorageChoice
 {
     /// <summary>At the start, the proxy waits so long for the storage of an earlier address. All proxies with the same list then choose alike.</summary>
-    private static readonly TimeSpan s_firstAnswers = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan FirstAnswers = TimeSpan.FromSeconds(2);
 
     /// <summary>Instances read their list every two seconds.</summary>
     private static readonly TimeSpan s_listing = TimeSpan.FromSeconds(10);
@@ -21,14 +21,14 @@ internal static class StorageChoice
     {
         foreach (var one in all)
         {
-            Follow(one.Membership, one.Report, now);
+            Follow(one.Membership, one.Report);
         }
 
         foreach (var one in all)
         {
             if (
                 one is { Problem: null, Report: null or { Storage: null, CanRead: false } }
-                && now < s_firstAnswers
+                && now < FirstAnswers
                 && all.All(other => other.Membership.AdmittedStorage is null)
             )
             {
@@ -38,14 +38,14 @@ internal static class StorageChoice
             var (membership, witnesses) = (one.Membership, FindWitnesses(all, now));
             if (membership.Verdict == Verdict.Shares && one.IsWell(now) && !witnesses.Contains(one))
             {
-                (membership.Verdict, membership.Since) = (Verdict.Pending, now);
+                (membership.Verdict, membership.Since) = (Verdict.Pending, null);
             }
 
             if (one.Report is { } report && membership.Verdict != Verdict.Shares)
             {
                 membership.Group = witnesses is [var witness, ..] ? witness.Membership.Group : NextGroup(all);
                 membership.Verdict = Decide(one, report, all, witnesses, now);
-                Follow(membership, report, now);
+                Follow(membership, report);
             }
         }
     }
@@ -61,7 +61,7 @@ internal static class StorageChoice
         1 + all.Max(one => one.Membership.Verdict == Verdict.Shares ? one.Membership.Group : 0);
 
     /// <summary>An admitted process stays so if its id changes, as it does when an operator ends all sessions on some storages.</summary>
-    private static void Follow(Membership membership, InstanceReport? report, TimeSpan now)
+    private static void Follow(Membership membership, InstanceReport? report)
     {
         if (report?.Process != membership.Process)
         {
@@ -70,7 +70,6 @@ internal static class StorageChoice
 
         if (report?.Storage is { } storage)
         {
-            membership.Since ??= now;
             membership.AdmittedStorage =
                 membership.Verdict == Verdict.Shares || storage == membership.AdmittedStorage ? storage : null;
         }
@@ -101,10 +100,13 @@ internal static class StorageChoice
             return Verdict.Shares;
         }
 
+        // A missing row proves a copy only if both have written their rows, and have had the time to read their lists.
+        var listed = witnesses.FindAll(witness => witness.Report!.IsListed is not false);
+        membership.Since = report.IsListed is not false && listed.Count > 0 ? membership.Since ?? now : null;
         var provenBy = membership.Since + (report.Peers is null ? TimeSpan.Zero : s_listing);
         if (
             (membership.Verdict == Verdict.Copy && admitted.Count > 0)
-            || (candidate.ProvenAt > provenBy && witnesses.Exists(witness => witness.ProvenAt > provenBy))
+            || (candidate.ProvenAt > provenBy && listed.Exists(witness => witness.ProvenAt > provenBy))
         )
         {
             return Verdict.Copy;

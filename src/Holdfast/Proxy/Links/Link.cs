@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
-using System.Text;
 using Holdfast.Operations;
-using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Proxy.Links;
@@ -59,16 +57,7 @@ internal sealed class Link(Wire wire, BufferBudget budget) : IDisposable
         Link link = new(await network.ConnectAsync(address, cancellationToken), budget);
         try
         {
-            var reply = await link.AskAsync(Arguments.Of("HELLO", "PROXY", link.Name), cancellationToken);
-            if (StringIn(reply) is { IsEmpty: false } process)
-            {
-                link.Process = Encoding.ASCII.GetString(process.Span);
-            }
-            else if (!reply.Span.StartsWith("-ERR Protocol version"u8))
-            {
-                throw new IOException($"it answers '{UnknownCommands.Printable(reply.Span[1..^2], longest: 100)}'");
-            }
-
+            link.Process = await Greeting.ExchangeAsync(link, cancellationToken);
             return link;
         }
         catch

@@ -55,9 +55,11 @@ internal sealed class SocketNetwork(ProxyOptions options) : INetwork
         {
             await (stream?.DisposeAsync() ?? default);
             socket?.Dispose();
-            if (failure is SocketException or AuthenticationException)
+            if (failure is SocketException or AuthenticationException or IOException)
             {
-                throw new IOException(failure.Message, failure);
+                throw stream is null
+                    ? new IOException(failure.Message, failure)
+                    : new HandshakeException(failure.Message, failure);
             }
 
             throw;

@@ -5,7 +5,7 @@ using Holdfast.Telemetry;
 
 namespace Holdfast.Proxy.Relaying;
 
-/// <summary>Raises the fences of lost links whose clients have got an error or have left, as soon as an instance can serve. Thread-safe.</summary>
+/// <summary>Raises the fences of lost links whose clients have got an error or have left, as soon as an instance can. Thread-safe.</summary>
 /// <remarks>Otherwise a frozen instance could apply such a write after the application's own repeat, and after the logout that followed.</remarks>
 internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, TimeProvider time, ILogger logger)
 {
@@ -29,17 +29,36 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         List<Instance> failed = [];
         while (true)
         {
-            if (pool.Choose(one => one.State.CanServe() && !failed.Contains(one)) is { } instance && TakeRound() is [_, ..] round)
+            if (pool.Choose(one => CanRaise(one) && !failed.Contains(one)) is { } instance && TakeRound() is [_, ..] round)
             {
                 var results = await Task.WhenAll(round.Select(link => TryRaiseAsync(link, instance, stopping)));
                 failed.AddRange(results.Contains(false) ? [instance] : []);
             }
             else
             {
+                if (pool.Best.CanServe() && pool.Choose(CanRaise) is null)
+                {
+                    ReleasePlaces();
+                }
+
                 await Task.Delay(failed.Count > 0 ? s_afterFailure : HangWatch.TickInterval, time, stopping);
                 failed.Clear();
             }
         }
+    }
+
+    private static bool CanRaise(Instance instance) => instance.CanFence && instance.State.CanServe();
+
+    /// <summary>Only instances without fences serve, perhaps for days. The fences stay due, but later writes no longer wait for them.</summary>
+    private void ReleasePlaces()
+    {
+        List<IDisposable> places;
+        lock (_links)
+        {
+            places = [.. _links.Select(link => link.TakePlace()).OfType<IDisposable>()];
+        }
+
+        places.ForEach(place => place.Dispose());
     }
 
     private void Add(Abandoned link)
@@ -53,7 +72,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
             }
         }
 
-        link.Place?.Dispose();
+        link.TakePlace()?.Dispose();
         if (_fullLine.TryTake())
         {
             logger.TooManyAbandonedWrites(MaxLinks);
@@ -76,23 +95,19 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         Link? link = null;
         try
         {
-            if (instance.Report is { HasFences: true })
-            {
-                link = await instance.TakeAsync(either.Token);
-                _ =
-                    await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, subscribed: null, either.Token)
-                    && await Fencing.TryRaiseAsync(link, lost.Name, either.Token);
-            }
-
-            lost.Place?.Dispose();
+            link = await instance.TakeAsync(either.Token);
+            _ =
+                await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, subscribed: null, either.Token)
+                && await Fencing.TryRaiseAsync(link, lost.Name, either.Token);
+            lost.TakePlace()?.Dispose();
             return true;
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
             // If waiting would not help, later writes must get their own error at once.
             var isHopeless = link?.Goodbye?.Reason == GoodbyeReason.Failure;
-            (isHopeless ? lost.Place : null)?.Dispose();
-            Add(isHopeless ? lost with { Place = null } : lost);
+            (isHopeless ? lost.TakePlace() : null)?.Dispose();
+            Add(lost);
             return false;
         }
         finally
@@ -104,5 +119,14 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         }
     }
 
-    private sealed record Abandoned(string Name, Handshake Handshake, IDisposable? Place);
+    private sealed class Abandoned(string name, Handshake handshake, IDisposable? place)
+    {
+        private IDisposable? _place = place;
+
+        public string Name => name;
+
+        public Handshake Handshake => handshake;
+
+        public IDisposable? TakePlace() => Interlocked.Exchange(ref _place, null);
+    }
 }

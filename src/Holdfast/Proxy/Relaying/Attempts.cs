@@ -26,23 +26,29 @@ internal sealed class Attempts(InstancePool pool)
 
     /// <summary>Returns null if the commands must wait, or fail.</summary>
     /// <param name="isLate">True once their time to wait is over. They then go only to an instance that can serve.</param>
-    public Instance? ChooseNext(bool isLate)
+    /// <param name="needsFence">True to prefer an instance that can stop the writes of the lost link.</param>
+    public Instance? ChooseNext(bool isLate, bool needsFence)
     {
+        if (needsFence && pool.Choose(one => one.CanFence && one.State.CanServe() && !_failed.Contains(one)) is { } fencing)
+        {
+            return fencing;
+        }
+
         var next = Choose(isLate);
 
         // A closed connection says little about its instance, so that gets one more attempt at once.
-        if (next is null && _mayStartOver && _failed.Count > 0)
+        var fallsShort = next is null || (needsFence && !next.CanFence);
+        if (fallsShort && _mayStartOver && _failed.Count > 0)
         {
             StartOver();
-            next = Choose(isLate);
+            next = ChooseNext(isLate, needsFence);
         }
 
         return next;
     }
 
-    /// <summary>An instance that can serve, and has not had the commands; null if there is none.</summary>
-    public Instance? FindUntried(Instance current) =>
-        pool.Choose(one => one != current && one.State.CanServe() && !_tried.Contains(one));
+    /// <summary>Whether this instance has had the commands.</summary>
+    public bool HasTried(Instance instance) => _tried.Contains(instance);
 
     /// <summary>Keeps commands that are slow everywhere from going back and forth.</summary>
     public void NoteTried(Instance instance)

@@ -61,7 +61,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         var attempts = context.Attempts;
         while (!attempts.HasGivenUp && !HasLostLogin)
         {
-            if ((Link is null ? attempts.ChooseNext(context.IsLate) : Instance) is { } instance)
+            if ((Link is null ? attempts.ChooseNext(context.IsLate, Fencing.IsDue) : Instance) is { } instance)
             {
                 if (await TryPrepareAsync(instance))
                 {
@@ -184,7 +184,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
     private async Task<bool> TryPrepareAsync(Instance instance)
     {
         using CancellationTokenSource abandoned = new();
-        watch.BeginPreparing(instance, abandoned);
+        watch.BeginPreparing(instance, abandoned, raisesFence: MustFenceBefore(context.Burst.First));
         var (mayRepeat, wait) = (true, TimeSpan.Zero);
         try
         {
@@ -209,6 +209,11 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
 
             if (!HasLostLogin && MustFenceBefore(context.Burst.First))
             {
+                if (!instance.CanFence && Fencing.Abandon() is { } name)
+                {
+                    _services.Abandoned.Add(name, context.State.Handshake, place: null);
+                }
+
                 (mayRepeat, wait) = await Fencing.RaiseLostAsync(Link, instance, abandoned.Token);
             }
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
+using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
@@ -15,8 +16,8 @@ internal sealed class Fencing
     private const long FirstWindow = 250 * TimeSpan.MicrosecondsPerMillisecond;
     private const long LongestWindow = 16 * FirstWindow;
 
-    /// <summary>An instance follows a faster clock only so far.</summary>
-    private const long FurthestAhead = 10 * TimeSpan.MicrosecondsPerSecond;
+    /// <summary>A write takes its timestamp after the reads that it needs, and after the commands before it.</summary>
+    private const int RoundTripsPerCommand = 4;
 
     /// <summary>A repeat waits for the end of the lost window. A wrong clock adds at most this to the wait.</summary>
     private const long LongestWaitForClock = 250 * TimeSpan.MicrosecondsPerMillisecond;
@@ -46,11 +47,13 @@ internal sealed class Fencing
     {
         if (instance.Timestamp is { } now)
         {
-            (_after, _seen) = (_seen - now is > 0 and < FurthestAhead ? Math.Max(_after, _seen) : _after, 0);
+            (_after, _seen) = (_seen - now is > 0 and < ProxyCommands.FurthestAhead ? Math.Max(_after, _seen) : _after, 0);
             HasLeftTraces |= _after > now;
-            _until = Math.Max(Math.Max(now, _needed), _after) + _window;
+            var expected = instance.ReadLatency * RoundTripsPerCommand * commands;
+            _window = Math.Clamp((long)expected.TotalMicroseconds, _window, LongestWindow);
+            _until = long.CreateSaturating((Int128)Math.Max(Math.Max(now, _needed), _after) + _window);
             link.AddOwn(Arguments.Of("PROXY", "WINDOW", Text(_after), Text(_until)));
-            _after += _after > 0 ? commands : 0;
+            _after += _after > 0 ? Math.Min(commands, _until - _after) : 0;
         }
 
         static string Text(long timestamp) => timestamp.ToString(CultureInfo.InvariantCulture);
@@ -79,7 +82,7 @@ internal sealed class Fencing
     )
     {
         var lost = _lost!;
-        if (instance.Report is not { HasFences: true })
+        if (!instance.CanFence)
         {
             _lost = null;
             return (lost.WasClosed, TimeSpan.Zero);

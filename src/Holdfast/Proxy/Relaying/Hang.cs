@@ -8,7 +8,7 @@ internal enum Remedy
 {
     Wait,
 
-    /// <summary>Send the first read to another instance too.</summary>
+    /// <summary>Send the first read on a second link too.</summary>
     Hedge,
 
     /// <summary>Try the commands on a new link, although this instance answers its probes.</summary>
@@ -23,21 +23,32 @@ internal enum Remedy
 
 /// <summary>Commands that an instance has not answered yet, and the rule for them. It does no I/O.</summary>
 /// <param name="Waited">Since the last byte from the instance.</param>
-/// <param name="Repeat">The strictest rule of the commands.</param>
+/// <param name="Repeat">The strictest rule of the commands. It is <see cref="Repeat.Never"/> if a repeat would fail any of them.</param>
 /// <param name="Own">The state of their instance.</param>
-/// <param name="Best">That of the best instance.</param>
-internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceState Own, InstanceState Best)
+internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceState Own)
 {
     public static readonly TimeSpan Threshold = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A commit takes longer than a read, and its repeat costs two.</summary>
-    private static readonly TimeSpan s_writeThreshold = TimeSpan.FromMilliseconds(500);
+    /// <summary>A move cancels the first attempt, so it comes later than a hedge.</summary>
+    private static readonly TimeSpan s_moveThreshold = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>To leave a command that cannot be repeated fails it. So it waits, in case its instance only pauses.</summary>
-    private static readonly TimeSpan s_lastHope = TimeSpan.FromSeconds(2);
+    /// <summary>An instance or a link that is silent for this long counts as dead.</summary>
+    private static readonly TimeSpan s_silenceTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>By then, an instance without storage has left the pool, and has failed the commands of its direct clients too.</summary>
+    private static readonly TimeSpan s_recoveryTimeout = TimeSpan.FromSeconds(6);
+
+    /// <summary>How long their instance has failed while another could take them. Null if it has not, as in an outage that all share.</summary>
+    public TimeSpan? FailedAlone { get; init; }
 
     /// <summary>Whether an instance can serve that has not had these commands.</summary>
     public bool HasUntried { get; init; }
+
+    /// <summary>How long they could take on a new link that works. Null while that is unknown.</summary>
+    public TimeSpan? ExpectedWait { get; init; }
+
+    /// <summary>Whether they are reads that can run on two links at once.</summary>
+    public bool CanHedge { get; init; }
 
     /// <summary>Whether <c>redis.storage_wait</c> is over, with the time in which an instance answers after that.</summary>
     public bool IsOverdue { get; init; }
@@ -48,10 +59,24 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
     /// <summary>Whether one of them works on a whole database. Its first attempt on a serving instance may take any time.</summary>
     public bool MayTakeLong { get; init; }
 
-    public bool ClientHasClosed { get; init; }
+    /// <summary>Whether the client has closed its connection, and no instance can serve.</summary>
+    public bool ClientLeftInOutage { get; init; }
+
+    /// <summary>Whether <see cref="ExpectedWait"/> matters.</summary>
+    public bool MayTryNewLink => FailedAlone is null && Repeat != Repeat.Never && (HasUntried || MayBeForgotten);
 
     /// <summary>A firewall can forget one connection, and then drops its packets while the probes pass.</summary>
-    private bool MayBeForgotten => Own == InstanceState.Serving && Waited >= s_lastHope && !HasFailed && !MayTakeLong;
+    private bool MayBeForgotten => Own == InstanceState.Serving && Waited >= s_silenceTimeout && !HasFailed && !MayTakeLong;
+
+    /// <summary>To leave a command that cannot be repeated fails it. So it waits while its instance may still answer.</summary>
+    private TimeSpan LeaveAfter =>
+        (Repeat, Own) switch
+        {
+            (not Repeat.Never, _) => TimeSpan.Zero,
+            (_, InstanceState.Stopped) => TimeSpan.MaxValue, // it still answers the commands that it has
+            (_, InstanceState.Silent or InstanceState.Down) => s_silenceTimeout,
+            _ => s_recoveryTimeout,
+        };
 
     public Remedy Decide()
     {
@@ -60,23 +85,20 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
             return Remedy.Wait;
         }
 
-        // An instance that stops in order still answers the commands that it has.
-        var isLost = Own >= InstanceState.Ejected && Best.CanServe() && Best < Own;
-        if (isLost && (Repeat != Repeat.Never || (Own != InstanceState.Stopped && Waited >= s_lastHope)))
+        if (FailedAlone >= LeaveAfter)
         {
             return Remedy.Leave;
         }
 
-        if ((IsOverdue && (HasFailed || !MayTakeLong || !Own.CanServe())) || (ClientHasClosed && !Best.CanServe()))
+        if ((IsOverdue && (HasFailed || !MayTakeLong || !Own.CanServe())) || ClientLeftInOutage)
         {
             return Remedy.GiveUp;
         }
 
-        return (HasUntried, Repeat) switch
+        return (MayTryNewLink && Waited >= ExpectedWait) switch
         {
-            (true, Repeat.Freely) => Remedy.Hedge,
-            (true, Repeat.BehindFence) when Waited >= s_writeThreshold => Remedy.Move,
-            (false, not Repeat.Never) when MayBeForgotten => Remedy.Move,
+            true when CanHedge => Remedy.Hedge,
+            true when Waited >= s_moveThreshold => Remedy.Move,
             _ => Remedy.Wait,
         };
     }

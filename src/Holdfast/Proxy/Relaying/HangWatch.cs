@@ -1,7 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Commands;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -19,6 +18,8 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     private Link? _link;
     private int _commands;
     private CancellationTokenSource? _preparing;
+    private bool _raisesFence;
+    private HangEvidence? _evidence;
     private Remedy _remedy;
     private Hedge? _hedge;
     private Hedge? _winner;
@@ -43,18 +44,18 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     }
 
     /// <summary>Begins the wait for a new link, or for a fence. The watch may cancel it.</summary>
-    public void BeginPreparing(Instance? instance, CancellationTokenSource? abandoned)
+    public void BeginPreparing(Instance? instance, CancellationTokenSource? abandoned, bool raisesFence)
     {
         lock (_lock)
         {
-            (_isWaiting, _instance, _preparing, _ticks.Wait) = (true, instance, abandoned, 0);
+            (_isWaiting, _instance, _preparing, _raisesFence, _ticks.Wait) = (true, instance, abandoned, raisesFence, 0);
         }
     }
 
     /// <summary>Waits for something that ends by itself, and ignores how it ends.</summary>
     public async Task PauseAsync(Task pause)
     {
-        BeginPreparing(instance: null, abandoned: null);
+        BeginPreparing(instance: null, abandoned: null, raisesFence: false);
         await pause.ConfigureAwait(Continuations.Quietly);
         End();
     }
@@ -86,6 +87,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
                 null,
                 null
             );
+            (_commands, _raisesFence, _evidence) = (0, false, null);
             _ticks.Wait = winner is null ? _ticks.Wait : 0;
         }
 
@@ -145,23 +147,15 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
 
     private Action? ChooseRemedy(Instance instance)
     {
-        var untried = context.Attempts.FindUntried(instance);
-        var own = _link is null || instance.IsCurrent(_link) ? instance.State : InstanceState.Down;
-        Hang hang = new(Waited, RepeatOfWait(instance), own, context.Services.Pool.Best)
-        {
-            HasUntried = untried is not null,
-            IsOverdue = context.IsOverdue,
-            HasFailed = context.Attempts.HasFailed,
-            MayTakeLong = MayTakeLong(),
-            ClientHasClosed = context.HasClosed(),
-        };
+        _evidence ??= new(context, instance, _link, context.Burst.Pending[.._commands].ToArray(), _raisesFence);
+        var (hang, target) = _evidence.Read(Waited);
         var remedy = hang.Decide();
-        if (remedy == Remedy.Hedge && context.State is { Queued: null, IsSubscribed: false })
+        if (remedy == Remedy.Hedge)
         {
-            return _hedge?.Instance.State.CanServe() is true ? null : CreateHedge(untried!);
+            return _hedge?.Instance.State.CanServe() is true ? null : CreateHedge(target);
         }
 
-        if (remedy == Remedy.Wait || (remedy == Remedy.Move && !instance.TryMoveWrite()))
+        if (remedy == Remedy.Wait)
         {
             return null;
         }
@@ -182,25 +176,6 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
         {
             // Nothing waits for it any more.
         }
-    }
-
-    private bool MayTakeLong() =>
-        _link is not null
-        && context
-            .Burst.Pending[.._commands]
-            .ToArray()
-            .Concat(context.State.Queued ?? [])
-            .Any(request => request.Command?.Has(Traits.WholeDatabase) is true || request.Name == "FLUSHALL");
-
-    /// <summary>To prepare a link is as harmless as a write that can be repeated, and may take as long.</summary>
-    private Repeat RepeatOfWait(Instance instance)
-    {
-        var repeat = _link is null
-            ? Repeat.BehindFence
-            : RepeatRule.StrictestOf(context.Burst.Pending[.._commands], context.State.Queued);
-        return repeat == Repeat.BehindFence && _link is not null && !RelayContext.HasFence(_link, instance)
-            ? Repeat.Never
-            : repeat;
     }
 
     private Action CreateHedge(Instance other)

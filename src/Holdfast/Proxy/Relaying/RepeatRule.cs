@@ -16,6 +16,14 @@ internal static class RepeatRule
     public static Repeat StrictestOf(ReadOnlySpan<Request> requests, IReadOnlyList<Request>? queued) =>
         RepeatsOf(requests, queued).Max() ?? Repeat.Freely;
 
+    /// <summary>As <see cref="StrictestOf"/>, but <see cref="Repeat.Never"/> if the loss of their link would fail any of the commands.</summary>
+    public static Repeat IfLost(Request[] requests, IReadOnlyList<Request>? queued, bool repeatsWrites)
+    {
+        var copies = Array.ConvertAll(requests, request => new Request(request.Arguments) { IsInDoubt = true });
+        Apply(copies, queued, repeatsWrites);
+        return Array.Exists(copies, copy => copy.Error is not null) ? Repeat.Never : StrictestOf(requests, queued);
+    }
+
     /// <summary>Gives an error to each command in doubt that must not be sent again.</summary>
     /// <param name="queued">The client's open transaction before the first; null for none.</param>
     /// <param name="repeatsWrites">False if a first attempt could still take effect after its repeat.</param>

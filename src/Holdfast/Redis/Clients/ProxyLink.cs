@@ -1,4 +1,6 @@
 using System.Text;
+using Holdfast.Operations;
+using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 
@@ -12,6 +14,9 @@ internal sealed class ProxyLink(string name)
     private static readonly TimeSpan s_crossing = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_closeTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>A proxy waits longer than this before it gives up on a command.</summary>
+    private static readonly TimeSpan s_shortPause = TimeSpan.FromMilliseconds(200);
+
     private Goodbye _goodbye = new(GoodbyeReason.Closing);
 
     public Fence Fence { get; } = new(Fence.KeyOf(name));
@@ -20,6 +25,16 @@ internal sealed class ProxyLink(string name)
     public bool IsProbe { get; set; }
 
     public bool IsStoppedByFence => Fence is { IsRaised: true } or { Missed: not null };
+
+    /// <summary>Whether a proxy has given up on the commands that have just arrived, as after a freeze of this process.</summary>
+    /// <remarks>The check of the socket is a system call, which a busy link skips.</remarks>
+    public static bool IsAbandoned(Client client) =>
+        client.Link is not null && client.IdleTime > s_shortPause && client.Waiting.HasClosed;
+
+    /// <summary>Such a command must not run on an abandoned link, because the proxy may have found no instance to raise its fence.</summary>
+    public static bool CouldUndoLogout(Call call) =>
+        call.Command is { Operation: not Operation.Delete } command
+        && (command.Name == "EXEC" || command.RepeatOf(call.Arguments) != Repeat.Freely);
 
     /// <summary>Notes the failure that ends the connection.</summary>
     /// <param name="inDoubt">As <see cref="Goodbye.InDoubt"/>.</param>

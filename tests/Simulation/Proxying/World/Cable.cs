@@ -10,9 +10,12 @@ internal sealed class Cable(Scheduler scheduler, Randomness random)
 
     public bool IsCut { get; private set; }
 
+    /// <summary>What a slow network adds to each way.</summary>
+    public TimeSpan Delay { get; set; }
+
     public void Send(Action arrive)
     {
-        var due = scheduler.Now + random.Between(TimeSpan.FromMicroseconds(50), TimeSpan.FromMilliseconds(1));
+        var due = scheduler.Now + Delay + random.Between(TimeSpan.FromMicroseconds(50), TimeSpan.FromMilliseconds(1));
         _lastArrival = due > _lastArrival ? due : _lastArrival;
         scheduler.At(_lastArrival, () => Deliver(arrive));
     }

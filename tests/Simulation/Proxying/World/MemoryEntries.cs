@@ -14,6 +14,9 @@ internal sealed class MemoryEntries(TimeProvider time) : IEntryStore
 
     public Action? AfterNextCommit { get; set; }
 
+    /// <summary>A full disk takes only deletes and tombstones.</summary>
+    public bool IsFull { get; set; }
+
     /// <summary>As a restored backup.</summary>
     public MemoryEntries Copy()
     {
@@ -29,6 +32,11 @@ internal sealed class MemoryEntries(TimeProvider time) : IEntryStore
     {
         foreach (var change in changes.Span)
         {
+            if (IsFull && change is { Kind: ChangeKind.Put or ChangeKind.Renew, IsTombstone: false })
+            {
+                return new(WriteResult.OutOfSpace("the disk is full"));
+            }
+
             if (change.Judge(Find(change.Key)) is { Status: not StoreStatus.Ok } conflict)
             {
                 return new(conflict);

@@ -40,6 +40,12 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
     /// <summary>Whether it knows nothing of proxies, as 0.3.0.</summary>
     public bool IsOldRelease { get; set; }
 
+    /// <summary>False keeps its next process out of the list of peers, as when writes hang.</summary>
+    public bool WritesItsRow { get; set; } = true;
+
+    /// <summary>Whether it closes each new connection, as a port with TLS does to a client without.</summary>
+    public bool RejectsHandshakes { get; set; }
+
     public HoldfastOptions Options { get; } = new();
 
     public SimulatedProcess Process => _running!.Process;
@@ -69,7 +75,13 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         var route = SimulatedProcess.Outside(() => Open(process));
         ServiceHealth health = new(requireBackend: false, new Depooling("/nonexistent/depooled"), process.Time, logger);
         health.Use(route);
-        SelfReport report = new(route, health, peers is null ? null : () => (id, [.. peers.Except([id])]), process.Time, default);
+        SelfReport report = new(
+            route,
+            health,
+            peers is null ? null : () => (id, [.. peers.Except([id])], peers.Contains(id)),
+            process.Time,
+            default
+        );
         Doors doors = new(
             Options,
             route,
@@ -81,8 +93,18 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
             logger
         );
         _running = new(process, route, health, doors, meters);
-        site.Scheduler.After(site.Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)), () => peers?.Add(id));
+        site.Scheduler.After(site.Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)), () =>
+            peers?.AddRange(WritesItsRow ? [id] : [])
+        );
         process.Start(() => doors.RedisConnections.WatchAsync(default));
+    }
+
+    /// <summary>Connects a client without a proxy.</summary>
+    public RedisSocket Connect()
+    {
+        var (client, served) = SimulatedStream.Connect(Network);
+        Accept(served);
+        return new(client);
     }
 
     public void Accept(SimulatedStream stream)
@@ -93,7 +115,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         running.Process.Start(async () =>
         {
             await using Connection connection = new(stream, running.Closing.Token);
-            await running.Doors.Redis(connection);
+            await (RejectsHandshakes ? Task.CompletedTask : running.Doors.Redis(connection));
             await stream.DisposeAsync();
         });
     }

@@ -23,10 +23,13 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
     /// <summary>Whether a call for a client's key fails at once. Probes do not notice that.</summary>
     public bool FailsClients { get; set; }
 
+    /// <summary>What a slow disk or a distant standby adds to each commit.</summary>
+    public TimeSpan CommitDelay { get; set; }
+
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         CallAsync(key, () => store.ReadAsync(key, s_never.Token), EntryResult.Failed(s_timedOut));
 
-    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
+    public async ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
         // The caller takes its memory back after the timeout.
         var copies = Array.ConvertAll(changes.ToArray(), change =>
@@ -36,7 +39,8 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
                 Value = new(change.Value.ToArray()),
             }
         );
-        return SendOnceAsync(copies[0].Key, token => store.CommitAsync(copies, token));
+        await Task.Delay(CommitDelay, process.Time, CancellationToken.None);
+        return await SendOnceAsync(copies[0].Key, token => store.CommitAsync(copies, token));
     }
 
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>

@@ -1,0 +1,14 @@
+namespace Holdfast.Proxy.Instances;
+
+/// <summary>Whether an instance protects the sessions as well as the others do.</summary>
+internal enum LoginVerdict
+{
+    Pending,
+    NeedsLogin,
+
+    /// <summary>It needs no login, and may serve.</summary>
+    Open,
+
+    /// <summary>It needs no login, although another instance does.</summary>
+    TooOpen,
+}

@@ -1,0 +1,70 @@
+using Holdfast.Health;
+using Holdfast.Proxy.Instances;
+using Holdfast.Proxy.Links;
+using Holdfast.Redis.Commands;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>Gathers the facts for the rule of a <see cref="Hang"/>, during one slow wait of a relay.</summary>
+/// <param name="link">Null while the relay prepares a link.</param>
+/// <param name="underWay">The commands that the link has not answered.</param>
+/// <param name="raisesFence">Whether the preparation includes the fence of a lost link.</param>
+internal sealed class HangEvidence(RelayContext context, Instance instance, Link? link, Request[] underWay, bool raisesFence)
+{
+    /// <summary>A command reads, commits and may queue for both. A lightweight transaction on Cassandra has four round trips.</summary>
+    private const int RoundTripsPerCommand = 8;
+
+    private readonly Request[] _commands = [.. underWay, .. context.State.Queued ?? []];
+
+    private readonly Repeat _repeat =
+        link is not null ? RepeatRule.IfLost(underWay, context.State.Queued, RelayContext.HasFence(link, instance))
+        : raisesFence ? Repeat.BehindFence
+        : Repeat.Freely;
+
+    /// <summary>Only an instance that can stop this attempt may take over. Otherwise the attempt could later undo a logout.</summary>
+    private readonly bool _needsFence =
+        instance.CanFence && (raisesFence || RepeatRule.StrictestOf(underWay, context.State.Queued) != Repeat.Freely);
+
+    private TimeSpan? _failsAloneSince;
+
+    /// <summary>Returns the facts, and the instance on which a new link would be tried.</summary>
+    public (Hang Hang, Instance Target) Read(TimeSpan waited)
+    {
+        var pool = context.Services.Pool;
+        var own = link is null ? instance.State : instance.StateOf(link);
+        var failsAlone =
+            own >= InstanceState.Ejected
+            && pool.Choose(CanTakeOver) is { } best
+            && best.State < own
+            && UsualLatency.IsHang(waited, best.ReadLatency, Hang.Threshold);
+        _failsAloneSince = failsAlone ? _failsAloneSince ?? waited : null;
+        var untried = pool.Choose(one => one != instance && CanTakeOver(one) && !context.Attempts.HasTried(one));
+        Hang hang = new(waited, _repeat, own)
+        {
+            FailedAlone = waited - _failsAloneSince,
+            HasUntried = untried is not null,
+            CanHedge = link is not null && _repeat == Repeat.Freely && context.State is { Queued: null, IsSubscribed: false },
+            IsOverdue = context.IsOverdue,
+            HasFailed = context.Attempts.HasFailed,
+            MayTakeLong = link is not null && Array.Exists(_commands, IsAboutAllKeys),
+            ClientLeftInOutage = !pool.Best.CanServe() && context.HasClosed(),
+        };
+        var target = untried ?? instance;
+        return (hang with { ExpectedWait = hang.MayTryNewLink ? ExpectedWaitOn(target, waited) : null }, target);
+    }
+
+    private static bool IsAboutAllKeys(Request request) =>
+        request.Command?.Has(Traits.WholeDatabase) is true || request.Name == "FLUSHALL";
+
+    private bool CanTakeOver(Instance other) => other.State.CanServe() && (other.CanFence || !_needsFence);
+
+    private TimeSpan? ExpectedWaitOn(Instance target, TimeSpan waited)
+    {
+        var (services, login) = (context.Services, context.State.Handshake);
+
+        // The client's AUTH may be among the commands under way. A trial then has no login.
+        var usesTrial = _needsFence && (login.Token is not null || !services.Pool.NeedsLogin);
+        var roundTrip = usesTrial ? services.Trials.Measure(target, login, maxAge: waited) : target.ReadLatency;
+        return roundTrip * RoundTripsPerCommand * Math.Max(_commands.Length, 1);
+    }
+}
