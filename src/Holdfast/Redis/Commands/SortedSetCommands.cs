@@ -18,10 +18,9 @@ internal static class SortedSetCommands
         new("ZREVRANK", 3, Keys.First, Operation.Read, call => GetRankAsync(call, Side.Right)),
         new("ZRANDMEMBER", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
         new("ZSCAN", -3, Keys.First, Operation.Read, ScanAsync, Traits.Slow),
-        new("ZADD", -4, Keys.First, Operation.Write, call => AddAsync(call, AddOptions.Read(call.Arguments)), Traits.Idempotent)
+        new("ZADD", -4, Keys.First, Operation.Write, call => AddAsync(call, AddOptions.Read(call.Arguments)))
         {
             OperationOf = arguments => AddOptions.Read(arguments).Increments ? ReadAndWrite : Operation.Write,
-            IsIdempotentWith = arguments => AddOptions.Read(arguments).IsNone,
         },
         new("ZREM", -3, Keys.First, Operation.Write, RemoveAsync),
         new("ZINCRBY", 4, Keys.First, ReadAndWrite, call =>

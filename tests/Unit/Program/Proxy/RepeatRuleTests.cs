@@ -1,4 +1,5 @@
 using Holdfast.Proxy.Relaying;
+using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 using Xunit;
 
@@ -10,8 +11,8 @@ public sealed class RepeatRuleTests
     [Theory]
     [InlineData("GET a, SET b 1, SET c 1 EX 5, DEL d e, HSET f g h, EXPIRE i 5, GETEX j EX 5", "rrrrrrr")]
     [InlineData("INCR a, SET b 1 NX, SET c 1 GET, EXPIRE d 5 GT, EVAL x 0, LPUSH e 1, GETDEL f, NEWCOMMAND", "DDDDDDDD")]
-    [InlineData("ZADD a 1 m, ZADD b NX 1 m, ZADD c INCR 1 m, ZINCRBY d 1 m, ZPOPMIN e, ZREMRANGEBYRANK f 0 0", "rDDDDD")]
-    [InlineData("ZADD a 1 m, ZADD b 1 m, ZADD c 1 m, ZUNIONSTORE a 1 b", "DDrD")]
+    [InlineData("ZADD a 1 m, ZADD b NX 1 m, ZADD c INCR 1 m, ZINCRBY d 1 m, ZPOPMIN e, ZREMRANGEBYRANK f 0 0", "DDDDDD")]
+    [InlineData("DEL a, DEL b, DEL c, ZUNIONSTORE a 1 b", "DDrD")]
     [InlineData("SET a 1, SET a 2, GET a", "rrr")]
     [InlineData("HSET a f 1, EXPIRE a 5", "rr")]
     [InlineData("GET a, EXPIRE a 5", "rr")]
@@ -34,6 +35,17 @@ public sealed class RepeatRuleTests
     [Fact]
     public void Without_a_fence_only_reads_are_repeated() =>
         Assert.Equal("rDD", Judge("GET a, SET b 1, DEL c", repeatsWrites: false));
+
+    [Fact]
+    public void The_manual_names_every_write_that_is_repeated()
+    {
+        var row = File.ReadLines(RepositoryRoot.Combine("docs/proxy.md"))
+            .Single(line => line.Contains("cancels the first attempt and retries", StringComparison.Ordinal));
+
+        Assert.All(CommandTable.All.Where(command => command.Has(Traits.Idempotent)), command =>
+            Assert.Contains($"`{command.Name}`", row, StringComparison.Ordinal)
+        );
+    }
 
     private static string Judge(string pipeline, bool repeatsWrites)
     {
