@@ -48,6 +48,7 @@ internal sealed class SentinelClient(string library, string password, params int
                 "redis_py.py",
                 ForeignProgram.RequireAsync(Application.Python, "-c", "import redis")
             ),
+            "Predis" => ("php", "predis.php", ForeignProgram.RequireAsync("php", "-r", "require 'Predis/Autoloader.php';")),
             _ => ("php", "symfony.php", Application.RequireSymfonyAsync()),
         };
         await requirement;

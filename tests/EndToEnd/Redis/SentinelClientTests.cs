@@ -13,7 +13,7 @@ public sealed class SentinelClientTests(SharedPostgres postgres) : IClassFixture
     private const string Password = "secret";
     private const string Refused = "Refused a request";
 
-    public static TheoryData<string> Libraries { get; } = ["ioredis", "redis-py", "Symfony", "StackExchange.Redis"];
+    public static TheoryData<string> Libraries { get; } = ["ioredis", "redis-py", "Symfony", "Predis", "StackExchange.Redis"];
 
     [Theory]
     [MemberData(nameof(Libraries))]
@@ -23,11 +23,16 @@ public sealed class SentinelClientTests(SharedPostgres postgres) : IClassFixture
         int[] ports = [Ports.Free(), Ports.Free()];
         await using var first = await StartAsync(url, ports[0]);
         await using var second = await StartAsync(url, ports[1]);
+        await first.Redis!.AskAsync($"AUTH {Password}", "GET word"); // waits for the storage
+        await using var connected = await RedisSocket.ConnectAsync(new($"redis://127.0.0.1:{ports[0]}"));
+        Assert.Equal("+PONG\r\n", await connected.AskAsync("PING"));
         Assert.Equal(0, (await first.RunAsync("depool", "--reason", "a test")).ExitCode);
         await using SentinelClient client = new(library, Password, ports);
 
         await client.StoreAsync("one", previous: null);
         Assert.Equal((false, true), (await HasWrittenAsync(first), await HasWrittenAsync(second)));
+        await connected.SendAsync("SENTINEL MASTERS\r\n");
+        Assert.True(await connected.IsClosedAsync());
 
         Assert.Equal(0, (await first.RunAsync("pool")).ExitCode);
         second.Signal(HoldfastProcess.SigKill);

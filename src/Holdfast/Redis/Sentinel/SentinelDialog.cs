@@ -20,8 +20,7 @@ internal sealed class SentinelDialog(SentinelQuestions questions)
     /// <summary>Whether the connection closes after the replies so far.</summary>
     public bool HasQuit { get; private set; }
 
-    /// <param name="canServe">Whether clients should come to this server now.</param>
-    public void Answer(Arguments arguments, bool canServe, IBufferWriter<byte> output)
+    public void Answer(Arguments arguments, IBufferWriter<byte> output)
     {
         var name = arguments.WordAt(0);
         try
@@ -32,7 +31,7 @@ internal sealed class SentinelDialog(SentinelQuestions questions)
                 return;
             }
 
-            var reply = ReplyTo(name, arguments, canServe); // first, because HELLO changes the version
+            var reply = ReplyTo(name, arguments); // first, because HELLO changes the version
             new RespWriter(output, _isResp3).Write(reply);
         }
         catch (CommandException error)
@@ -62,16 +61,16 @@ internal sealed class SentinelDialog(SentinelQuestions questions)
         );
 
     /// <summary>The port tells only an address, so it takes any password. Some clients send that of the primary, and others their own.</summary>
-    private Reply ReplyTo(string name, Arguments arguments, bool canServe) =>
+    private Reply ReplyTo(string name, Arguments arguments) =>
         (name, arguments.Count) switch
         {
-            ("SENTINEL", > 1) => questions.Answer(arguments, canServe),
+            ("SENTINEL", > 1) => questions.Answer(arguments),
             ("PING", 1 or 2) => Ping(arguments),
             ("HELLO", _) => Hello(arguments),
             ("AUTH", 2 or 3) => Reply.Ok,
             ("CLIENT", > 2) when arguments.WordAt(1) is "SETNAME" or "SETINFO" => Reply.Ok,
             ("ROLE", 1) => Reply.Array(Reply.String("sentinel"), Reply.Array(Reply.String(questions.Name))),
-            ("INFO", _) => Reply.Verbatim(questions.Describe(canServe)),
+            ("INFO", _) => Reply.Verbatim(questions.Describe()),
             ("QUIT", _) => Quit(),
             _ => throw Unknown(arguments),
         };

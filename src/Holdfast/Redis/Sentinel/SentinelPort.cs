@@ -12,6 +12,10 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Holdfast.Redis.Sentinel;
 
 /// <summary>Moves the bytes of <c>redis.sentinel_port</c>, for an instance or a proxy. Thread-safe.</summary>
+/// <remarks>
+/// A server that cannot serve closes each connection without a reply. After a nil or an error, Predis and Redisson ask no other Sentinel.
+/// Lettuce asks another one only if the handshake fails, so even HELLO and PING get no reply.
+/// </remarks>
 /// <param name="redisPort">The real number of <c>redis.listen_port</c>.</param>
 /// <param name="canServe">Whether clients should come to this server now.</param>
 internal sealed class SentinelPort(
@@ -49,7 +53,6 @@ internal sealed class SentinelPort(
         SentinelDialog dialog,
         RespReader reader,
         ref ReadOnlyMemory<byte> unread,
-        bool isServing,
         IBufferWriter<byte> output
     )
     {
@@ -58,7 +61,7 @@ internal sealed class SentinelPort(
             switch (reader.Read(ref unread, out var arguments))
             {
                 case RespResult.Command:
-                    dialog.Answer(arguments, isServing, output);
+                    dialog.Answer(arguments, output);
                     break;
                 case RespResult.Empty:
                     break;
@@ -87,8 +90,8 @@ internal sealed class SentinelPort(
     {
         RespReader reader = new(MaxCommandBytes);
         var (received, kept) = (new byte[MaxCommandBytes], 0);
-        var goesOn = true;
-        while (goesOn && await stream.ReadAsync(received.AsMemory(kept), stopping) is > 0 and var count)
+        var goesOn = await canServe();
+        while (goesOn && await stream.ReadAsync(received.AsMemory(kept), stopping) is > 0 and var count && await canServe())
         {
             if (ThreadTurn.IsOver())
             {
@@ -97,7 +100,7 @@ internal sealed class SentinelPort(
 
             ReadOnlyMemory<byte> unread = received.AsMemory(0, kept + count);
             using OutputBuffer output = new();
-            goesOn = Answer(dialog, reader, ref unread, await canServe(), output);
+            goesOn = Answer(dialog, reader, ref unread, output);
             unread.CopyTo(received);
             kept = unread.Length;
 

@@ -8,7 +8,6 @@ using Holdfast.Redis.Protocol;
 namespace Holdfast.Redis.Sentinel;
 
 /// <summary><c>SENTINEL</c>, as the only Sentinel of a primary without replicas answers it.</summary>
-/// <remarks>A server that cannot serve knows no primary. Every client then asks its next Sentinel, which an error does not ensure.</remarks>
 /// <param name="Name"><c>redis.sentinel_name</c>.</param>
 /// <param name="Primary">The Redis port of this same server, as the client reaches it.</param>
 /// <param name="Report">Tells the operator of a refusal.</param>
@@ -31,14 +30,14 @@ internal sealed record SentinelQuestions(string Name, DnsEndPoint Primary, Actio
     private string Port => Primary.Port.ToString(CultureInfo.InvariantCulture);
 
     /// <exception cref="CommandException">The subcommand is unknown, or is about another primary.</exception>
-    public Reply Answer(Arguments arguments, bool canServe) =>
+    public Reply Answer(Arguments arguments) =>
         (arguments.WordAt(1), arguments.Count) switch
         {
-            ("GET-MASTER-ADDR-BY-NAME", 3) => IsOwn(arguments[2].Span) && canServe
+            ("GET-MASTER-ADDR-BY-NAME", 3) => IsOwn(arguments[2].Span)
                 ? Reply.Array(Reply.String(Primary.Host), Reply.String(Port))
                 : Reply.NullArray,
-            ("MASTERS", 2) => canServe ? Reply.Array(DescribePrimary()) : Reply.Array(),
-            ("MASTER", 3) => IsOwn(arguments[2].Span) && canServe ? DescribePrimary() : throw new CommandException(NoSuchPrimary),
+            ("MASTERS", 2) => Reply.Array(DescribePrimary()),
+            ("MASTER", 3) => IsOwn(arguments[2].Span) ? DescribePrimary() : throw new CommandException(NoSuchPrimary),
             ("REPLICAS" or "SLAVES" or "SENTINELS", 3) => IsOwn(arguments[2].Span)
                 ? Reply.Array()
                 : throw new CommandException(NoSuchPrimary),
@@ -49,9 +48,9 @@ internal sealed record SentinelQuestions(string Name, DnsEndPoint Primary, Actio
         };
 
     /// <summary>The text of <c>INFO</c>. StackExchange.Redis knows a Sentinel by its mode.</summary>
-    public string Describe(bool canServe) =>
+    public string Describe() =>
         $"# Server\r\nredis_version:{ServerInfo.RedisVersion}\r\nredis_mode:sentinel\r\n\r\n# Sentinel\r\nsentinel_masters:1\r\n"
-        + $"master0:name={Name},status={(canServe ? "ok" : "odown")},address={Primary.Host}:{Port},slaves=0,sentinels=1\r\n";
+        + $"master0:name={Name},status=ok,address={Primary.Host}:{Port},slaves=0,sentinels=1\r\n";
 
     private bool IsOwn(ReadOnlySpan<byte> name)
     {

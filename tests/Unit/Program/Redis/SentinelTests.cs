@@ -25,20 +25,19 @@ public sealed class SentinelTests
     public SentinelTests() => _dialog = new(new("mymaster", new DnsEndPoint("10.0.0.1", 6379), _refusals.Add));
 
     [Theory]
-    [InlineData(WhoIsPrimary, "*2 $8 10.0.0.1 $4 6379 ", "*-1 ")]
-    [InlineData("SENTINEL MASTERS", "*1 *18 $4 name $8 mymaster $2 ip $8 10.0.0.1 $4 port $4 6379 ", "*0 ")]
-    [InlineData("sentinel master mymaster", "*18 $4 name $8 mymaster ", "-ERR No such master with that name ")]
-    [InlineData("SENTINEL sentinels mymaster", "*0 ", "*0 ")]
-    [InlineData("SENTINEL replicas mymaster", "*0 ", "*0 ")]
-    [InlineData("SENTINEL slaves mymaster", "*0 ", "*0 ")]
-    [InlineData("ROLE", "*2 $8 sentinel *1 $8 mymaster ", "*2 ")]
-    [InlineData("AUTH any password", "+OK ", "+OK ")]
-    [InlineData("GET __Booksleeve_TieBreak", "-ERR unknown command 'GET'", "-ERR")]
-    [InlineData("CONFIG GET timeout", "-ERR unknown command 'CONFIG'", "-ERR")]
-    public void It_names_its_server_only_while_that_can_serve(string command, string serving, string away)
+    [InlineData(WhoIsPrimary, "*2 $8 10.0.0.1 $4 6379 ")]
+    [InlineData("SENTINEL MASTERS", "*1 *18 $4 name $8 mymaster $2 ip $8 10.0.0.1 $4 port $4 6379 ")]
+    [InlineData("sentinel master mymaster", "*18 $4 name $8 mymaster ")]
+    [InlineData("SENTINEL sentinels mymaster", "*0 ")]
+    [InlineData("SENTINEL replicas mymaster", "*0 ")]
+    [InlineData("SENTINEL slaves mymaster", "*0 ")]
+    [InlineData("ROLE", "*2 $8 sentinel *1 $8 mymaster ")]
+    [InlineData("AUTH any password", "+OK ")]
+    [InlineData("GET __Booksleeve_TieBreak", "-ERR unknown command 'GET'")]
+    [InlineData("CONFIG GET timeout", "-ERR unknown command 'CONFIG'")]
+    public void It_answers_as_the_only_Sentinel_of_its_server(string command, string reply)
     {
-        Assert.StartsWith(serving, Ask(command), StringComparison.Ordinal);
-        Assert.StartsWith(away, Ask(command, canServe: false), StringComparison.Ordinal);
+        Assert.StartsWith(reply, Ask(command), StringComparison.Ordinal);
         Assert.Empty(_refusals);
     }
 
@@ -91,7 +90,9 @@ public sealed class SentinelTests
         var options = RedisCommandTests.Options();
         (options.Redis.SentinelPort, options.Redis.SentinelAnnounce) = (0, "store1.test:7000");
         await using var server = await TestServer.StartAsync(options, storageReady: false);
-        Assert.Equal("*-1\r\n", await AskAsync(server.Server.SentinelAddress!, WhoIsPrimary));
+        await using var early = await RedisSocket.ConnectAsync(new($"redis://{server.Server.SentinelAddress}"));
+        await early.SendAsync("HELLO 3\r\n");
+        Assert.True(await early.IsClosedAsync());
 
         server.Store.Readiness = Sessions.StoreHealth.Healthy;
 
@@ -172,10 +173,10 @@ public sealed class SentinelTests
     }
 
     /// <summary>The reply has spaces for its line ends.</summary>
-    private string Ask(string command, bool canServe = true)
+    private string Ask(string command)
     {
         ArrayBufferWriter<byte> output = new();
-        _dialog.Answer(Arguments.Of(command.Split(' ')), canServe, output);
+        _dialog.Answer(Arguments.Of(command.Split(' ')), output);
         return Encoding.Latin1.GetString(output.WrittenSpan).Replace("\r\n", " ", StringComparison.Ordinal);
     }
 }
