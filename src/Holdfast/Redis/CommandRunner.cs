@@ -24,6 +24,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
     {
         PendingCommand command = new(call, time.GetTimestamp(), CommandTracing.Begin(call.Command));
         call.Client.NoteCommand(call.Command?.Name, call.Command?.Subcommands?.NameIn(call.Arguments), command.Started);
+        call.Client.UsesSubscriptions |= call.Command?.Has(Traits.Subscribes) is true;
         try
         {
             command.Operation = Admission.Check(call);
@@ -115,9 +116,10 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
         var (call, client) = (command.Call, command.Call.Client);
         var (outcome, reply) = Fail(client, failure);
         client.Database = command.Database;
-        if (client.Pending.Queued is null && UnreadErrors.MustClose(call.Arguments, failure))
+        if (client.Pending.Queued is null)
         {
-            client.HasQuit = true;
+            client.Database = RefusedSelect.DatabaseAfter(call.Arguments, client.Database);
+            client.HasQuit |= UnreadErrors.MustClose(call.Arguments, failure);
         }
 
         return (outcome, command.IsAdmitted ? reply : TransactionCommands.NoteRefused(call, reply));

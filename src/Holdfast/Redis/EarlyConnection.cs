@@ -21,6 +21,9 @@ internal sealed class EarlyConnection
 
     private EarlyConnection(Stream stream) => _stream = stream;
 
+    /// <summary>The database with which the connection is passed on.</summary>
+    public int Database { get; private set; }
+
     /// <summary>Passes a connection on as soon as the store is open, unless its client has given up by then.</summary>
     /// <param name="opened">Completes with the handler of connections.</param>
     /// <param name="limit"><c>redis.storage_wait</c>.</param>
@@ -51,26 +54,30 @@ internal sealed class EarlyConnection
                 return;
             }
 
-            connection.Features.Set(early._receiving is null ? null : early);
+            connection.Features.Set(early);
         }
 
         await (await opened)(connection);
     }
 
-    /// <summary>Ends the receive that began here. The connection calls this in place of its first receive.</summary>
+    /// <summary>Ends the receive that began here, if any. The connection calls this in place of its first receive.</summary>
     public async ValueTask<int> ReceiveAsync(Memory<byte> room, CancellationToken cancellationToken)
     {
-        var count = await _receiving!.WaitAsync(cancellationToken);
+        if (_receiving is null)
+        {
+            return await _stream.ReadAsync(room, cancellationToken);
+        }
+
+        var count = await _receiving.WaitAsync(cancellationToken);
         _received.AsMemory(0, count).CopyTo(room);
         return count;
     }
 
-    private static bool IsPing(ReadOnlyMemory<byte> input) =>
-        new RespReader(input.Length).Read(ref input, out var arguments) == RespResult.Command
-        && input.IsEmpty
-        && arguments.Is(0, "PING"u8);
+    /// <summary>Returns false unless the input is exactly one command.</summary>
+    private static bool TryReadOne(ReadOnlyMemory<byte> input, out Arguments command) =>
+        new RespReader(input.Length).Read(ref input, out command) == RespResult.Command && input.IsEmpty;
 
-    /// <summary>Answers each PING. Returns false if another command has used up its wait.</summary>
+    /// <summary>Answers each PING, and a SELECT that has used up its wait. Returns false if another command has used up its wait.</summary>
     private async Task<bool> WaitAsync(Task opened, TimeSpan limit, TimeProvider time, CancellationToken stopping)
     {
         var waited = s_usualOpening;
@@ -86,11 +93,17 @@ internal sealed class EarlyConnection
             }
 
             var count = await _receiving;
-            if (!IsPing(_received.AsMemory(0, count)))
+            var isOne = TryReadOne(_received.AsMemory(0, count), out var command);
+            if (!isOne || !command.Is(0, "PING"u8))
             {
                 var left = count == 0 || limit < waited ? TimeSpan.Zero : limit - waited;
                 await opened.WaitAsync(left, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                return opened.IsCompleted;
+                if (opened.IsCompleted || !isOne || !RefusedSelect.IsSelect(command))
+                {
+                    return opened.IsCompleted;
+                }
+
+                Database = RefusedSelect.DatabaseAfter(command, Database);
             }
 
             (_receiving, waited) = (null, TimeSpan.Zero);

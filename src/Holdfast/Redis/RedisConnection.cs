@@ -129,6 +129,7 @@ internal sealed class RedisConnection : IDisposable
     private async Task ServeAsync(CancellationToken stopping)
     {
         var early = _connection.Features.Get<EarlyConnection>();
+        _client.Database = early?.Database ?? 0;
         for (var roundsLeft = ClientSockets.RoundsAfterStop; roundsLeft > 0; roundsLeft -= stopping.IsCancellationRequested ? 1 : 0)
         {
             var endingReceive = Platform.Current.ShutdownEndsReceive && _client.Link is null ? default : stopping;

@@ -25,7 +25,7 @@ public sealed class RestorationTests : IDisposable
                     "SET web:a 1 -> +OK",
                     "CLIENT SETNAME second -> +OK"
                 );
-                await redis.ExpectAsync("AUTH wrong-token -> -WRONGPASS", "SELECT 99 -> -ERR");
+                await redis.ExpectAsync("AUTH wrong-token -> -WRONGPASS");
 
                 await RestartAsync(site, fault);
 
@@ -192,6 +192,54 @@ public sealed class RestorationTests : IDisposable
                 await RestartAsync(site, Fault.Kill);
 
                 await redis.ExpectAsync("EXEC -> -EXECABORT", "GET web:a -> $-1");
+            }
+        );
+
+    [Theory]
+    [InlineData("SELECT 99 -> -ERR", "SET web:a 1 -> -NODB")]
+    [InlineData("MULTI -> +OK", "SELECT 99 -> +QUEUED", "SET web:a 1 -> +QUEUED", "EXEC -> *2 -ERR")]
+    public void A_refused_SELECT_leaves_no_database_on_the_next_link(params string[] steps) =>
+        Run(
+            async (site, proxy) =>
+            {
+                var redis = proxy.Connect();
+                await redis.ExpectAsync(["AUTH web-token -> +OK", .. steps]);
+
+                await RestartAsync(site, Fault.Kill);
+
+                await redis.ExpectAsync("SET web:a 1 -> -NODB", "SELECT 0 -> +OK", "GET web:a -> $-1");
+            }
+        );
+
+    [Fact]
+    public void A_SELECT_that_the_proxy_refuses_in_an_outage_leaves_no_database() =>
+        Run(
+            async (site, proxy) =>
+            {
+                var redis = proxy.Connect();
+                await redis.ExpectAsync("AUTH web-token -> +OK");
+                site.Instances[0].Kill();
+                await redis.ExpectAsync("SELECT 99 -> -LOADING");
+
+                site.Instances[0].Start();
+
+                await redis.ExpectAsync("GET web:a -> -NODB");
+            }
+        );
+
+    [Fact]
+    public void A_SELECT_before_the_login_leaves_no_database_unless_it_names_the_current_one() =>
+        Run(
+            async (site, proxy) =>
+            {
+                await using (var first = proxy.Connect())
+                {
+                    await first.ExpectAsync("SELECT 1 -> -NOAUTH", "AUTH web-token -> +OK", "GET web:a -> -NODB");
+                }
+
+                await site.PassAsync(0.1); // the next client gets the same link
+
+                await proxy.Connect().ExpectAsync("SELECT 0 -> -NOAUTH", "AUTH web-token -> +OK", "GET web:a -> $-1");
             }
         );
 

@@ -42,6 +42,37 @@ public sealed class SubscriberTests : IDisposable
         );
 
     [Fact]
+    public void It_gets_no_waiting_push_before_or_after_its_confirmation() =>
+        Run(
+            async (site, proxy) =>
+            {
+                var (reader, early, late) = (await GreetAsync(), await GreetAsync(), await GreetAsync());
+                await early.SubscribeAsync("SUBSCRIBE news");
+
+                site.Instances[0].Kill();
+                await reader.SendAsync("GET a\r\n");
+                await late.SendAsync("SUBSCRIBE news\r\n");
+                await site.PassAsync(3);
+                site.Instances[0].Start();
+
+                await reader.AssertHearsAsync(">1 holdfast-waiting");
+                await late.AssertHearsAsync(">3 subscribe news :1");
+                await early.ExpectAsync("PING -> +PONG");
+
+                async Task<RedisSocket> GreetAsync()
+                {
+                    var python = await LogInAsync(proxy);
+                    await python.ExpectAsync(
+                        "HELLO 3 -> %",
+                        "CLIENT SETINFO LIB-NAME redis-py -> +OK",
+                        "CLIENT SETINFO LIB-VER 8.0.0 -> +OK"
+                    );
+                    return python;
+                }
+            }
+        );
+
+    [Fact]
     public void It_is_disconnected_when_no_instance_returns_in_time() =>
         Run(
             async (site, proxy) =>

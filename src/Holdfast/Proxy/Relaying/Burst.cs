@@ -37,7 +37,14 @@ internal sealed class Burst
         }
     }
 
-    public void Add(Request request) => _requests.Add(request);
+    /// <summary>Whether this burst or an earlier one has had a command about subscriptions.</summary>
+    public bool UsesSubscriptions { get; private set; }
+
+    public void Add(Request request)
+    {
+        _requests.Add(request);
+        UsesSubscriptions |= request.Command?.Has(Traits.Subscribes) is true;
+    }
 
     /// <summary>Drops the first command, which has got its reply.</summary>
     public void Advance() => _answered++;

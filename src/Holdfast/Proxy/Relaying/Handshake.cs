@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 using Holdfast.Values;
 
@@ -34,6 +35,7 @@ internal sealed record Handshake
         return request.Name switch
         {
             "HELLO" => AfterHello(arguments, reply),
+            "SELECT" when reply[0] == '-' => this with { Database = RefusedSelect.DatabaseAfter(arguments, Database) },
             _ when reply[0] == '-' => this,
             "AUTH" => this with { Token = arguments[arguments.Count - 1].ToArray() },
             "SELECT" => this with { Database = (int)(Integers.Parse(arguments[1].Span) ?? 0) },
@@ -55,7 +57,9 @@ internal sealed record Handshake
         [
             Token is null ? null : new Arguments(["AUTH"u8.ToArray(), "default"u8.ToArray(), Token]),
             IsResp3 ? Arguments.Of("HELLO", "3") : null,
-            Database == 0 ? null : Arguments.Of("SELECT", Database.ToString(CultureInfo.InvariantCulture)),
+            Database is 0 or RefusedSelect.NoDatabase
+                ? null
+                : Arguments.Of("SELECT", Database.ToString(CultureInfo.InvariantCulture)),
             Name is null ? null : Arguments.Of("CLIENT", "SETNAME", Name),
             LibraryName is null ? null : Arguments.Of("CLIENT", "SETINFO", "LIB-NAME", LibraryName),
             LibraryVersion is null ? null : Arguments.Of("CLIENT", "SETINFO", "LIB-VER", LibraryVersion),

@@ -129,7 +129,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
 
             _ticks = (_ticks.Wait + 1, _ticks.Burst + 1);
             isHeldUp = _ticks.Burst * TickInterval > Hang.Threshold;
-            if (_ticks.Burst % TicksPerPush == 0 && context.State.Handshake.SkipsPushes)
+            if (_ticks.Burst % TicksPerPush == 0 && context.State.Handshake.SkipsPushes && !context.Burst.UsesSubscriptions)
             {
                 context.Output.Push();
             }

@@ -24,7 +24,10 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
 
     /// <summary>Whether the proxy answers a command, or may do so once those before it have their replies.</summary>
     public bool MayAnswer(Request request) =>
-        request.Error is not null || (request.Name == "EXEC" && State.IsTransactionLost) || IsForProxy(request);
+        request.Error is not null
+        || (request.Name == "EXEC" && State.IsTransactionLost)
+        || IsForProxy(request)
+        || LacksDatabase(request);
 
     /// <summary>Returns false if an instance must answer the command.</summary>
     public bool TryAnswer(Request request)
@@ -37,6 +40,12 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
         else if (IsForProxy(request))
         {
             Fail(request, ProxyErrors.OwnCommand);
+        }
+        else if (LacksDatabase(request))
+        {
+            var refused = RefusedSelect.Error();
+            context.Services.Refusals.Report(refused.Refusal!, client());
+            Fail(request, refused.Message);
         }
         else if (request.Error is { } error)
         {
@@ -94,6 +103,9 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
         Write(Reply.Error(error.Message));
     }
 
+    /// <summary>A new link knows nothing of a SELECT that was refused earlier.</summary>
+    private bool LacksDatabase(Request request) => RefusedSelect.Blocks(request.Command, State.Handshake.Database);
+
     private void CountAndFail(Request request, string error)
     {
         context.Services.NoteFailedCommand(request.Command, error);
@@ -108,6 +120,10 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
             // Nobody knows which database or login the connection has now.
             HasQuit |= error == ProxyErrors.InDoubt && queued.Any(ClientState.MayChangeConnection);
             EndTransaction();
+        }
+        else if (request.Name == "SELECT" && State.Queued is null)
+        {
+            State.TryNote(request, Encoding.Latin1.GetBytes($"-{error}"));
         }
         else if (request.Name == "WATCH" && State.Queued is null)
         {

@@ -58,6 +58,7 @@ internal sealed class Client(
         set => (field, waiting.Fence) = (value, value?.Fence);
     }
 
+    /// <summary>It can be <see cref="Commands.RefusedSelect.NoDatabase"/>.</summary>
     public int Database { get; set; }
 
     public bool IsResp3 { get; set; }
@@ -72,8 +73,12 @@ internal sealed class Client(
 
     public string? LibraryVersion { get; set; }
 
+    /// <summary>Whether it has ever sent a command about subscriptions, even one that still waits.</summary>
+    public bool UsesSubscriptions { get; set; }
+
     /// <summary>Whether it gets a <see cref="WaitingPush"/>. A proxy sends its own.</summary>
-    public bool SkipsPushes => Link is null && HasAskedForResp3 && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
+    public bool SkipsPushes =>
+        Link is null && HasAskedForResp3 && !UsesSubscriptions && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 
     /// <summary>The connection closes after the reply.</summary>
     public bool HasQuit

@@ -38,6 +38,11 @@ internal static class Admission
             throw Errors.WhileSubscribed(call);
         }
 
+        if (RefusedSelect.Blocks(command, call.Client.Database))
+        {
+            throw RefusedSelect.Error();
+        }
+
         CheckNeeds(call, command);
         return operation;
     }

@@ -195,6 +195,7 @@ internal sealed class Call
         catch (CommandException error)
         {
             Report(error.Refusal);
+            Client.Database = RefusedSelect.DatabaseAfter(arguments, Client.Database);
             return Reply.Error(error.Message);
         }
     }

@@ -34,7 +34,7 @@ internal static class DatabaseCommands
             _ => throw new CommandException(Errors.OutOfRange(int.MinValue, int.MaxValue), refusal: s_noSuchDatabase),
         };
 
-    /// <summary>phpredis ignores this error, and goes on in the database that it had.</summary>
+    /// <summary>Redis has this error too, but phpredis hides it.</summary>
     private static readonly Refusal s_noSuchDatabase = new(
         RefusalKind.Limit,
         $"it names a database outside 0 to {Databases.Count - 1}",

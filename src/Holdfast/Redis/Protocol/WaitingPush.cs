@@ -3,6 +3,7 @@ using System.Globalization;
 namespace Holdfast.Redis.Protocol;
 
 /// <summary>The push message that keeps a client from giving up on a command that waits.</summary>
+/// <remarks>A connection that uses subscriptions gets none, because redis-py reads each push there as a message, and fails.</remarks>
 internal static class WaitingPush
 {
     private static readonly byte[] s_push = ">1\r\n$16\r\nholdfast-waiting\r\n"u8.ToArray();

@@ -131,7 +131,13 @@ internal sealed class CommandGenerator(Random random)
             Damage(commands[0]);
         }
 
-        return commands.ConvertAll(words => words.Select(Draw).ToArray());
+        var drawn = commands.ConvertAll(words => words.Select(Draw).ToArray());
+        if (name == "SELECT" && drawn[0] is not [_, "0" or "1" or "15"])
+        {
+            drawn.Add(["SELECT", "0"]); // after a refusal, Redis keeps its database, and Holdfast has none
+        }
+
+        return drawn;
     }
 
     [SuppressMessage("Security", "CA5350", Justification = "Redis names scripts by it.")]

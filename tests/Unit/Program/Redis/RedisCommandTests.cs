@@ -43,6 +43,7 @@ public sealed class RedisCommandTests
             ("PING", "+PONG\r\n"), ("PING x", "$1\r\nx\r\n"), ("ECHO x", "$1\r\nx\r\n"), ("SELECT 0", Ok),
             ("SELECT 1", "-ERR Kask's table on Cassandra has only database 0. "
                 + "Run 'holdfast schema apply': it creates the table for the others, and for cassandra.atomic_keys.\r\n"),
+            ("GET k", "-NODB this connection has no database, because its last SELECT was refused\r\n"), ("SELECT 0", Ok),
             ("CLIENT SETINFO LIB-NAME x", Ok), ("client setname x", Ok), ("HELLO 4", "-NOPROTO unsupported protocol version\r\n"),
             ("AUTH x", "-ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?\r\n"),
             ("AUTH default x", "+OK\r\n"),

@@ -306,7 +306,7 @@ public sealed class StorageWaitTests
     }
 
     [Fact]
-    public async Task Only_redis_py_8_gets_pushes_while_it_waits()
+    public async Task Only_redis_py_8_gets_pushes_while_it_waits_and_only_without_subscriptions()
     {
         await using var server = await StartAwayAsync();
         (string Protocol, string Name, string Version)[] others =
@@ -315,8 +315,11 @@ public sealed class StorageWaitTests
             ("3", "redis-py", "5.0.1"),
             ("2", "redis-py", "8.0.0"),
         ];
-        var clients = await Task.WhenAll(others.Select(GreetAsync));
-        await WaitingAsync(server, others.Length);
+        var clients = await Task.WhenAll([
+            .. others.Select(library => GreetAsync(library)),
+            GreetAsync(("3", "redis-py", "8.0.0"), subscribes: true),
+        ]);
+        await WaitingAsync(server, clients.Length);
         await using var python = await GreetAsync(("3", "redis-py(django-redis_v6.0.0)", "8.1.0"));
 
         for (var push = 0; push < 2; push++)
@@ -331,12 +334,17 @@ public sealed class StorageWaitTests
             await client.DisposeAsync();
         }
 
-        async Task<RedisSocket> GreetAsync((string Protocol, string Name, string Version) library)
+        async Task<RedisSocket> GreetAsync((string Protocol, string Name, string Version) library, bool subscribes = false)
         {
             var client = await ConnectAsync(server);
             await client.AskAsync("HELLO", library.Protocol);
             await client.AskAsync("CLIENT", "SETINFO", "LIB-NAME", library.Name);
             await client.AskAsync("CLIENT", "SETINFO", "LIB-VER", library.Version);
+            if (subscribes)
+            {
+                await client.AskAsync("SUBSCRIBE", "news");
+            }
+
             await client.SendAsync(RedisSocket.Encode("SET", "k", "v"));
             return client;
         }
