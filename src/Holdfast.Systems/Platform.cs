@@ -33,6 +33,10 @@ internal abstract class Platform
     /// <summary>Lets a write beyond the limit for files fail, instead of ending the process. Null without such a limit.</summary>
     public abstract PosixSignalRegistration? SurviveFileSizeLimit();
 
+    /// <summary>Call this just before handling SIGHUP. .NET installs no handler for an ignored signal.</summary>
+    /// <returns>Whether the process was started with SIGHUP ignored, as by <c>nohup</c>.</returns>
+    public virtual bool StopIgnoringHangUp() => false;
+
     /// <summary>How many files and sockets the process may open; null if there is no limit, or it is unknown.</summary>
     public virtual int? ReadOpenFileLimit() => null;
 

@@ -50,6 +50,17 @@ internal abstract partial class UnixPlatform : Platform
     public override PosixSignalRegistration SurviveFileSizeLimit() =>
         PosixSignalRegistration.Create(FileTooLarge, context => context.Cancel = true);
 
+    public override bool StopIgnoringHangUp()
+    {
+        const int HangUp = 1; // SIGHUP
+        const nint Default = 0; // SIG_DFL
+        const nint Ignore = 1; // SIG_IGN
+
+        // On both systems, 'struct sigaction' begins with the handler, and has at most 152 bytes.
+        Span<nint> action = stackalloc nint[64];
+        return ReadSignalAction(HangUp, 0, action) == 0 && action[0] == Ignore && SetSignalHandler(HangUp, Default) == Ignore;
+    }
+
     public override FileStream OpenPrivateFile(string path, FileStreamOptions options)
     {
         options.UnixCreateMode = OwnerFile;
@@ -190,6 +201,12 @@ internal abstract partial class UnixPlatform : Platform
 
     [LibraryImport("libc", EntryPoint = "realpath", StringMarshalling = StringMarshalling.Utf8)]
     private static partial nint ResolvePath(string path, Span<byte> resolved);
+
+    [LibraryImport("libc", EntryPoint = "sigaction")]
+    private static partial int ReadSignalAction(int signal, nint noChange, Span<nint> action);
+
+    [LibraryImport("libc", EntryPoint = "signal")]
+    private static partial nint SetSignalHandler(int signal, nint handler);
 
     [LibraryImport("libc", EntryPoint = "socketpair")]
     private static partial int MakeSocketPair(int domain, int type, int protocol, Span<int> pair);

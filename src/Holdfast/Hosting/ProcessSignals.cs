@@ -16,25 +16,11 @@ internal sealed class ProcessSignals : IDisposable
 
     public ProcessSignals()
     {
-#pragma warning disable RS0030 // This only checks the kind of standard input.
-        var onTerminal = !Console.IsInputRedirected; // checked at start, because a closed terminal is no longer found
-#pragma warning restore RS0030
         _registrations =
         [
             PosixSignalRegistration.Create(PosixSignal.SIGTERM, context => Stop(context, drain: true)),
             PosixSignalRegistration.Create(PosixSignal.SIGINT, context => Stop(context, drain: false)),
-            PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
-            {
-                if (onTerminal || !Platform.Current.HasSignals) // on Windows, it means that the console was closed
-                {
-                    Stop(context, drain: true);
-                }
-                else
-                {
-                    context.Cancel = true;
-                    Reload?.Invoke();
-                }
-            }),
+            HandleHangUp(),
             Platform.Current.SurviveFileSizeLimit(),
         ];
     }
@@ -59,6 +45,26 @@ internal sealed class ProcessSignals : IDisposable
     {
         Array.ForEach(_registrations, registration => registration?.Dispose());
         _forceStop.Dispose();
+    }
+
+    private PosixSignalRegistration HandleHangUp()
+    {
+#pragma warning disable RS0030 // This only checks the kind of standard input.
+        var onTerminal = !Console.IsInputRedirected; // checked at start, because a closed terminal is no longer found
+#pragma warning restore RS0030
+        var outlivesTerminal = Platform.Current.StopIgnoringHangUp();
+        return PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
+        {
+            if ((onTerminal && !outlivesTerminal) || !Platform.Current.HasSignals) // on Windows, it means that the console was closed
+            {
+                Stop(context, drain: true);
+            }
+            else
+            {
+                context.Cancel = true;
+                Reload?.Invoke();
+            }
+        });
     }
 
     private void Stop(PosixSignalContext context, bool drain)
