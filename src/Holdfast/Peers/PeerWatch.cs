@@ -67,12 +67,11 @@ internal sealed class PeerWatch : IDisposable
     /// <summary>The key whose read shows that the instance can read. It need not exist.</summary>
     public SessionKey Probe { get; init; } = InternalKeys.Probe;
 
-    /// <summary>The id of this process, those of the others that the storage lists, and whether a recent read has found its own row.</summary>
-    public (string Own, string[] Others, bool IsListed) ReadIds()
+    public ListedIds ReadIds()
     {
         var listed = _listed;
         var isRecent = _store.NowMs - listed.AtMs <= 3 * s_listInterval.TotalMilliseconds;
-        return (_own.Id, Array.ConvertAll(listed.Rows, row => row.Id), listed.HasOwn && isRecent);
+        return new(_own.Id, Array.ConvertAll(listed.Rows, row => row.Id), listed.HasOwn, isRecent);
     }
 
     public PeerAnswer Answer() => new(_own.Id, _own.Place, ReadOwnState());

@@ -130,6 +130,7 @@ internal sealed class RedisConnection : IDisposable
     {
         var early = _connection.Features.Get<EarlyConnection>();
         _client.Database = early?.Database ?? 0;
+        var isAbandoned = false;
         for (var roundsLeft = ClientSockets.RoundsAfterStop; roundsLeft > 0; roundsLeft -= stopping.IsCancellationRequested ? 1 : 0)
         {
             var endingReceive = Platform.Current.ShutdownEndsReceive && _client.Link is null ? default : stopping;
@@ -149,7 +150,7 @@ internal sealed class RedisConnection : IDisposable
                 return;
             }
 
-            var isAbandoned = ProxyLink.IsAbandoned(_client);
+            isAbandoned |= ProxyLink.IsAbandoned(_client);
             var round = SocketRound.Current;
             _received.Advance(count);
             Waiting.NoteReceive();

@@ -15,7 +15,7 @@ namespace Holdfast.Redis;
 internal sealed class SelfReport(
     IEntryStore store,
     ServiceHealth health,
-    Func<(string Own, string[] Others, bool IsListed)>? readIds,
+    Func<Peers.ListedIds>? readIds,
     TimeProvider time,
     CancellationToken stopping
 )
@@ -55,7 +55,8 @@ internal sealed class SelfReport(
             Storage = _storage,
             ReadMs = (long)_readLatency.Value.TotalMilliseconds,
             Peers = ids?.Others,
-            IsListed = ids?.IsListed,
+            HasRecentPeers = ids?.IsRecent,
+            IsListed = ids?.IsRecent & ids?.HasOwn,
             IsLeaving = health.Phase == ServicePhase.Draining || health.DepoolReason is not null,
             Timestamp = _timestamps?.NextTimestamp(),
         };

@@ -146,7 +146,12 @@ public sealed class ChoiceTests
     [Theory]
     [InlineData(false, "another storage")]
     [InlineData(true, "a copy of the storage")]
-    public void An_instance_that_does_not_share_the_storage_gets_no_command_even_as_the_last(bool isCopy, string reason) =>
+    [InlineData(true, "a copy of the storage", false)]
+    public void An_instance_that_does_not_share_the_storage_gets_no_command_even_as_the_last(
+        bool isCopy,
+        string reason,
+        bool writesItsRow = true
+    ) =>
         Run(async site =>
         {
             var (own, other) = (site.AddInstance(), site.AddInstance());
@@ -155,6 +160,7 @@ public sealed class ChoiceTests
             var redis = proxy.Connect();
             await redis.ExpectAsync("SET a 1 -> +OK");
             (other.Entries, other.Peers) = (isCopy ? site.Entries.Copy() : new(site.Scheduler.Time), []);
+            other.WritesItsRow = writesItsRow;
             other.Start();
 
             await site.UntilAsync(() => proxy.States == "serving refused");
@@ -202,7 +208,13 @@ public sealed class ChoiceTests
             var proxy = await site.StartAsync();
             var redis = proxy.Connect();
             await redis.ExpectAsync("SET a 1 -> +OK");
-            (proxy.LastLink!.IsForgotten, var began) = (true, site.Now);
+            var own = proxy.LastLink!;
+            await using (var idle = proxy.Connect())
+            {
+                await idle.ExpectAsync("PING -> +PONG");
+            }
+
+            (own.IsForgotten, proxy.LastLink!.IsForgotten, var began) = (true, true, site.Now);
 
             await redis.ExpectAsync(step, "PING -> +PONG");
 

@@ -88,6 +88,19 @@ public sealed class OldReleaseTests
             await page.ExpectAsync("GET a -> $-1");
         });
 
+    [Fact]
+    public void On_a_slow_storage_the_old_release_does_not_count_as_quicker() =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            site.AddInstance().IsOldRelease = true;
+            var proxy = await site.StartAsync();
+
+            site.Instances.ForEach(instance => instance.Storage.Delay = TimeSpan.FromMilliseconds(170));
+
+            await site.PassAsync(10);
+            Assert.Equal("serving serving", proxy.States);
+        });
+
     private static void Run(Func<ProxySite, SimulatedProxy, Task> test) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {

@@ -35,7 +35,7 @@ public sealed class ProxyCommandTests
             {
                 await link.ExpectAsync(s_hello, "SET a 1 -> +OK");
                 instance.Freeze();
-                await link.SendAsync(RedisSocket.Encode("DEL", "a") + RedisSocket.Encode("SET", "b", "1"));
+                await link.SendAsync(RedisSocket.Encode("DEL", "a") + RedisSocket.Encode("SET", "b", new string('v', 100_000)));
             }
 
             await site.PassAsync(1);

@@ -106,7 +106,7 @@ internal sealed class InstanceHealth
             return InstanceState.Unconfirmed;
         }
 
-        var isFailing = others.Any(other => !IsWell(now) || UsualLatency.IsHang(ReadLatency, other.ReadLatency, s_overdue));
+        var isFailing = others.Any(other => !IsWell(now) || IsFarSlowerThan(other));
         _failingSince = isFailing ? _failingSince ?? now : null;
         var isStruckOut = _strikes.Count == MaxStrikes && now - _strikes.Peek() <= s_strikeMemory;
         if (others.Any(other => isStruckOut || UsualLatency.IsHang(other.ProvenAt - _failingSince, other.ReadLatency, s_overdue)))
@@ -120,6 +120,9 @@ internal sealed class InstanceHealth
             : Report.IsLeaving ? InstanceState.Leaving
             : InstanceState.Serving;
     }
+
+    private bool IsFarSlowerThan(InstanceHealth other) =>
+        other.Report?.ReadMs is not null && UsualLatency.IsHang(ReadLatency, other.ReadLatency, s_overdue);
 
     private bool IsSilent(TimeSpan now) => UsualLatency.IsHang(now - _askedAt, _roundTrip.Value, s_overdue);
 

@@ -51,7 +51,7 @@ internal sealed record InstanceStatus(
                 "it is not the Redis port of Holdfast 0.3.0 or later, and may be a real Redis with other sessions. Remove it from proxy.to",
             InstanceState.Refused when health.Membership.Verdict is not (Verdict.OtherStorage or Verdict.Copy) =>
                 "it serves clients without a password or token, and another instance does not. "
-                    + "Give all instances the same redis.password and access.file",
+                    + "Give all instances the same redis.password and access.file. An instance that is down counts until you remove it from proxy.to",
             InstanceState.Refused =>
                 $"it has {(health.Membership.Verdict == Verdict.Copy ? "a copy of the storage, and not that" : "another storage than that")} of the other instances. "
                     + "Remove it from proxy.to, or give it their storage",

@@ -27,7 +27,7 @@ internal sealed class Membership
     /// <summary>Admitted instances that have found each other have the same group. An older group has a lower number.</summary>
     public int Group { get; set; }
 
-    /// <summary>Since when that process and a witness have both been in their own lists of peers.</summary>
+    /// <summary>Since when that process and a witness have failed to find each other, although they should.</summary>
     public TimeSpan? Since { get; set; }
 
     /// <summary>The id that this address last had while it was admitted. It outlasts the process.</summary>

@@ -18,7 +18,7 @@ internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider 
     /// <summary>0.3.0 answers this without a login, and tells its operator nothing of it.</summary>
     private static readonly Arguments s_oldProbe = Arguments.Of("RESET");
 
-    /// <summary>0.3.0 reports a refusal of this to its operator. So a server that has refused it is asked again only after a failed probe.</summary>
+    /// <summary>0.3.0 logs each NOAUTH. So after one, this is sent again only when a probe has failed.</summary>
     private static readonly Arguments s_loginCheck = Arguments.Of("HELLO", "2");
 
     private Link? _link;
@@ -66,6 +66,7 @@ internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider 
             // An instance closes a connection that has not logged in for ten seconds. One that hangs stays silent.
             if (either.IsCancellationRequested || !(isNew || isOrderly))
             {
+                _oldReleaseNeedsLogin &= !either.IsCancellationRequested;
                 return false;
             }
 

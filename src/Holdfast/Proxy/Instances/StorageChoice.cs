@@ -100,13 +100,12 @@ internal static class StorageChoice
             return Verdict.Shares;
         }
 
-        // A missing row proves a copy only if both have written their rows, and have had the time to read their lists.
-        var listed = witnesses.FindAll(witness => witness.Report!.IsListed is not false);
-        membership.Since = report.IsListed is not false && listed.Count > 0 ? membership.Since ?? now : null;
+        var strangers = witnesses.FindAll(witness => Misses(witness.Report!, report) || Misses(report, witness.Report!));
+        membership.Since = strangers.Count > 0 ? membership.Since ?? now : null;
         var provenBy = membership.Since + (report.Peers is null ? TimeSpan.Zero : s_listing);
         if (
             (membership.Verdict == Verdict.Copy && admitted.Count > 0)
-            || (candidate.ProvenAt > provenBy && listed.Exists(witness => witness.ProvenAt > provenBy))
+            || (candidate.ProvenAt > provenBy && strangers.Exists(witness => witness.ProvenAt > provenBy))
         )
         {
             return Verdict.Copy;
@@ -114,6 +113,10 @@ internal static class StorageChoice
 
         return witnesses.Count == 0 && candidate.Problem is null ? Verdict.Shares : Verdict.Pending;
     }
+
+    /// <summary>A missing row points to a copy only if its instance has written it, and the reader's list is recent.</summary>
+    private static bool Misses(InstanceReport reader, InstanceReport writer) =>
+        writer.IsListed is not false && reader.HasRecentPeers is not false && reader.Peers?.Contains(writer.Process) is not true;
 
     private static bool KnowEachOther(InstanceReport one, InstanceReport other) =>
         one.Process == other.Process

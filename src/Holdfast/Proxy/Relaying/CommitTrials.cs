@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Proxy.Instances;
-using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 
@@ -51,11 +50,14 @@ internal sealed class CommitTrials(KnownScripts scripts, TimeProvider time)
     private async Task<TimeSpan?> TimeCommitAsync(Instance instance, Handshake login)
     {
         using CancellationTokenSource timeout = new(s_timeout, time);
-        Link? link = null;
         try
         {
-            link = await instance.TakeAsync(timeout.Token);
-            if (!await link.TryRestoreAsync(login, queued: null, scripts, subscribed: null, timeout.Token))
+            // A new link, because a firewall may have forgotten the idle ones.
+            using var link = await instance.ConnectAsync(timeout.Token);
+            if (
+                !instance.IsCurrent(link)
+                || !await link.TryRestoreAsync(login, queued: null, scripts, subscribed: null, timeout.Token)
+            )
             {
                 return null;
             }
@@ -68,13 +70,6 @@ internal sealed class CommitTrials(KnownScripts scripts, TimeProvider time)
         catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
             return null;
-        }
-        finally
-        {
-            if (link is not null)
-            {
-                instance.Release(link, isReusable: false);
-            }
         }
     }
 

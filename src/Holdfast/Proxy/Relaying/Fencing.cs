@@ -19,6 +19,9 @@ internal sealed class Fencing
     /// <summary>A write takes its timestamp after the reads that it needs, and after the commands before it.</summary>
     private const int RoundTripsPerCommand = 4;
 
+    /// <summary>A failover waits for the end of the window. So a long pipeline gets a longer window only after it has missed one.</summary>
+    private const int CommandsPerWindow = 16;
+
     /// <summary>A repeat waits for the end of the lost window. A wrong clock adds at most this to the wait.</summary>
     private const long LongestWaitForClock = 250 * TimeSpan.MicrosecondsPerMillisecond;
 
@@ -49,7 +52,7 @@ internal sealed class Fencing
         {
             (_after, _seen) = (_seen - now is > 0 and < ProxyCommands.FurthestAhead ? Math.Max(_after, _seen) : _after, 0);
             HasLeftTraces |= _after > now;
-            var expected = instance.ReadLatency * RoundTripsPerCommand * commands;
+            var expected = instance.ReadLatency * RoundTripsPerCommand * Math.Min(commands, CommandsPerWindow);
             _window = Math.Clamp((long)expected.TotalMicroseconds, _window, LongestWindow);
             _until = long.CreateSaturating((Int128)Math.Max(Math.Max(now, _needed), _after) + _window);
             link.AddOwn(Arguments.Of("PROXY", "WINDOW", Text(_after), Text(_until)));
@@ -68,7 +71,8 @@ internal sealed class Fencing
     /// <summary>Notes a link on which writes may be under way. Returns false if nothing can stop them.</summary>
     public bool TryNoteLost(Link link, bool hasFence)
     {
-        _lost = hasFence ? new(link.Name, _until, _window, link.WasClosed) : null;
+        // After a goodbye, the instance still runs, and its commit may still arrive.
+        _lost = hasFence ? new(link.Name, _until, _window, HasDied: link.WasClosed && link.Goodbye is null) : null;
         return hasFence || link.WasClosed;
     }
 
@@ -85,7 +89,7 @@ internal sealed class Fencing
         if (!instance.CanFence)
         {
             _lost = null;
-            return (lost.WasClosed, TimeSpan.Zero);
+            return (lost.HasDied, TimeSpan.Zero);
         }
 
         var isRaised = await TryRaiseAsync(link, lost.Name, cancellationToken);
@@ -109,5 +113,5 @@ internal sealed class Fencing
 
     /// <param name="Until">The last timestamp that the link may use; 0 if the storage has no timestamps.</param>
     /// <param name="Window">The length of that window.</param>
-    private sealed record LostLink(string Name, long Until, long Window, bool WasClosed, bool IsAbandoned = false);
+    private sealed record LostLink(string Name, long Until, long Window, bool HasDied, bool IsAbandoned = false);
 }

@@ -8,7 +8,7 @@ internal enum Remedy
 {
     Wait,
 
-    /// <summary>Send the first read on a second link too.</summary>
+    /// <summary>Send the first read to another instance too.</summary>
     Hedge,
 
     /// <summary>Try the commands on a new link, although this instance answers its probes.</summary>
@@ -35,11 +35,14 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
     /// <summary>An instance or a link that is silent for this long counts as dead.</summary>
     private static readonly TimeSpan s_silenceTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>By then, an instance without storage has left the pool, and has failed the commands of its direct clients too.</summary>
+    /// <summary>With default settings, an instance without storage has left the pool by then, and has failed its direct clients too.</summary>
     private static readonly TimeSpan s_recoveryTimeout = TimeSpan.FromSeconds(6);
 
     /// <summary>How long their instance has failed while another could take them. Null if it has not, as in an outage that all share.</summary>
     public TimeSpan? FailedAlone { get; init; }
+
+    /// <summary>The last part of <see cref="FailedAlone"/>, in which their instance has answered no probe. Null if it answers.</summary>
+    public TimeSpan? SilentAlone { get; init; }
 
     /// <summary>Whether an instance can serve that has not had these commands.</summary>
     public bool HasUntried { get; init; }
@@ -68,15 +71,11 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
     /// <summary>A firewall can forget one connection, and then drops its packets while the probes pass.</summary>
     private bool MayBeForgotten => Own == InstanceState.Serving && Waited >= s_silenceTimeout && !HasFailed && !MayTakeLong;
 
-    /// <summary>To leave a command that cannot be repeated fails it. So it waits while its instance may still answer.</summary>
-    private TimeSpan LeaveAfter =>
-        (Repeat, Own) switch
-        {
-            (not Repeat.Never, _) => TimeSpan.Zero,
-            (_, InstanceState.Stopped) => TimeSpan.MaxValue, // it still answers the commands that it has
-            (_, InstanceState.Silent or InstanceState.Down) => s_silenceTimeout,
-            _ => s_recoveryTimeout,
-        };
+    /// <summary>A command that cannot be repeated gets INDOUBT if we leave its instance. An instance that stops in order still answers it.</summary>
+    private bool MustLeave =>
+        Repeat == Repeat.Never
+            ? Own != InstanceState.Stopped && (SilentAlone >= s_silenceTimeout || FailedAlone >= s_recoveryTimeout)
+            : FailedAlone is not null;
 
     public Remedy Decide()
     {
@@ -85,7 +84,7 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
             return Remedy.Wait;
         }
 
-        if (FailedAlone >= LeaveAfter)
+        if (MustLeave)
         {
             return Remedy.Leave;
         }
@@ -97,7 +96,7 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
 
         return (MayTryNewLink && Waited >= ExpectedWait) switch
         {
-            true when CanHedge => Remedy.Hedge,
+            true when CanHedge && HasUntried => Remedy.Hedge,
             true when Waited >= s_moveThreshold => Remedy.Move,
             _ => Remedy.Wait,
         };

@@ -11,8 +11,8 @@ namespace Holdfast.Proxy.Relaying;
 /// <param name="raisesFence">Whether the preparation includes the fence of a lost link.</param>
 internal sealed class HangEvidence(RelayContext context, Instance instance, Link? link, Request[] underWay, bool raisesFence)
 {
-    /// <summary>A command reads, commits and may queue for both. A lightweight transaction on Cassandra has four round trips.</summary>
-    private const int RoundTripsPerCommand = 8;
+    /// <summary>A command reads, commits, and may queue for both.</summary>
+    private const int RoundTripsPerCommand = 4;
 
     private readonly Request[] _commands = [.. underWay, .. context.State.Queued ?? []];
 
@@ -26,6 +26,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
         instance.CanFence && (raisesFence || RepeatRule.StrictestOf(underWay, context.State.Queued) != Repeat.Freely);
 
     private TimeSpan? _failsAloneSince;
+    private TimeSpan? _silentAloneSince;
 
     /// <summary>Returns the facts, and the instance on which a new link would be tried.</summary>
     public (Hang Hang, Instance Target) Read(TimeSpan waited)
@@ -36,12 +37,14 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
             own >= InstanceState.Ejected
             && pool.Choose(CanTakeOver) is { } best
             && best.State < own
-            && UsualLatency.IsHang(waited, best.ReadLatency, Hang.Threshold);
+            && UsualLatency.IsHang(waited, ReadLatencyOf(best), Hang.Threshold);
         _failsAloneSince = failsAlone ? _failsAloneSince ?? waited : null;
+        _silentAloneSince = failsAlone && own is InstanceState.Silent or InstanceState.Down ? _silentAloneSince ?? waited : null;
         var untried = pool.Choose(one => one != instance && CanTakeOver(one) && !context.Attempts.HasTried(one));
         Hang hang = new(waited, _repeat, own)
         {
             FailedAlone = waited - _failsAloneSince,
+            SilentAlone = waited - _silentAloneSince,
             HasUntried = untried is not null,
             CanHedge = link is not null && _repeat == Repeat.Freely && context.State is { Queued: null, IsSubscribed: false },
             IsOverdue = context.IsOverdue,
@@ -58,13 +61,21 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
 
     private bool CanTakeOver(Instance other) => other.State.CanServe() && (other.CanFence || !_needsFence);
 
+    /// <summary>An older release does not report its latency. It has the same storage as this instance.</summary>
+    private TimeSpan ReadLatencyOf(Instance other) => (other.Report?.ReadMs is null ? instance : other).ReadLatency;
+
     private TimeSpan? ExpectedWaitOn(Instance target, TimeSpan waited)
     {
-        var (services, login) = (context.Services, context.State.Handshake);
-
-        // The client's AUTH may be among the commands under way. A trial then has no login.
-        var usesTrial = _needsFence && (login.Token is not null || !services.Pool.NeedsLogin);
-        var roundTrip = usesTrial ? services.Trials.Measure(target, login, maxAge: waited) : target.ReadLatency;
-        return roundTrip * RoundTripsPerCommand * Math.Max(_commands.Length, 1);
+        var roundTrip = _needsFence
+            ? context.Services.Trials.Measure(target, ExpectedLogin(), maxAge: waited)
+            : ReadLatencyOf(target);
+        var commandsWithMargin = Math.Max(_commands.Length, 1) + 1;
+        return roundTrip * RoundTripsPerCommand * commandsWithMargin;
     }
+
+    /// <summary>The client's AUTH may be among the commands under way.</summary>
+    private Handshake ExpectedLogin() =>
+        underWay
+            .Where(request => request.MayLogIn)
+            .Aggregate(context.State.Handshake, (login, request) => login.After(request, "+OK"u8));
 }

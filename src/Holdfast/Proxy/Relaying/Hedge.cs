@@ -3,7 +3,7 @@ using Holdfast.Proxy.Links;
 
 namespace Holdfast.Proxy.Relaying;
 
-/// <summary>A read that hangs, on a second link. The first attempt goes on meanwhile.</summary>
+/// <summary>A read that hangs, on a second instance. The first attempt goes on meanwhile.</summary>
 /// <param name="read">In memory of its own.</param>
 internal sealed class Hedge(Instance instance, Handshake handshake, Request read) : IDisposable
 {

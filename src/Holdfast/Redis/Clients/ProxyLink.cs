@@ -31,7 +31,7 @@ internal sealed class ProxyLink(string name)
     public static bool IsAbandoned(Client client) =>
         client.Link is not null && client.IdleTime > s_shortPause && client.Waiting.HasClosed;
 
-    /// <summary>Such a command must not run on an abandoned link, because the proxy may have found no instance to raise its fence.</summary>
+    /// <summary>True for any write except a plain delete. An abandoned link drops it, because nobody may have raised the fence.</summary>
     public static bool CouldUndoLogout(Call call) =>
         call.Command is { Operation: not Operation.Delete } command
         && (command.Name == "EXEC" || command.RepeatOf(call.Arguments) != Repeat.Freely);

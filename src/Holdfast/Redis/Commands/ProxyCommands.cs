@@ -87,7 +87,7 @@ internal static class ProxyCommands
         return Reply.Ok;
     }
 
-    /// <summary>A window that begins too late begins earlier instead. An error would not stop the writes that are pipelined behind it.</summary>
+    /// <summary>Clamps the start of the window. An error would not stop the writes that are pipelined behind this command.</summary>
     private static Reply OpenWindow(Call call)
     {
         var (link, sessions) = (LinkOf(call), call.Server.Sessions);

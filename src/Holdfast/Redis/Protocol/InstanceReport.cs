@@ -19,13 +19,16 @@ internal sealed record InstanceReport(string Process, string Version)
     /// <summary>The other processes that its storage lists; null for a storage that only one instance can open.</summary>
     public IReadOnlyList<string>? Peers { get; init; }
 
-    /// <summary>Whether <see cref="Peers"/> is from a recent read that has also found the instance's own row. 0.4.0 does not tell.</summary>
+    /// <summary>Whether <see cref="Peers"/> is from a recent read. 0.4.0 does not tell.</summary>
+    public bool? HasRecentPeers { get; init; }
+
+    /// <summary>Whether a recent read has found the instance's own row. 0.4.0 does not tell.</summary>
     public bool? IsListed { get; init; }
 
     public bool CanRead { get; init; }
 
     /// <summary>How long a read of its storage usually takes. 0.4.0 does not tell.</summary>
-    public long ReadMs { get; init; }
+    public long? ReadMs { get; init; }
 
     /// <summary>Whether it is about to stop, or an operator has taken it out of use.</summary>
     public bool IsLeaving { get; init; }

@@ -78,7 +78,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         SelfReport report = new(
             route,
             health,
-            peers is null ? null : () => (id, [.. peers.Except([id])], peers.Contains(id)),
+            peers is null ? null : () => new(id, [.. peers.Except([id])], peers.Contains(id), IsRecent: true),
             process.Time,
             default
         );
