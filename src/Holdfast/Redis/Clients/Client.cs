@@ -58,7 +58,7 @@ internal sealed class Client(
         set => (field, waiting.Fence) = (value, value?.Fence);
     }
 
-    /// <summary>It can be <see cref="Commands.RefusedSelect.NoDatabase"/>.</summary>
+    /// <summary>Negative after a refused SELECT.</summary>
     public int Database { get; set; }
 
     public bool IsResp3 { get; set; }
