@@ -35,6 +35,7 @@ volume:
   storageClass: ""
 
 # They set shutdown.drain and shutdown.timeout. The grace period of a pod is five seconds longer than both together.
+# With postgres or cassandra, the drain lasts at least minReadySeconds, so that proxies also keep a live pod while nodes are drained.
 shutdown:
   drainSeconds: 5
   timeoutSeconds: 10

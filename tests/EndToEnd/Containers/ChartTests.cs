@@ -107,9 +107,14 @@ public sealed class ChartTests
     }
 
     [Theory]
-    [InlineData("", "35")]
-    [InlineData("minReadySeconds: 0", "0")]
-    public async Task Proxies_get_all_pods_in_one_name_and_time_to_resolve_it_during_an_upgrade(string value, string seconds)
+    [InlineData("", "35", "35s", "50")]
+    [InlineData("minReadySeconds: 0", "0", "5s", "20")]
+    public async Task Proxies_get_all_pods_in_one_name_and_time_to_resolve_it_during_an_upgrade_or_a_node_drain(
+        string value,
+        string seconds,
+        string drain,
+        string grace
+    )
     {
         var chart = await Chart.RenderAsync(
             "engine: cassandra\nopenToEveryPod: true\nsettings: {cassandra.hosts: [db]}\n" + value,
@@ -120,6 +125,10 @@ public sealed class ChartTests
         Assert.Equal(chart["Service"].Map("metadata.labels"), chart.Headless.Map("metadata.labels"));
         Assert.Equal("true", chart.Headless.Text("spec.publishNotReadyAddresses"));
         Assert.Equal(seconds, chart["Deployment"].Text("spec.minReadySeconds"));
+        Assert.Equal(
+            (drain, grace),
+            (chart.Variables["HOLDFAST__SHUTDOWN__DRAIN"], chart.Pod.Text("terminationGracePeriodSeconds"))
+        );
     }
 
     [Fact]

@@ -71,6 +71,7 @@ public sealed class PodTests
         var chart = await Chart.RenderAsync(
             """
             engine: postgres
+            minReadySeconds: 0
             settings:
               postgres: {url: "postgres://holdfast@postgres:5432/sessions"}
             secrets:
@@ -99,6 +100,7 @@ public sealed class PodTests
         var chart = await Chart.RenderAsync(
             """
             engine: cassandra
+            minReadySeconds: 0
             settings:
               cassandra:
                 hosts: [127.0.1.1, 127.0.1.2]

@@ -74,6 +74,7 @@ public sealed class SidecarTests
         var chart = await Chart.RenderAsync(
             """
             engine: postgres
+            minReadySeconds: 0
             settings:
               postgres: {url: "postgres://holdfast@postgres:5432/sessions"}
             secrets:

@@ -39,6 +39,16 @@ labels:
 {{- end -}}
 {{- end -}}
 
+{{/* The time that proxies get to find a new pod in DNS. They reach the embedded store at an address that never changes. */}}
+{{- define "holdfast.discoverySeconds" -}}
+{{- eq .Values.engine "embedded" | ternary 0 (kindIs "invalid" .Values.minReadySeconds | ternary 35 (int .Values.minReadySeconds)) -}}
+{{- end -}}
+
+{{/* An eviction ignores minReadySeconds. So a stopping pod serves on until the proxies have found the pods that are ready. */}}
+{{- define "holdfast.drainSeconds" -}}
+{{- max .Values.shutdown.drainSeconds (include "holdfast.discoverySeconds" .) -}}
+{{- end -}}
+
 {{/* A nested map as JSON with dotted keys and text values. Keys without a value are left out. */}}
 {{- define "holdfast.flatten" -}}
 {{- $flat := dict -}}
@@ -66,7 +76,7 @@ labels:
   "listen_port" "8080"
   "redis.listen_port" "6379"
   "admin.listen_port" "8089"
-  "shutdown.drain" (printf "%ds" (int .Values.shutdown.drainSeconds))
+  "shutdown.drain" (printf "%ss" (include "holdfast.drainSeconds" .))
   "shutdown.timeout" (printf "%ds" (int .Values.shutdown.timeoutSeconds))
   | toJson -}}
 {{- end -}}

@@ -8,7 +8,7 @@ metadata:
 spec:
   replicas: {{ include "holdfast.replicas" . }}
   {{- if not $isEmbedded }}
-  minReadySeconds: {{ kindIs "invalid" .Values.minReadySeconds | ternary 35 (int .Values.minReadySeconds) }}
+  minReadySeconds: {{ include "holdfast.discoverySeconds" . }}
   {{- end }}
   strategy:
     {{- if $isEmbedded }}
@@ -32,7 +32,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: {{ add .Values.shutdown.drainSeconds .Values.shutdown.timeoutSeconds 5 }}
+      terminationGracePeriodSeconds: {{ add (include "holdfast.drainSeconds" .) .Values.shutdown.timeoutSeconds 5 }}
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
       imagePullSecrets:
