@@ -9,7 +9,7 @@ public sealed class PackageScriptTests
     [InlineData("postinst configure", "daemon-reload", "enable --now holdfast")]
     [InlineData("postinst configure 0.3.0", "daemon-reload", "try-restart holdfast-proxy", "try-restart holdfast")]
     [InlineData("prerm upgrade 0.4.0")]
-    [InlineData("prerm remove", "disable --now holdfast-proxy.socket holdfast-proxy", "disable --now holdfast")]
+    [InlineData("prerm remove", "disable --now holdfast-proxy.socket holdfast-proxy", "disable --now holdfast.socket holdfast")]
     public async Task The_proxy_is_never_enabled_restarts_only_if_it_runs_and_ends_with_the_package(
         string call,
         params string[] expected

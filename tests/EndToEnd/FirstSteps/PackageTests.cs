@@ -22,7 +22,7 @@ public sealed partial class PackageTests : IDisposable
     public async Task It_is_built_without_a_warning_serves_a_session_and_leaves_nothing_behind()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, to install the package");
-        ForeignProgram.SkipUnlessInstalled("/usr/bin/clang", "/usr/bin/dpkg-deb");
+        ForeignProgram.SkipUnlessInstalled("/usr/bin/clang", "/usr/bin/dpkg-shlibdeps");
         Assert.SkipWhen(File.Exists(Installed), "Holdfast is installed on this machine, and the test would remove it");
         string built = await RunAsync(RepositoryRoot.Combine("ops", "package"), _folder.FullName);
         Assert.DoesNotMatch(@"warning [A-Z]+\d+", built);
@@ -30,6 +30,7 @@ public sealed partial class PackageTests : IDisposable
         string archive = await RunAsync("tar", "-tzf", Assert.Single(_folder.GetFiles("holdfast-*-linux-*.tar.gz")).FullName);
         Assert.All([.. s_units, "holdfast.yaml", "proxy.yaml", "README.md"], file => Assert.Contains($"/{file}\n", archive, StringComparison.Ordinal));
         Assert.Equal("/etc/holdfast/holdfast.yaml\n/etc/holdfast/proxy.yaml\n", await RunAsync("dpkg-deb", "--info", package, "conffiles"));
+        Assert.Matches(@"libc6 \(>= 2\.\d+\)", await RunAsync("dpkg-deb", "--field", package, "Depends"));
 
         try
         {

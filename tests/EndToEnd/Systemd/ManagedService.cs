@@ -45,7 +45,7 @@ internal sealed class ManagedService : IDisposable
     }
 
     /// <summary>Writes the configuration for the next process.</summary>
-    public void Configure(string redisAddress = "127.0.0.1", string data = "data", string more = "") =>
+    public void Configure(string redisAddress = "127.0.0.1", string data = "data", string more = "", int adminPort = 0) =>
         _folder.Write(
             "holdfast.yaml",
             $$"""
@@ -53,7 +53,7 @@ internal sealed class ManagedService : IDisposable
             listen_address: 127.0.0.1
             listen_port: {{HttpPort}}
             redis: {listen_address: {{redisAddress}}, listen_port: {{RedisPort}}}
-            admin: {listen_port: 0, socket: admin.sock}
+            admin: {listen_port: {{adminPort}}, socket: admin.sock}
             shutdown: {drain: 0s, timeout: 5m}
             storage.embedded: {path: {{data}}, min_free_bytes: 0}
             {{more}}

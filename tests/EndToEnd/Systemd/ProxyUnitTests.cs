@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Sockets;
 using Xunit;
 
@@ -59,6 +60,24 @@ public sealed class ProxyUnitTests : IDisposable
         await client.SendAsync(RedisSocket.Encode("GET", "session"));
         await systemd.RunAsync("start", "holdfast");
         Assert.Equal(Alice, await client.ReadReplyAsync());
+    }
+
+    [Fact]
+    public async Task In_the_upgrade_of_the_manual_the_new_proxy_runs_before_the_instance_stops()
+    {
+        string manual = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "deploy.md"));
+        await using RealSystemd systemd = await ServeAsync();
+        long firstStart = await TimeOfAsync("ActiveEnter", Unit);
+
+        await systemd.RunCommandsOfAsync(manual.Split("To upgrade, ")[1].Split("\n#")[0]);
+
+        Assert.InRange(await TimeOfAsync("ActiveEnter", Unit), firstStart + 1, await TimeOfAsync("ActiveExit", "holdfast"));
+
+        async Task<long> TimeOfAsync(string change, string unit) =>
+            long.Parse(
+                await systemd.RunAsync("show", "--value", $"--property={change}TimestampMonotonic", unit),
+                CultureInfo.InvariantCulture
+            );
     }
 
     [Fact]

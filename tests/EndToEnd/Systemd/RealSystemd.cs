@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using Xunit;
 
 namespace Holdfast.Acceptance.Systemd;
@@ -82,6 +83,17 @@ internal sealed class RealSystemd : IServiceManager
         );
         Assert.True(succeeded, printed);
         return printed.Trim();
+    }
+
+    /// <summary>Runs each <c>systemctl</c> command of a script or of the manual, one after the other.</summary>
+    public async Task RunCommandsOfAsync(string text)
+    {
+        MatchCollection commands = Regex.Matches(text, @"systemctl ([\w. -]*\w)");
+        Assert.NotEmpty(commands);
+        foreach (Match command in commands)
+        {
+            await RunAsync(command.Groups[1].Value.Split(' '));
+        }
     }
 
     public async ValueTask DisposeAsync()

@@ -60,7 +60,7 @@ public sealed class RealSystemdTests : IDisposable
     }
 
     [Fact]
-    public async Task The_socket_unit_holds_the_port_of_HTTP_and_the_store_that_of_Redis()
+    public async Task The_socket_unit_holds_the_port_of_HTTP_and_the_store_that_of_Redis_until_the_package_is_removed()
     {
         string unit = await File.ReadAllTextAsync(RepositoryRoot.Combine("ops", "systemd", "holdfast.socket"));
         await File.WriteAllTextAsync(
@@ -76,8 +76,37 @@ public sealed class RealSystemdTests : IDisposable
         await systemd.WaitUntilAsync("NFileDescriptorStore", "1");
         Assert.DoesNotContain("no setting names it", systemd.Log, StringComparison.Ordinal);
 
-        await systemd.RunAsync("stop", "holdfast.socket", "holdfast");
+        File.Copy(
+            RepositoryRoot.Combine("ops", "systemd", "holdfast-proxy.socket"),
+            Path.Combine(_service.Folder, "units", "holdfast-proxy.socket")
+        );
+        await systemd.RunCommandsOfAsync(await File.ReadAllTextAsync(RepositoryRoot.Combine("ops", "debian", "prerm")));
+        Assert.Equal("inactive", await systemd.RunAsync("show", "--value", "--property=ActiveState", "holdfast.socket"));
         await _service.WaitUntilRefusedAsync();
+    }
+
+    [Fact]
+    public async Task The_list_of_writers_names_the_user_of_a_client_on_the_Unix_socket()
+    {
+        await ForeignProgram.RequireAsync("redis-cli", "--version");
+        int admin = Ports.Free();
+        _service.Configure(more: "redis.socket: redis.sock\nredis.socket_mode: '666'", adminPort: admin);
+        File.SetUnixFileMode(_service.Folder, File.GetUnixFileMode(_service.Folder) | UnixFileMode.OtherExecute);
+        await using RealSystemd systemd = await ServeAsync();
+
+        var (_, printed) = await ForeignProgram.RunAsync(
+            _service.Folder,
+            "setpriv",
+            ["--reuid=33", "--regid=33", "--clear-groups", "redis-cli", "-s", "redis.sock", "SET", "session", "alice"]
+        );
+
+        Assert.Equal("OK", printed.Trim());
+        using HttpClient http = new();
+        Assert.Contains(
+            "Unix socket, uid 33",
+            await http.GetStringAsync(new Uri($"http://127.0.0.1:{admin}/admin/requests")),
+            StringComparison.Ordinal
+        );
     }
 
     private async Task<RealSystemd> ServeAsync()
