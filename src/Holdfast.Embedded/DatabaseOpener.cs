@@ -23,7 +23,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
     public RocksDatabase Create()
     {
         Journal = Journal.Empty(_files, _generationBytes, FormatFile.Encrypted);
-        return Prepare(RocksDatabase.Open(folder.Database, folder.Clock.CertainMs, create: true), database =>
+        return Prepare(RocksDatabase.Open(folder.Database, folder.Clock.DroppableMs, create: true), database =>
         {
             OwnEntries.MarkAsNew(database);
             Journal.Restart(database);
@@ -67,7 +67,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
 
                 // A compaction that meets a damaged block makes RocksDB refuse writes, so none may run before the merge has ended.
                 return Prepare(
-                    RocksDatabase.Open(folder.Database, folder.Clock.CertainMs, create: false, compact: false),
+                    RocksDatabase.Open(folder.Database, folder.Clock.DroppableMs, create: false, compact: false),
                     RestartJournal
                 );
             }
@@ -147,7 +147,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
         using (
             RocksDatabase database = RocksDatabase.Open(
                 folder.Database,
-                folder.Clock.CertainMs,
+                folder.Clock.DroppableMs,
                 create: false,
                 compact: false,
                 hasOwnLog: true

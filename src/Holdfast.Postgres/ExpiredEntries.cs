@@ -11,12 +11,11 @@ namespace Holdfast.Postgres;
 
 /// <summary>Removes expired rows for their key events, before the <see cref="Sweeper"/> does. The instance that deletes a row has its key.</summary>
 /// <param name="readWithExpired">Reads rows whether or not they have expired, in a batch with the reads of sessions.</param>
-/// <param name="nowMs">The time by which entries end.</param>
 internal sealed class ExpiredEntries(
     Func<IReadOnlyList<SessionKey>, CancellationToken, ValueTask<Snapshot>> readWithExpired,
     Chores chores,
     IdSeal ids,
-    Func<long> nowMs
+    RemovalClock clock
 ) : IExpiredEntries
 {
     /// <summary>All sessions of a server share a few thousand locks.</summary>
@@ -43,6 +42,8 @@ internal sealed class ExpiredEntries(
 
     private (long DueAtMs, byte[] Key) _searched = (0, []);
 
+    public bool IsClockConfirmed => clock.Read() is var time && time.CertainMs == time.NowMs;
+
     /// <remarks>The sweeper always leaves a row for a minute.</remarks>
     public void KeepExpired(bool keeps) { }
 
@@ -54,11 +55,12 @@ internal sealed class ExpiredEntries(
             return new(rows.Result, []);
         }
 
-        long now = nowMs();
-        IEnumerable<SessionKey> expired = keys.Where(
-            (_, index) => rows.Entries[index]?.EndsAtMs is > 0 and var end && end <= now
-        );
-        return await RemoveAsync(expired, cancellationToken).ConfigureAwait(false);
+        (long nowMs, long certainMs) = clock.Read();
+        ExpiredKeys removed = await RemoveAsync(EndingBetween(0, certainMs), cancellationToken).ConfigureAwait(false);
+        return removed with { Unconfirmed = [.. EndingBetween(certainMs, nowMs)] };
+
+        IEnumerable<SessionKey> EndingBetween(long afterMs, long untilMs) =>
+            keys.Where((_, index) => rows.Entries[index]?.EndsAtMs is { } end && end > afterMs && end <= untilMs);
     }
 
     public async ValueTask<ExpiredKeys> TakeListedAsync(CancellationToken cancellationToken)
@@ -81,7 +83,13 @@ internal sealed class ExpiredEntries(
         {
             await using NpgsqlBatch transaction = connection.Transaction(
                 primary.Guard(),
-                Statement(SearchSql, Value(nowMs()), Value(_searched.DueAtMs), Value(_searched.Key), Value(BatchRows))
+                Statement(
+                    SearchSql,
+                    Value(clock.Read().CertainMs),
+                    Value(_searched.DueAtMs),
+                    Value(_searched.Key),
+                    Value(BatchRows)
+                )
             );
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync(CancellationToken.None).ConfigureAwait(false);
             await primary.ConfirmAsync(row).ConfigureAwait(false);
@@ -127,7 +135,12 @@ internal sealed class ExpiredEntries(
     {
         await using NpgsqlBatch transaction = connection.Transaction(
             primary.Guard(),
-            Statement(RemoveSql, Value(nowMs()), Value(rowKeys), Value(Array.ConvertAll(rowKeys, key => RowKeys.LockOf(key))))
+            Statement(
+                RemoveSql,
+                Value(clock.Read().CertainMs),
+                Value(rowKeys),
+                Value(Array.ConvertAll(rowKeys, key => RowKeys.LockOf(key)))
+            )
         );
         await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
         await primary.ConfirmAsync(row).ConfigureAwait(false);

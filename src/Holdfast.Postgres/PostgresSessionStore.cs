@@ -61,7 +61,8 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
         _opening = new Opening(Hosts, _chores, options.Timeout, time, logger);
         _listing = new KeyListing(_opening, _chores, _ids, () => NowMs);
-        _expired = _ids is null ? null : new ExpiredEntries(ReadWithExpiredAsync, _chores, _ids, () => NowMs);
+        RemovalClock removals = new(() => NowMs, options.TestClock ?? time);
+        _expired = _ids is null ? null : new ExpiredEntries(ReadWithExpiredAsync, _chores, _ids, removals);
         _messages = _ids is null ? null : new Messages(options.ListingSecret);
         _writeHealth = new WriteHealth(Hosts);
         _links =
@@ -82,7 +83,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             time,
             options.EndOfRound
         );
-        Sweeper = new Sweeper(Hosts, _chores, metrics, () => NowMs, time, logger);
+        Sweeper = new Sweeper(Hosts, _chores, metrics, removals, time, logger);
         _background = OpenAndSweepAsync();
     }
 

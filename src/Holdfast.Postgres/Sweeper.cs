@@ -10,12 +10,11 @@ using static Holdfast.Postgres.Connecting.Commands;
 namespace Holdfast.Postgres;
 
 /// <summary>Removes ended entries and old receipts in small batches. Each instance does, and none waits for a lock.</summary>
-/// <param name="nowMs">The time by which entries end.</param>
 internal sealed class Sweeper(
     HostWatch hosts,
     Chores chores,
     StoreMetrics metrics,
-    Func<long> nowMs,
+    RemovalClock clock,
     TimeProvider time,
     ILogger logger
 )
@@ -100,7 +99,7 @@ internal sealed class Sweeper(
                 primary.Guard(),
                 Statement("SET LOCAL synchronous_commit = off"),
                 Statement(ReceiptsSql, Value(BatchRows)),
-                Statement(EntriesSql, Value(nowMs() - GraceMs), Value(BatchRows))
+                Statement(EntriesSql, Value(clock.Read().CertainMs - GraceMs), Value(BatchRows))
             );
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
             await primary.ConfirmAsync(row).ConfigureAwait(false);

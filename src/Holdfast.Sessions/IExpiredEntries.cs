@@ -1,9 +1,14 @@
 namespace Holdfast.Sessions;
 
 /// <summary>A feature of an <see cref="IEntryStore"/>: removes expired entries, and names their keys.</summary>
-/// <remarks>Each entry is returned by one call at most, among all instances.</remarks>
+/// <remarks>
+/// Each entry is returned by one call at most, among all instances. A removal is final, so it waits for the <see cref="ConfirmedTime"/>.
+/// </remarks>
 internal interface IExpiredEntries
 {
+    /// <inheritdoc cref="ConfirmedTime.Confirms" path="/summary"/>
+    bool IsClockConfirmed { get; }
+
     /// <summary>True lets the store keep an expired entry for at least a minute before it frees the space by itself.</summary>
     void KeepExpired(bool keeps);
 
@@ -19,4 +24,7 @@ internal interface IExpiredEntries
 internal readonly record struct ExpiredKeys(WriteResult Result, IReadOnlyList<SessionKey> Keys, bool HasMore = false)
 {
     public static ExpiredKeys None { get; } = new(WriteResult.Ok, []);
+
+    /// <summary>The keys that were asked for and look expired, but not yet by the confirmed time. Ask for them again later.</summary>
+    public IReadOnlyList<SessionKey> Unconfirmed { get; init; } = [];
 }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.Clock;
 

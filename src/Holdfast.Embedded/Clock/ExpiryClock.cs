@@ -1,10 +1,11 @@
+using Holdfast.Sessions;
 using Holdfast.Systems;
 
 namespace Holdfast.Embedded.Clock;
 
 /// <summary>
 /// The clock for removing expired entries. Reads use the wall clock, because their mistakes end when the clock is corrected. A
-/// removal is final, so it uses <see cref="ConfirmedTime"/>. Only <see cref="CertainMs"/> is thread-safe.
+/// removal is final, so it uses <see cref="ConfirmedTime"/>. Every thread may read it, and one may change it.
 /// </summary>
 internal sealed class ExpiryClock(string folder, TimeProvider time)
 {
@@ -14,8 +15,11 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     /// <summary>The file that carries the confirmed time over a restart.</summary>
     public string Path { get; } = System.IO.Path.Combine(folder, "CLOCK");
 
-    /// <summary>For so long, an expired entry is not removed. Thread-safe.</summary>
+    /// <summary>For so long, compaction leaves an expired entry, so that its key event can be sent. Thread-safe.</summary>
     public TimeSpan Retention { get; set; }
+
+    /// <inheritdoc cref="ConfirmedTime.Confirms" path="/summary"/>
+    public bool IsConfirmed => _last is var last && last.Time.Confirms(time.GetElapsedTime(last.Timestamp), time.GetUtcNow());
 
     /// <summary>Starts the clock of a new store.</summary>
     public void Trust() => _last = new ClockRecord(ConfirmedTime.Trusting(time.GetUtcNow()), _boot, time.GetTimestamp());
@@ -60,8 +64,11 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     public long CertainMs()
     {
         ClockRecord last = _last;
-        return last.Time.CertainMs(time.GetElapsedTime(last.Timestamp), time.GetUtcNow() - Retention);
+        return last.Time.CertainMs(time.GetElapsedTime(last.Timestamp), time.GetUtcNow());
     }
+
+    /// <summary>Compaction may drop the entries that expired up to this time.</summary>
+    public long DroppableMs() => CertainMs() - (long)Retention.TotalMilliseconds;
 
     private ClockRecord? Read()
     {

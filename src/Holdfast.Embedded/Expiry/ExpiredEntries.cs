@@ -29,12 +29,14 @@ internal sealed class ExpiredEntries(
 
     private (int Database, long Position) _search;
 
+    public bool IsClockConfirmed => clock.IsConfirmed;
+
     public void KeepExpired(bool keeps) => clock.Retention = keeps ? s_retention : TimeSpan.Zero;
 
     public async ValueTask<ExpiredKeys> TakeAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
     {
         ExpiredKeys found = await ReadAsync(database => Find(database, keys), cancellationToken).ConfigureAwait(false);
-        return await RemoveAsync(found, cancellationToken).ConfigureAwait(false);
+        return await RemoveAsync(found, cancellationToken).ConfigureAwait(false) with { Unconfirmed = found.Unconfirmed };
     }
 
     public async ValueTask<ExpiredKeys> TakeListedAsync(CancellationToken cancellationToken)
@@ -94,18 +96,25 @@ internal sealed class ExpiredEntries(
 
     private ExpiredKeys Find(RocksDatabase database, IReadOnlyList<SessionKey> keys)
     {
-        return new(WriteResult.Ok, [.. keys.Distinct().Where(HasExpired)]);
-
-        bool HasExpired(SessionKey key)
+        (long nowMs, long certainMs) = (store.NowMs, clock.CertainMs());
+        (List<SessionKey> expired, List<SessionKey> unconfirmed) = ([], []);
+        Span<byte> digest = stackalloc byte[EntryKey.DigestBytes];
+        foreach (SessionKey key in keys.Distinct())
         {
-            using PinnedEntry entry = recent.Get(database, new EntryKey(key.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]));
-            return !entry.Bytes.IsEmpty && !EntryState.Of(entry.Bytes, renewals).IsLive(store.NowMs);
+            using PinnedEntry entry = recent.Get(database, new EntryKey(key.Utf8.Span, digest));
+            EntryState state = EntryState.Of(entry.Bytes, renewals);
+            if (!entry.Bytes.IsEmpty && !state.IsLive(nowMs))
+            {
+                (state.IsLive(certainMs) ? unconfirmed : expired).Add(key);
+            }
         }
+
+        return new(WriteResult.Ok, expired) { Unconfirmed = unconfirmed };
     }
 
     private ExpiredKeys Search(RocksDatabase database)
     {
-        (KeyRange range, long from, long nowMs) = (new(_search.Database), _search.Position, store.NowMs);
+        (KeyRange range, long from, long certainMs) = (new(_search.Database), _search.Position, clock.CertainMs());
         List<SessionKey> keys = [];
         int visited = 0;
 
@@ -124,7 +133,7 @@ internal sealed class ExpiredEntries(
             }
 
             EntryState state = EntryState.Of(entry, renewals);
-            if (!state.IsLive(nowMs) && ids!.Open(storedKey[range.PrefixBytes..], entry[state.Header.SealedId]) is { } id)
+            if (!state.IsLive(certainMs) && ids!.Open(storedKey[range.PrefixBytes..], entry[state.Header.SealedId]) is { } id)
             {
                 keys.Add(new SessionKey(id));
             }

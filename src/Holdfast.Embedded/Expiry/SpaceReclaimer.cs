@@ -183,6 +183,6 @@ internal sealed class SpaceReclaimer(
         using RocksDatabase? database = current.TryAcquire();
         _position = (_position + SampleStep) % 1;
         long wallMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        return database is null ? null : ExpirySample.Take(database, files, _position, wallMs, clock.CertainMs());
+        return database is null ? null : ExpirySample.Take(database, files, _position, wallMs, clock.DroppableMs());
     }
 }

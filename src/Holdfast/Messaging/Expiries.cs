@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
@@ -25,6 +26,10 @@ internal sealed class Expiries(
 
     private readonly Channel<SessionKey> _missed = Channel.CreateBounded<SessionKey>(MaxMissedKeys);
     private readonly OnceAMinute _warning = new(time);
+
+    /// <summary>Keys that a command has met before the time of their expiry was confirmed. Spring asks for each key only once.</summary>
+    private readonly ConcurrentDictionary<SessionKey, bool> _postponed = new();
+    private bool _wasClockConfirmed = true;
 
     /// <summary>Null during a move.</summary>
     private IExpiredEntries? Entries => store.GetFeature<IExpiredEntries>();
@@ -73,6 +78,7 @@ internal sealed class Expiries(
         {
             NoteClasses(); // the end of a move brings the feature
             await Task.Delay(s_searchInterval, time, stopping);
+            await RetryPostponedAsync(stopping);
             var began = time.GetTimestamp();
             for (var hasMore = true; hasMore && isOn() && Entries is { } entries; )
             {
@@ -88,8 +94,51 @@ internal sealed class Expiries(
         }
     }
 
+    private async Task RetryPostponedAsync(CancellationToken stopping)
+    {
+        var isConfirmed = !isOn() || Entries is not { IsClockConfirmed: false };
+        if (_wasClockConfirmed && !isConfirmed)
+        {
+            logger.ExpiredEventsLate(
+                "the storage's clock may be ahead, as after a jump, a reboot or a restore. Check the clock. If it is right, "
+                    + "the delay ends by itself within two days"
+            );
+        }
+
+        _wasClockConfirmed = isConfirmed;
+        foreach (var keys in _postponed.Keys.Chunk(KeysPerLook))
+        {
+            var taken = isOn() && Entries is { } entries ? await entries.TakeAsync(keys, stopping) : ExpiredKeys.None;
+            Report(taken);
+            if (taken.Result.Status != StoreStatus.Ok)
+            {
+                return;
+            }
+
+            foreach (var key in keys.Except(taken.Unconfirmed))
+            {
+                _postponed.TryRemove(key, out _);
+            }
+        }
+    }
+
+    private void Postpone(IReadOnlyList<SessionKey> keys)
+    {
+        foreach (var key in keys.Where(key => !_postponed.ContainsKey(key)))
+        {
+            if (_postponed.Count >= MaxMissedKeys)
+            {
+                Warn("too many expired keys wait until the storage's clock is confirmed. Check the clock");
+                return;
+            }
+
+            _postponed.TryAdd(new(key.Utf8.ToArray()), true);
+        }
+    }
+
     private void Report(ExpiredKeys taken)
     {
+        Postpone(taken.Unconfirmed);
         if (taken.Keys.Count > 0)
         {
             found(taken.Keys);

@@ -122,6 +122,31 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
         );
     }
 
+    [Fact]
+    public async Task A_clock_that_is_ahead_removes_only_the_rows_that_have_really_expired()
+    {
+        (string url, string schema) = await postgres.NewSchemaAsync();
+        FakeTimeProvider time = new();
+        WrongClock clock = new(time);
+        await using PostgresSessionStore store = await Stores.OpenAsync(url, clock);
+        IExpiredEntries expired = store.GetFeature<IExpiredEntries>()!;
+        await store.Commit(Put(Key("live"), "v", store.NowMs + 3_600_000), Put(Key("over"), "v", store.NowMs + 1_000));
+
+        clock.Ahead = TimeSpan.FromHours(2);
+        time.Advance(TimeSpan.FromSeconds(65));
+        await Eventually.TrueAsync(
+            async () =>
+                await store.Sweeper.SweepAsync() == WriteResult.Ok
+                && await (await postgres.ServerAsync()).AskAsync($"SELECT count(*) FROM {schema}.holdfast_entries") != "2",
+            "a sweep"
+        );
+        Assert.Empty((await expired.TakeListedAsync(CancellationToken.None)).Keys);
+        Assert.Equal([Key("live")], (await expired.TakeAsync([Key("live"), Key("over")], CancellationToken.None)).Unconfirmed);
+        clock.Ahead = TimeSpan.Zero;
+
+        Assert.Equal(StoreStatus.Ok, await store.Commit(new Change(ChangeKind.Check, Key("live"), Condition.Present)));
+    }
+
     [Theory]
     [InlineData("UPDATE {0}.holdfast_entries SET entry = set_byte(entry, 21, get_byte(entry, 21) # 1)", "damaged")]
     [InlineData("DROP TABLE {0}.holdfast_entries", "does not exist")]

@@ -1,4 +1,5 @@
 using Holdfast.Embedded.Clock;
+using Holdfast.Sessions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

@@ -74,6 +74,34 @@ public sealed class KeyEventTests
         Assert.Equal("pong end", await subscriber.TellAsync("PING end"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_clock_that_is_ahead_removes_no_session_and_an_event_comes_when_its_time_is_confirmed(bool lists)
+    {
+        WrongClock clock = new(_time);
+        await using var server = await EmbeddedServer.StartAsync(
+            options =>
+                (options.Redis.NotifyKeyspaceEvents, options.ListingKeyFile) = ("Egx", lists ? options.ListingKeyFile : null),
+            clock
+        );
+        await using var subscriber = await server.Server.RedisAddress!.SubscribeAsync(Events);
+        await using var client = await server.ConnectAsync();
+        await client.PipelineAsync("SET read v EX 3600", "SET idle v EX 3600", "SET soon v EX 10", "SET over v EX 1");
+        _time.Advance(TimeSpan.FromSeconds(2));
+
+        clock.Ahead = TimeSpan.FromHours(2);
+        await client.TellAsync("MGET read soon");
+        await client.TellAsync("GET over");
+        await subscriber.AssertHearsAsync("message __keyevent@0__:expired over");
+        _time.Advance(TimeSpan.FromSeconds(50));
+        await subscriber.AssertHearsAsync("message __keyevent@0__:expired soon");
+        await Eventually.TrueAsync(() => server.Log.Contains("clock may be ahead", StringComparison.Ordinal), "the warning");
+        clock.Ahead = TimeSpan.Zero;
+
+        Assert.Equal("v v", await client.TellAsync("MGET read idle"));
+    }
+
     [Fact]
     public async Task A_logout_through_HTTP_is_an_event_if_there_was_a_session()
     {

@@ -1,4 +1,4 @@
-namespace Holdfast.Embedded.Clock;
+namespace Holdfast.Sessions;
 
 /// <summary>
 /// The time that has certainly come, even if the wall clock is ahead. It advances with the steady clock. A step of the wall clock
@@ -41,5 +41,9 @@ internal sealed record ConfirmedTime(DateTimeOffset? Confirmed, DateTimeOffset C
     /// <summary>Entries that expired up to this time may be removed. Milliseconds since the Unix epoch.</summary>
     /// <param name="elapsed">Steady time since this state.</param>
     public long CertainMs(TimeSpan elapsed, DateTimeOffset wall) =>
-        Math.Min(wall.ToUnixTimeMilliseconds(), (Confirmed + elapsed)?.ToUnixTimeMilliseconds() ?? 0);
+        (Confirms(elapsed, wall) ? wall : Confirmed + elapsed)?.ToUnixTimeMilliseconds() ?? 0;
+
+    /// <summary>False while the wall clock may be ahead. Two clocks never agree exactly, so a second does not count.</summary>
+    /// <param name="elapsed">Steady time since this state.</param>
+    public bool Confirms(TimeSpan elapsed, DateTimeOffset wall) => wall <= Confirmed + elapsed + Tolerance;
 }
