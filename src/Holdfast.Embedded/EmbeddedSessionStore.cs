@@ -204,6 +204,15 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             Log.SyncFailed(_logger, error.SafeReason());
         }
 
+        try
+        {
+            _directory.Journal.Seal();
+        }
+        catch (Exception error) when (error.IsDiskError())
+        {
+            Log.NotSealed(_logger, error.SafeReason());
+        }
+
         await _current.EmptyAsync();
         _directory.Dispose();
     }

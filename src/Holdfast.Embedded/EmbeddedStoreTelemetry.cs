@@ -70,6 +70,14 @@ internal static partial class Log
         "Sessions are sealed by the slower cipher of .NET: this processor has no AES instructions, or libsodium is not beside the program")]
     public static partial void SlowCipher(ILogger logger);
 
+    [LoggerMessage(232, LogLevel.Warning,
+        "The journal could not be sealed ({Reason}): the next start works as after a crash. Check the disk, and copy this folder "
+        + "only in full or with 'rsync --checksum'")]
+    public static partial void NotSealed(ILogger logger, string reason);
+
+    [LoggerMessage(233, LogLevel.Warning, "{Path} is damaged in unused space, at byte {Offset}. The file is replaced. Check the disk")]
+    public static partial void UnusedSpaceDamaged(ILogger logger, string path, long offset);
+
     [LoggerMessage(200, LogLevel.Warning, "Free space is below storage.embedded.min_free_bytes ({FreeBytes} bytes left): new values are refused, reads and deletes go on")]
     public static partial void SpaceLow(ILogger logger, long freeBytes);
 

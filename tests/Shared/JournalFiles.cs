@@ -13,6 +13,11 @@ internal static class JournalFiles
 
     public static string Older(string data) => Both(data).MinBy(GenerationOf)!;
 
+    public static string[] Seals(string data) => Directory.GetFiles(Path.Combine(data, "journal"), "*.seal");
+
+    /// <summary>Makes a clean stop look like a crash.</summary>
+    public static void Unseal(string data) => Array.ForEach(Seals(data), File.Delete);
+
     /// <summary>The size of the sectors with records in the newest file.</summary>
     public static long WrittenBytes(string data) => (long)SectorsOf(File.ReadAllBytes(Newest(data))).Count * Sector;
 

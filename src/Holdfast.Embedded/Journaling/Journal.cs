@@ -115,6 +115,19 @@ internal sealed class Journal : IDisposable
         MergeIfNew(last, database);
         Begin(new JournalHeader(last.Number + 1, JournalHeader.PreviousIsMerged));
         _folder.Renew(last.Number);
+        _folder.Unseal();
+    }
+
+    /// <summary>Records where the journal ends, after the last <see cref="Sync"/>. Nothing may be appended afterwards.</summary>
+    public void Seal()
+    {
+        // After a failed sync or restart, the end on the disk is unknown. The next start then works as after a crash.
+        if (_file is { HasUnsyncedWrites: false })
+        {
+            _folder.Seal(new JournalSeal(Recent.Active.Number, _file.End));
+        }
+
+        _folder.MarkAsStopped();
     }
 
     /// <summary>

@@ -6,31 +6,41 @@ namespace Holdfast.Embedded.Journaling;
 /// <param name="End">The position behind the whole frames at its start.</param>
 /// <param name="TornBytes">How far the sectors of unfinished writes reach beyond that.</param>
 /// <param name="Damage">The kind and the position of what no power cut explains, or null.</param>
-internal readonly record struct JournalCheck(long End, long TornBytes, string? Damage)
+/// <param name="UnusedDamageAt">The first damaged sector that no whole frame can have used, or null.</param>
+internal readonly record struct JournalCheck(long End, long TornBytes, string? Damage, long? UnusedDamageAt = null)
 {
     /// <summary>
     /// An incomplete frame is damage if a later sector records the frame as synced. Otherwise a power cut tore the frame. Without a sync
     /// for each frame, several frames can be torn, and whole frames can follow.
     /// </summary>
     /// <param name="file">At its start.</param>
-    public static JournalCheck Of(Stream file, long generation)
+    /// <param name="knownEnd">No acknowledged frame lies behind this position.</param>
+    public static JournalCheck Of(Stream file, long generation, long knownEnd)
     {
         (long end, long frameEnd, long writtenEnd, bool hasGap) = (Sector.PageBytes, 0, 0, false);
+        long? unusedDamageAt = null;
         Span<byte> sector = stackalloc byte[Sector.Bytes];
         for (long at = 0; file.ReadAtLeast(sector, Sector.Bytes, throwOnEndOfStream: false) == Sector.Bytes; at += Sector.Bytes)
         {
             SectorState state = Sector.StateOf(sector, at, generation);
+            bool isUnused = at < end || at >= knownEnd; // before the end: the page of the header, or the zeros that fill a page
             if (state == SectorState.Damaged)
             {
-                return new(end, 0, $"a damaged sector at byte {at}");
+                // The sector behind the last whole frame may have been a frame of its own.
+                if (!isUnused && !hasGap && !(at == end && Sector.IsOneBitFromUnwritten(sector, at, generation)))
+                {
+                    return new(end, 0, $"a damaged sector at byte {at}");
+                }
+
+                unusedDamageAt ??= at;
             }
 
-            if (at < end)
+            if (isUnused)
             {
-                continue; // the header, or the zeros that fill a page
+                continue;
             }
 
-            if (state == SectorState.Unwritten)
+            if (state != SectorState.Written)
             {
                 hasGap = true;
                 continue;
@@ -54,6 +64,6 @@ internal readonly record struct JournalCheck(long End, long TornBytes, string? D
             }
         }
 
-        return new(end, Math.Max(0, writtenEnd - end), Damage: null);
+        return new(end, Math.Max(0, writtenEnd - end), Damage: null, unusedDamageAt);
     }
 }

@@ -59,6 +59,30 @@ internal sealed class JournalFolder(string path)
         }
     }
 
+    /// <summary>
+    /// Gives both files a size that no file in use has. Frames overwrite old bytes, and rsync skips a file with the same size and the same
+    /// second of change. The added sector is a hole, which needs no space.
+    /// </summary>
+    public void MarkAsStopped()
+    {
+        for (int number = 0; number < 2; number++)
+        {
+            try
+            {
+                using FileStream file = Open(number);
+                file.SetLength(Sector.RoundUpToPage(file.Length) + Sector.Bytes);
+            }
+            catch (Exception error) when (error is StoreOpenException or ArgumentOutOfRangeException) // gone, or at the size limit
+            {
+                throw new IOException(error.Message, error);
+            }
+        }
+    }
+
+    public void Seal(JournalSeal seal) => seal.Write(path);
+
+    public void Unseal() => JournalSeal.RemoveAll(path);
+
     /// <summary>The last generation that RocksDB must have had when these files began. To merge later ones again does no harm.</summary>
     public long FindSurelyMerged()
     {
@@ -81,15 +105,21 @@ internal sealed class JournalFolder(string path)
             );
         }
 
+        JournalSeal? seal = JournalSeal.Find(path);
+        if (seal?.Generation > Math.Max(first.Generation, second.Generation))
+        {
+            throw seal.Value.Refuse(FileOf(seal.Value.Generation));
+        }
+
         Sync(merged + 1);
         Sync(merged + 2);
         if (second.Generation == merged)
         {
-            return new(Read(merged + 1, syncedEnd: 0, logger), new Generation(merged));
+            return new(Read(merged + 1, syncedEnd: 0, seal, logger), new Generation(merged));
         }
 
-        Generation previous = Read(merged + 1, second.PreviousEnd, logger);
-        return new(Read(merged + 2, syncedEnd: 0, logger), previous);
+        Generation previous = Read(merged + 1, second.PreviousEnd, seal, logger);
+        return new(Read(merged + 2, syncedEnd: 0, seal, logger), previous);
     }
 
     /// <summary>A killed process can leave writes that only the page cache has. Nothing may be served or merged that a power cut would undo.</summary>
@@ -115,13 +145,25 @@ internal sealed class JournalFolder(string path)
             ?? throw StoreDamage.Of(file.Name, "a damaged header");
     }
 
-    private Generation Read(long number, long syncedEnd, ILogger logger)
+    /// <param name="syncedEnd">Where the generation ends, as the next file says; 0 if it does not.</param>
+    private Generation Read(long number, long syncedEnd, JournalSeal? seal, ILogger logger)
     {
         using FileStream file = Open(number);
-        JournalCheck check = JournalCheck.Of(file, number);
+        long? sealedEnd = seal?.Generation == number ? seal.Value.End : null;
+        JournalCheck check = JournalCheck.Of(file, number, sealedEnd ?? (syncedEnd > 0 ? syncedEnd : long.MaxValue));
         if (check.Damage is not null || check.End < syncedEnd)
         {
             throw StoreDamage.Of(file.Name, check.Damage ?? $"a lost write at byte {check.End}, before a later file");
+        }
+
+        if (check.End < sealedEnd)
+        {
+            throw seal!.Value.Refuse(file.Name);
+        }
+
+        if (check.UnusedDamageAt is { } position)
+        {
+            Log.UnusedSpaceDamaged(logger, file.Name, position);
         }
 
         if (check.TornBytes > 0)

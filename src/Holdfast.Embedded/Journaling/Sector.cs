@@ -63,6 +63,23 @@ internal static class Sector
         return isOfGeneration ? SectorState.Written : SectorState.Unwritten;
     }
 
+    /// <summary>Sectors with valid checksums differ in at least four bits, so one flipped bit leaves no doubt what a sector was.</summary>
+    public static bool IsOneBitFromUnwritten(ReadOnlySpan<byte> sector, long position, long generation)
+    {
+        Span<byte> corrected = stackalloc byte[Bytes];
+        for (int bit = 0; bit < Bytes * 8; bit++)
+        {
+            sector.CopyTo(corrected);
+            corrected[bit / 8] ^= (byte)(1 << (bit % 8));
+            if (StateOf(corrected, position, generation) == SectorState.Unwritten)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     public static long SyncedEndOf(ReadOnlySpan<byte> sector) =>
         (long)BinaryPrimitives.ReadUInt32LittleEndian(sector[SyncedAt..]) * PageBytes;
 

@@ -12,22 +12,15 @@ public sealed class DamagedJournalTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
-    public async Task A_flipped_bit_is_refused_wherever_it_is_even_in_the_last_write()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_flipped_bit_is_refused_in_every_write_even_in_the_last(bool isSealed)
     {
-        var log = await FillAsync();
+        var log = await FillAsync(isSealed);
         var whole = File.ReadAllBytes(log);
         var sectors = SectorsOf(whole);
-        int[] places =
-        [
-            0,
-            sectors[0],
-            sectors[sectors.Count / 2],
-            sectors[^2],
-            sectors[^1],
-            sectors[^1] + Sector,
-            whole.Length - Sector,
-        ];
+        int[] places = [0, sectors[0], sectors[sectors.Count / 2], sectors[^3], sectors[^2], sectors[^1]];
         foreach (var at in places.SelectMany(sector => (int[])[0, 4, 8, 12, 20, Sector - 1], (sector, offset) => sector + offset))
         {
             byte[] flipped = [.. whole];
@@ -171,12 +164,20 @@ public sealed class DamagedJournalTests : IDisposable
 
     private static string Value(int number) => $"value {number} {new string('x', 1_200)}"; // three sectors
 
-    private async Task<string> FillAsync()
+    /// <param name="isSealed">False for a journal as a crash leaves it, in which damage is harder to tell.</param>
+    private async Task<string> FillAsync(bool isSealed = false)
     {
-        await using var store = _folder.Open();
-        for (var number = 0; number < Count; number++)
+        await using (var store = _folder.Open())
         {
-            await store.Set($"key{number}", Value(number));
+            for (var number = 0; number < Count; number++)
+            {
+                await store.Set($"key{number}", Value(number));
+            }
+        }
+
+        if (!isSealed)
+        {
+            Unseal(_folder.Data);
         }
 
         return _folder.NewestLog();

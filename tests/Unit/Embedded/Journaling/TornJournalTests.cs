@@ -63,6 +63,7 @@ public sealed class TornJournalTests : IDisposable
             await store.Set("last", s_value);
         }
 
+        Unseal(_folder.Data);
         var whole = File.ReadAllBytes(_folder.NewestLog());
         foreach (var cut in (int[])[1, Sector, Sector + 5, 2 * Sector])
         {

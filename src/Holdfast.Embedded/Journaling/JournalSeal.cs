@@ -1,0 +1,43 @@
+using System.Globalization;
+using Holdfast.Embedded.Files;
+
+namespace Holdfast.Embedded.Journaling;
+
+/// <summary>
+/// Where the journal ended at a clean stop. It is an empty file with both numbers in its name, so it fits on a full disk, cannot be torn,
+/// and no copying tool takes it for unchanged. Each start begins a new generation, so a seal that is left over does no harm.
+/// </summary>
+internal readonly record struct JournalSeal(long Generation, long End)
+{
+    private const string Extension = ".seal";
+
+    public string FileName => string.Create(CultureInfo.InvariantCulture, $"{Generation}-{End}{Extension}");
+
+    /// <summary>The newest seal in the folder of a journal; null if there is none.</summary>
+    public static JournalSeal? Find(string folder) => FilesIn(folder).Select(Parse).MaxBy(seal => seal?.Generation);
+
+    public static void RemoveAll(string folder) => Array.ForEach(FilesIn(folder), File.Delete);
+
+    public void Write(string folder)
+    {
+        AtomicFile.CreatePrivate(Path.Combine(folder, FileName)).Dispose();
+        AtomicFile.SyncFolder(folder);
+    }
+
+    /// <summary>The refusal of a journal that ends before this seal.</summary>
+    public StoreOpenException Refuse(string file) =>
+        new(
+            $"{file}: the database is damaged or incomplete and was not opened: this file lacks writes that it had at the last stop. "
+                + "Nothing was dropped. If the folder is a copy, copy it again. Otherwise restore a backup into an empty folder, or "
+                + $"delete {FileName} beside this file to start without those writes. Both can undo logouts."
+        );
+
+    private static string[] FilesIn(string folder) => Directory.GetFiles(folder, $"*{Extension}");
+
+    private static JournalSeal? Parse(string file) =>
+        Path.GetFileNameWithoutExtension(file).Split('-') is [var first, var second]
+        && long.TryParse(first, CultureInfo.InvariantCulture, out long generation)
+        && long.TryParse(second, CultureInfo.InvariantCulture, out long end)
+            ? new(generation, end)
+            : null;
+}
