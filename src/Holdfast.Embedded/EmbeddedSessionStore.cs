@@ -164,6 +164,9 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     /// <summary>Size of the filesystem of the data, without the space that is reserved for root.</summary>
     public long SizeBytes => DiskSpace.SizeBytes(_directory.Path);
 
+    /// <inheritdoc cref="DiskReserve.FindProblem"/>
+    internal string? FindReserveProblem() => _directory.Reserve.FindProblem();
+
     /// <summary>Copies the running store to <paramref name="directory"/>, as of one moment, while it goes on serving. Run one backup at a time.</summary>
     /// <param name="directory">Absent or empty.</param>
     /// <param name="progress">Gets the number of bytes copied.</param>

@@ -101,13 +101,70 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         return new HeldFolder(folder, $"/proc/self/fd/{folder.DangerousGetHandle()}");
     }
 
-    public override void Allocate(string path, long bytes)
+    public override bool Allocate(string path, long bytes)
     {
         using SafeFileHandle file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write);
         int error = AllocateRange(file, 0, bytes);
         if (error is not (0 or NoSpace or QuotaExceeded))
         {
             throw new IOException($"{path}: no space can be reserved (errno {error}).");
+        }
+
+        return error == 0;
+    }
+
+    /// <summary>Unlike that of stat(2), the result of statx(2) has one layout on all processors.</summary>
+    public override long? ReadAllocatedBytes(string path)
+    {
+        const int WorkingDirectory = -100; // AT_FDCWD
+        const uint Blocks = 0x400; // STATX_BLOCKS
+        const int BlocksAt = 48; // stx_blocks, in units of 512 bytes
+        Span<byte> status = stackalloc byte[256];
+        try
+        {
+            bool isKnown =
+                ReadStatus(WorkingDirectory, path, 0, Blocks, status) == 0 && (BitConverter.ToUInt32(status) & Blocks) != 0;
+            return isKnown ? BitConverter.ToInt64(status[BlocksAt..]) * 512 : null;
+        }
+        catch (EntryPointNotFoundException) // an old C library
+        {
+            return null;
+        }
+    }
+
+    public override bool SharesBlocks(string path)
+    {
+        // linux/fiemap.h: a struct fiemap with room for one extent, in words of four bytes
+        const uint MapExtents = 0xC020660B; // FS_IOC_FIEMAP
+        const uint Shared = 0x2000; // FIEMAP_EXTENT_SHARED
+        const int LengthAt = 2;
+        const int ExtentCountAt = 6;
+        const int ExtentFlagsAt = 18;
+        Span<uint> map = new uint[22];
+        (map[LengthAt], map[ExtentCountAt]) = (4096, 1);
+        try
+        {
+            using SafeFileHandle file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+            return ControlDevice(file, MapExtents, map) == 0 && (map[ExtentFlagsAt] & Shared) != 0;
+        }
+        catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// btrfs frees blocks when it commits a transaction, which fsync avoids. Other file systems get no syncfs, because it waits for the
+    /// writes of all programs.
+    /// </summary>
+    public override void CommitFreedSpace(string folder)
+    {
+        const uint Btrfs = 0x9123683E; // f_type, the first field of struct statfs
+        Span<uint> status = stackalloc uint[64];
+        if (ReadFileSystem(folder, status) == 0 && status[0] == Btrfs)
+        {
+            using SafeFileHandle handle = OpenFolder(folder);
+            _ = SyncFileSystem(handle); // it also reports the failed writes of other programs
         }
     }
 
@@ -148,6 +205,18 @@ internal sealed partial class LinuxPlatform : UnixPlatform
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int SyncWithoutTimes(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "syncfs")]
+    private static partial int SyncFileSystem(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int ReadStatus(int folder, string path, int flags, uint fields, Span<byte> status);
+
+    [LibraryImport("libc", EntryPoint = "statfs", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int ReadFileSystem(string path, Span<uint> status);
+
+    [LibraryImport("libc", EntryPoint = "ioctl")]
+    private static partial int ControlDevice(SafeFileHandle file, nuint request, Span<uint> argument);
 
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int Control(SafeFileHandle file, int command, int argument);

@@ -93,12 +93,23 @@ internal abstract class Platform
     public abstract HeldFolder HoldFolder(string path);
 
     /// <summary>Makes a file this long, with space on the disk for all of it. On a full disk, the file may stay shorter.</summary>
-    public virtual void Allocate(string path, long bytes)
+    /// <returns>False if the disk is too full.</returns>
+    public virtual bool Allocate(string path, long bytes)
     {
         // .NET allocates only for a file that it creates or empties.
         using SafeFileHandle file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, preallocationSize: bytes);
         RandomAccess.SetLength(file, bytes);
+        return true;
     }
+
+    /// <summary>The space that a file takes on the disk, which is less than its length if it has holes. Null if that is unknown.</summary>
+    public virtual long? ReadAllocatedBytes(string path) => null;
+
+    /// <summary>Whether a snapshot or a copy is known to use the first blocks of a file too. Shortening the file does not free those.</summary>
+    public virtual bool SharesBlocks(string path) => false;
+
+    /// <summary>Makes the space of deleted and shortened files available now, on a file system that would do so later.</summary>
+    public virtual void CommitFreedSpace(string folder) { }
 
     /// <summary>Whether opening with <see cref="FileShare.None"/> failed because another process has the file.</summary>
     public abstract bool IsLockedByOther(IOException failure);

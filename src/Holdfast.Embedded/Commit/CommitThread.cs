@@ -82,7 +82,8 @@ internal sealed class CommitThread(
         while (true)
         {
             // Free space is also checked while there are no writes. Otherwise the store would stay unready after space is free again.
-            if (space.IsDue(Now))
+            // Values must not take the space that the reserve has released, so each of their commits checks it meanwhile.
+            if (space.IsDue(Now) || (reserve.IsInUse && !space.RefusesValues))
             {
                 CheckSpace();
                 RefillReserve();
@@ -279,20 +280,14 @@ internal sealed class CommitThread(
     /// </summary>
     private void RefillReserve()
     {
-        if (!space.RefusesValues)
-        {
-            // With less space left, RocksDB would need the reserve again at once.
-            if (freeBytes() - reserve.MissingBytes >= DatabaseRecovery.NeededBytes)
-            {
-                reserve.Take();
-            }
+        // With less space left, RocksDB would need the reserve again at once.
+        reserve.Refill(freeBytes() - DatabaseRecovery.NeededBytes, isShort: space.RefusesValues);
 
-            // After a fault, the database may be read-only. RocksDB cannot change settings while reads run.
-            if (!reserve.IsInUse && recovery.Fault is null)
-            {
-                using RocksDatabase? database = current.TryAcquire();
-                database?.ResumeCompactions();
-            }
+        // After a fault, the database may be read-only. RocksDB cannot change settings while reads run.
+        if (!space.RefusesValues && !reserve.IsInUse && recovery.Fault is null)
+        {
+            using RocksDatabase? database = current.TryAcquire();
+            database?.ResumeCompactions();
         }
     }
 

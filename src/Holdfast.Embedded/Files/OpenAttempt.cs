@@ -1,3 +1,5 @@
+using Holdfast.Systems;
+
 namespace Holdfast.Embedded.Files;
 
 /// <summary>
@@ -23,6 +25,7 @@ internal sealed class OpenAttempt(string database)
         }
 
         AtomicFile.SyncFolder(database); // some file systems reuse space only after that
+        Platform.Current.CommitFreedSpace(database);
     }
 
     private static string DescribeManifest(string database)

@@ -51,6 +51,7 @@ internal sealed class JournalFolder(string path)
 
             file.SetLength(end);
             Platform.Current.SyncFile(file); // some file systems reuse space only after that
+            Platform.Current.CommitFreedSpace(path);
             return true;
         }
         catch (Exception error) when (error.IsDiskError() || error is StoreOpenException)

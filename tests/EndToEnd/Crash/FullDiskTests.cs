@@ -9,7 +9,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Crash;
 
 /// <summary>A disk of 40 MB that really fills up, and has room again.</summary>
-public sealed class FullDiskTests : IDisposable
+public sealed partial class FullDiskTests : IDisposable
 {
     private const int Together = 50; // requests at a time
 
@@ -270,10 +270,10 @@ public sealed class FullDiskTests : IDisposable
         }
     }
 
-    private LoopMount Disk(int mebibytes = 40)
+    private LoopMount Disk(int mebibytes = 40, string type = "ext4")
     {
-        LoopMount.SkipUnlessPossible();
-        return LoopMount.Make(_folder.FullName, mebibytes);
+        LoopMount.SkipUnlessPossible(type);
+        return LoopMount.Make(_folder.FullName, mebibytes, type: type);
     }
 
     private static EmbeddedSessionStore Open(LoopMount disk, long minFreeBytes, Durability durability = Durability.Sync) =>

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Crash;
 
-/// <summary>An ext4 filesystem in a file, mounted: a disk that can be full, fail, or lose its power. Needs root.</summary>
+/// <summary>A filesystem in a file, mounted: a disk that can be full, fail, or lose its power. Needs root.</summary>
 internal sealed class LoopMount : IDisposable
 {
     private string? _memory;
@@ -21,10 +21,11 @@ internal sealed class LoopMount : IDisposable
     public string Folder { get; }
 
     /// <summary>Skips the test where such a filesystem cannot be made.</summary>
-    public static void SkipUnlessPossible()
+    public static void SkipUnlessPossible(string type = "ext4")
     {
         Assert.SkipUnless(Environment.UserName == "root", "needs root on Linux to mount a filesystem");
-        ForeignProgram.Require(Run("sh", "-c", "command -v mkfs.ext4") == 0, "needs mkfs.ext4");
+        ForeignProgram.Require(Run("sh", "-c", $"command -v mkfs.{type}") == 0, $"needs mkfs.{type}");
+        Assert.SkipUnless(type == "ext4" || Run("grep", "-qw", type, "/proc/filesystems") == 0, $"needs a kernel with {type}");
         Assert.SkipUnless(File.Exists("/dev/loop-control"), "needs loop devices");
     }
 
@@ -32,7 +33,8 @@ internal sealed class LoopMount : IDisposable
     /// <param name="under">The folder that it is made in.</param>
     /// <param name="mebibytes">The size of the filesystem.</param>
     /// <param name="memoryMebibytes">The memory for its file. When that is less than the filesystem needs, writes succeed and fsync fails.</param>
-    public static LoopMount Make(string under, int mebibytes, int? memoryMebibytes = null)
+    /// <param name="type">ext4 or btrfs.</param>
+    public static LoopMount Make(string under, int mebibytes, int? memoryMebibytes = null, string type = "ext4")
     {
         string memory = Path.Combine(under, "memory");
         Directory.CreateDirectory(memory);
@@ -52,7 +54,7 @@ internal sealed class LoopMount : IDisposable
                 mount._options = "loop";
             }
 
-            Must("mkfs.ext4", ["-q", "-F", "-m", "0", .. options, mount.Image]);
+            Must($"mkfs.{type}", type == "ext4" ? ["-q", "-F", "-m", "0", .. options, mount.Image] : ["-q", mount.Image]);
             mount.Attach();
             return mount;
         }
@@ -149,7 +151,7 @@ internal sealed class LoopMount : IDisposable
     private static void Unmount(string folder) =>
         Must("sh", "-c", "for i in $(seq 300); do umount \"$0\" && exit; sleep 0.1; done; exit 1", folder);
 
-    private static void Must(string program, params string[] arguments)
+    public static void Must(string program, params string[] arguments)
     {
         if (Run(program, arguments) != 0)
         {

@@ -73,6 +73,11 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
             status = status with { Warnings = [warning] };
         }
 
+        if (Store.FindReserveProblem() is { } problem)
+        {
+            status = status with { Warnings = [.. status.Warnings, new(problem, LosesWrites: false)] };
+        }
+
         if (status.Health == StatusHealth.Unavailable)
         {
             return status;

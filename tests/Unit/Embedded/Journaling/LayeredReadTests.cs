@@ -76,7 +76,7 @@ public sealed class LayeredReadTests : IDisposable
             }
         }
 
-        Assert.All(new DirectoryInfo(Path.Combine(_folder.Data, "journal")).GetFiles(), file =>
+        Assert.All(new DirectoryInfo(Path.Combine(_folder.Data, "journal")).GetFiles("*.log"), file =>
             Assert.InRange(file.Length, 1, 36_000_000)
         );
         await using var reopened = Open();
