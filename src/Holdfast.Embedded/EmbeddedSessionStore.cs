@@ -80,7 +80,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             _syncer.Start();
         }
 
-        SpaceReclaimer reclaimer = new(_current, recovery, _space, folder.Reserve, folder.Clock, () => FreeBytes, time, logger);
+        SpaceReclaimer reclaimer = new(folder, _current, recovery, _space, MergeAsync, time, logger);
         _expiry = new ExpiryThread(folder.Clock, reclaimer, logger);
         _expiry.Start();
         _commitThread.Start();
@@ -173,7 +173,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     /// <exception cref="IOException">The copy failed, or the folder is not empty.</exception>
     public Task BackupAsync(string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken) =>
-        StoreBackup.WriteAsync(EndGenerationAsync, _current, _directory, _minFreeBytes, directory, progress, cancellationToken);
+        StoreBackup.WriteAsync(() => EndGenerationAsync("a backup"), _current, _directory, _minFreeBytes, directory, progress, cancellationToken);
 
     /// <summary>
     /// Uses the time until <see cref="DisposeAsync"/> to make it and the next start short. The store goes on serving. A renewed entry
@@ -220,11 +220,11 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _directory.Dispose();
     }
 
-    /// <summary>Gives RocksDB all of the journal. Only for tests.</summary>
+    /// <summary>Gives RocksDB all of the journal.</summary>
     internal async Task MergeAsync()
     {
-        await EndGenerationAsync();
-        using RocksDatabase database = _current.TryAcquire()!;
+        await EndGenerationAsync("a merge");
+        using RocksDatabase database = _current.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
         _directory.Journal.MergePrevious(database);
     }
 
@@ -244,7 +244,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
     /// <summary>Continues on the thread pool, because a merge follows.</summary>
     /// <exception cref="IOException">The store takes no writes now.</exception>
-    private async Task EndGenerationAsync()
+    private async Task EndGenerationAsync(string purpose)
     {
         WriteResult ended = _commitThread.IsFailing
             ? WriteResult.Unavailable("writes to the disk fail")
@@ -252,7 +252,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
                 .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         if (ended.Status != StoreStatus.Ok)
         {
-            throw new IOException($"{_directory.Path}: a backup cannot begin now: {ended.Reason}.");
+            throw new IOException($"{_directory.Path}: {purpose} cannot begin now: {ended.Reason}.");
         }
     }
 

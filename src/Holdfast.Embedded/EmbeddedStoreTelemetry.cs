@@ -119,7 +119,7 @@ internal static partial class Log
         + "All records before it are kept. If the machine did not crash or lose power, check the disk")]
     public static partial void TornRecordDropped(ILogger logger, string path, long bytes, long offset);
 
-    [LoggerMessage(214, LogLevel.Information, "Space is short: {Bytes} bytes of expired sessions were removed")]
+    [LoggerMessage(214, LogLevel.Information, "Space is short: {Bytes} bytes of deleted, overwritten and expired sessions were removed")]
     public static partial void Reclaimed(ILogger logger, long bytes);
 
     [LoggerMessage(215, LogLevel.Warning,
@@ -127,7 +127,7 @@ internal static partial class Log
     public static partial void ReclaimFailed(ILogger logger, string reason);
 
     [LoggerMessage(216, LogLevel.Warning,
-        "There is no room to remove expired sessions. Free {Bytes} bytes on the data's filesystem")]
+        "There is no room to remove expired sessions or deleted ones. Free {Bytes} bytes on the data's filesystem")]
     public static partial void NoRoomToReclaim(ILogger logger, long bytes);
 
     [LoggerMessage(217, LogLevel.Warning,

@@ -1,3 +1,4 @@
+using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sealing;
 
@@ -8,7 +9,16 @@ namespace Holdfast.Embedded.Expiry;
 /// <param name="LiveBytes">Entries that reads return.</param>
 /// <param name="UnconfirmedBytes">Entries that have expired by the wall clock, but not by the confirmed time.</param>
 /// <param name="ExpiredBytes">Entries that may be removed.</param>
-internal sealed record ExpirySample(long FileBytes, double LiveBytes, double UnconfirmedBytes, double ExpiredBytes)
+/// <param name="DeletedBytes">Entries whose deletes are only in the journal.</param>
+/// <param name="ObsoleteBytes">At least so much is overwritten or deleted by other table files.</param>
+internal sealed record ExpirySample(
+    long FileBytes,
+    double LiveBytes,
+    double UnconfirmedBytes,
+    double ExpiredBytes,
+    double DeletedBytes,
+    double ObsoleteBytes
+)
 {
     private const double EntriesMax = 4096;
     private const double BytesMax = 16 * 1024 * 1024;
@@ -19,18 +29,29 @@ internal sealed record ExpirySample(long FileBytes, double LiveBytes, double Unc
     private const int TombstoneBytes = 48;
     private const double EstimateMargin = 1.25;
 
-    public bool HasExpired => ExpiredBytes > FileBytes * Noticeable;
+    // What a table file takes beyond its keys and entries, rounded up.
+    private const int BytesPerEntry = 16;
+    private const int BytesPerFile = 4096;
+    private const double IndexShare = 0.01;
+
+    // The files of a small store are not worth the risk of lending the reserve.
+    private const int GarbageMinBytes = 256 * 1024;
+
+    public bool HasGarbage => ExpiredBytes + ObsoleteBytes + DeletedBytes > WorthwhileBytes;
+
+    /// <summary>Whether enough garbage can go without a merge of the journal.</summary>
+    public bool HasRemovable => ExpiredBytes + ObsoleteBytes > WorthwhileBytes;
 
     public bool HasUnconfirmed => UnconfirmedBytes > FileBytes * Noticeable;
 
-    /// <summary>Also true if most entries are overwritten or deleted. The sample cannot see whether those have expired.</summary>
-    public bool IsWorthRewriting => HasExpired || LiveBytes + UnconfirmedBytes < FileBytes / 2;
+    private double WorthwhileBytes => Math.Max(FileBytes * Noticeable, GarbageMinBytes);
 
     /// <summary>Reads the same part of each database. Keys are hashes, so each part is a fair sample.</summary>
     /// <param name="position">Chooses the range: from 0 to 1.</param>
     /// <exception cref="RocksDbException">The database cannot be read.</exception>
     public static ExpirySample Take(
         RocksDatabase database,
+        RecentWrites recent,
         IReadOnlyList<TableFile> files,
         double position,
         long wallMs,
@@ -43,17 +64,28 @@ internal sealed record ExpirySample(long FileBytes, double LiveBytes, double Unc
         double live = 0;
         double unconfirmed = 0;
         double expired = 0;
+        double deleted = 0;
+        double variance = 0;
+        using Generations journal = recent.Acquire();
         foreach (KeyRange range in KeyRange.All)
         {
             database.ReadRange(range, (long)(from * KeyRange.Positions), (long)((from + share) * KeyRange.Positions), Add);
         }
 
-        return new ExpirySample(fileBytes, live, unconfirmed, expired);
+        // No read shows obsolete entries. They are what remains of the files, less three standard errors of the sample.
+        double overhead = (fileBytes * IndexShare) + files.Sum(file => BytesPerFile + (file.Tombstones * TombstoneBytes));
+        double obsolete = fileBytes - overhead - (live + unconfirmed + expired + deleted) - (3 * Math.Sqrt(variance));
+        return new ExpirySample(fileBytes, live, unconfirmed, expired, deleted, Math.Max(0, obsolete));
 
         bool Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> entry)
         {
-            double bytes = (key.Length + entry.Length) / share;
-            if (!EntryHeader.TryRead(entry, out EntryHeader header) || !header.IsExpired(wallMs))
+            double bytes = (key.Length + entry.Length + BytesPerEntry) / share;
+            variance += bytes * bytes * (1 - share);
+            if (journal.Find(key, journal.Active.Count) is { Kind: RecordKind.Delete or RecordKind.Flush })
+            {
+                deleted += bytes;
+            }
+            else if (!EntryHeader.TryRead(entry, out EntryHeader header) || !header.IsExpired(wallMs))
             {
                 live += bytes;
             }
@@ -70,16 +102,20 @@ internal sealed record ExpirySample(long FileBytes, double LiveBytes, double Unc
         }
     }
 
+    public ExpirySample AfterMerge(IReadOnlyList<TableFile> files) =>
+        this with
+        {
+            FileBytes = files.Sum(file => file.Bytes),
+            DeletedBytes = 0,
+            ObsoleteBytes = ObsoleteBytes + DeletedBytes,
+        };
+
     /// <summary>The probable size of a file after it is rewritten.</summary>
     /// <param name="isLowest">False if a lower level may hold older versions. Each removed entry then leaves a tombstone.</param>
     public long BytesAfterRewrite(TableFile file, bool isLowest)
     {
-        if (!HasExpired)
-        {
-            return file.Bytes;
-        }
-
-        double kept = 1 - (ExpiredBytes / (LiveBytes + UnconfirmedBytes + ExpiredBytes));
+        double kept =
+            1 - ((ExpiredBytes + ObsoleteBytes) / (LiveBytes + UnconfirmedBytes + DeletedBytes + ExpiredBytes + ObsoleteBytes));
         long tombstones = isLowest ? 0 : file.Entries * TombstoneBytes;
         return Math.Min(file.Bytes, (long)(file.Bytes * kept * EstimateMargin) + tombstones);
     }

@@ -1,23 +1,23 @@
-using Holdfast.Embedded.Clock;
 using Holdfast.Embedded.Commit;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Systems;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded.Expiry;
 
 /// <summary>
-/// Frees the space of expired entries while the disk is short of it. RocksDB compacts after writes, and a full disk takes none.
-/// Each table file is rewritten alone, which needs room only for its live entries (docs/internals/decisions/disk-failures.md).
-/// Not thread-safe.
+/// Frees the space of expired, deleted and overwritten entries while the disk is short of it. RocksDB compacts after writes, and a full
+/// disk takes none. Each table file is rewritten alone, which needs room only for its live entries
+/// (docs/internals/decisions/disk-failures.md). Not thread-safe.
 /// </summary>
+/// <param name="merge">Gives RocksDB all of the journal.</param>
 internal sealed class SpaceReclaimer(
+    DataDirectory folder,
     CurrentDatabase current,
     DatabaseRecovery recovery,
     DiskSpaceMonitor space,
-    DiskReserve reserve,
-    ExpiryClock clock,
-    Func<long> freeBytes,
+    Func<Task> merge,
     TimeProvider time,
     ILogger logger
 )
@@ -35,7 +35,7 @@ internal sealed class SpaceReclaimer(
     private bool _warnedOfClock;
     private bool _warnedOfRoom;
 
-    private bool IsShort => space.RefusesValues || reserve.IsInUse || recovery.IsOutOfSpace;
+    private bool IsShort => space.RefusesValues || folder.Reserve.IsInUse || recovery.IsOutOfSpace;
 
     private TimeSpan Now => time.GetElapsedTime(_started);
 
@@ -61,15 +61,15 @@ internal sealed class SpaceReclaimer(
         {
             pause = Reclaim(stop);
         }
-        catch (RocksDbException error)
+        catch (Exception error) when (error.IsDiskError())
         {
-            Log.ReclaimFailed(logger, error.SafeMessage);
-            pause = PauseAfterNoGain;
+            Log.ReclaimFailed(logger, error.SafeReason());
+            pause = error.IsNoSpace() || recovery.IsOutOfSpace ? Pause : PauseAfterNoGain;
         }
 
         if (!recovery.IsBroken)
         {
-            reserve.TakeBack();
+            folder.Reserve.TakeBack();
         }
 
         TimeSpan rest = (Now - began) * PauseFactor;
@@ -87,25 +87,32 @@ internal sealed class SpaceReclaimer(
         if (sample.HasUnconfirmed && !_warnedOfClock)
         {
             _warnedOfClock = true;
-            Log.ExpiryUnconfirmed(logger, clock.Path);
+            Log.ExpiryUnconfirmed(logger, folder.Clock.Path);
         }
 
         if (recovery.IsBroken)
         {
-            if (sample.HasExpired && recovery.IsOutOfSpace)
+            if (sample.HasGarbage && recovery.IsOutOfSpace)
             {
-                reserve.Lend(); // so that the commit thread can reopen the database
+                folder.Reserve.Lend(); // so that the commit thread can reopen the database
             }
 
             return Pause;
         }
 
-        if (!sample.IsWorthRewriting)
+        // While values are refused, the journal does not fill up, and so RocksDB would never learn of its deletes.
+        if (sample is { HasGarbage: true, DeletedBytes: > 0 } && TryMerge())
+        {
+            files = ListFiles() ?? files;
+            sample = sample.AfterMerge(files);
+        }
+
+        if (!sample.HasRemovable)
         {
             return Pause;
         }
 
-        int skipped = RewriteAll(files, sample, stop);
+        (int tooLarge, int busy) = RewriteAll(files, sample, stop);
         long freed = sample.FileBytes - (ListFiles()?.Sum(file => file.Bytes) ?? sample.FileBytes);
         if (freed > SpareBytes)
         {
@@ -113,21 +120,53 @@ internal sealed class SpaceReclaimer(
             return Pause;
         }
 
-        if (skipped > 0 && sample.HasExpired && !_warnedOfRoom)
+        if (tooLarge > 0)
         {
-            _warnedOfRoom = true;
-            Log.NoRoomToReclaim(logger, files.Max(file => file.Bytes) + SpareBytes);
+            WarnOfRoom(files.Max(file => file.Bytes));
         }
 
-        return skipped == files.Count ? Pause : PauseAfterNoGain;
+        return tooLarge == files.Count || busy > 0 ? Pause : PauseAfterNoGain;
+    }
+
+    private bool TryMerge()
+    {
+        long bytes = folder.Journal.UnmergedBytes;
+        BorrowFor(bytes);
+        if (!Fits(bytes))
+        {
+            WarnOfRoom(bytes);
+            return false;
+        }
+
+#pragma warning disable VSTHRD002 // not a pool thread, and no context to come back to
+        merge().GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+        return true;
+    }
+
+    private void BorrowFor(long bytes)
+    {
+        if (!Fits(bytes) && IsShort)
+        {
+            folder.Reserve.Lend();
+        }
+    }
+
+    private void WarnOfRoom(long bytes)
+    {
+        if (!_warnedOfRoom)
+        {
+            _warnedOfRoom = true;
+            Log.NoRoomToReclaim(logger, bytes + SpareBytes);
+        }
     }
 
     /// <summary>
-    /// Begins with small files, because they make room for the large ones. Returns how many files found no room.
+    /// Begins with small files, because they make room for the large ones. Returns how many files were skipped.
     /// </summary>
-    private int RewriteAll(List<TableFile> files, ExpirySample sample, CancellationToken stop)
+    private (int TooLarge, int Busy) RewriteAll(List<TableFile> files, ExpirySample sample, CancellationToken stop)
     {
-        int skipped = 0;
+        (int tooLarge, int busy) = (0, 0);
         int lowest = files.Max(file => file.Level);
         foreach (TableFile file in files.OrderBy(file => file.Bytes))
         {
@@ -136,34 +175,32 @@ internal sealed class SpaceReclaimer(
                 break;
             }
 
-            if (!Fits(file.Bytes) && sample.HasExpired && IsShort)
-            {
-                reserve.Lend();
-            }
+            BorrowFor(file.Bytes);
 
             // A wrong estimate fills the disk for a moment. That risk is taken only while values are refused anyway.
             if (Fits(IsShort ? sample.BytesAfterRewrite(file, isLowest: lowest > 0 && file.Level == lowest) : file.Bytes))
             {
-                Rewrite(file);
+                busy += TryRewrite(file) ? 0 : 1;
+                Platform.Current.CommitFreedSpace(folder.Path);
             }
             else
             {
-                skipped++;
+                tooLarge++;
             }
         }
 
-        return skipped;
+        return (tooLarge, busy);
     }
 
-    private bool Fits(long bytes) => bytes + SpareBytes <= freeBytes();
+    private bool Fits(long bytes) => bytes + SpareBytes <= DiskSpace.FreeBytes(folder.Path);
 
     // Each step acquires the database anew, because reopening waits until it is released.
-    private void Rewrite(TableFile file)
+    private bool TryRewrite(TableFile file)
     {
         using RocksDatabase? database = current.TryAcquire();
         try
         {
-            database?.Rewrite(file);
+            return database?.TryRewrite(file) is true;
         }
         catch (RocksDbException error)
         {
@@ -183,6 +220,8 @@ internal sealed class SpaceReclaimer(
         using RocksDatabase? database = current.TryAcquire();
         _position = (_position + SampleStep) % 1;
         long wallMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        return database is null ? null : ExpirySample.Take(database, files, _position, wallMs, clock.DroppableMs());
+        return database is null
+            ? null
+            : ExpirySample.Take(database, folder.Journal.Recent, files, _position, wallMs, folder.Clock.DroppableMs());
     }
 }

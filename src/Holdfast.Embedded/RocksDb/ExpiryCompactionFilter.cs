@@ -58,6 +58,7 @@ internal sealed unsafe class ExpiryCompactionFilter : IDisposable
     {
         ExpiryCompactionFilter filter = (ExpiryCompactionFilter)GCHandle.FromIntPtr(state).Target!;
         ReadOnlySpan<byte> entry = new(value, (int)valueLength);
-        return EntryHeader.TryRead(entry, out EntryHeader header) && header.IsExpired(filter._certainMs()) ? (byte)1 : (byte)0;
+        bool isExpired = EntryHeader.TryRead(entry, out EntryHeader header) && header.IsExpired(filter._certainMs());
+        return isExpired || ObsoleteEntries.OfThisThread?.Contains(new(key, (int)keyLength), entry) is true ? (byte)1 : (byte)0;
     }
 }

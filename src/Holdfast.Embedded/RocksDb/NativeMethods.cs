@@ -200,6 +200,12 @@ internal static unsafe partial class NativeMethods
     internal static partial ulong rocksdb_livefiles_entries(nint files, int index);
 
     [LibraryImport(Library)]
+    internal static partial ulong rocksdb_livefiles_deletions(nint files, int index);
+
+    [LibraryImport(Library)]
+    internal static partial ulong rocksdb_snapshot_get_sequence_number(nint snapshot);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_livefiles_destroy(nint files);
 
     [LibraryImport(Library)]

@@ -41,11 +41,13 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     public RocksSnapshot TakeSnapshot() => new(database);
 
     /// <param name="snapshot">Null for the present state.</param>
-    public PinnedEntry Get(scoped EntryKey key, RocksSnapshot? snapshot = null)
+    public PinnedEntry Get(scoped EntryKey key, RocksSnapshot? snapshot = null) => GetStored(key.Stored, snapshot);
+
+    public PinnedEntry GetStored(scoped ReadOnlySpan<byte> storedKey, RocksSnapshot? snapshot)
     {
-        fixed (byte* pointer = key.Stored)
+        fixed (byte* pointer = storedKey)
         {
-            nint slice = rocksdb_get_pinned(database, snapshot?.ReadOptions ?? _readOptions, pointer, (nuint)key.Stored.Length, out nint error);
+            nint slice = rocksdb_get_pinned(database, snapshot?.ReadOptions ?? _readOptions, pointer, (nuint)storedKey.Length, out nint error);
             ThrowOnError(error);
             return new PinnedEntry(slice);
         }
@@ -113,28 +115,36 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         {
             files.Add(new TableFile(
                 Marshal.PtrToStringUTF8(rocksdb_livefiles_name(list, i))!, rocksdb_livefiles_level(list, i),
-                (long)rocksdb_livefiles_size(list, i), (long)rocksdb_livefiles_entries(list, i)));
+                (long)rocksdb_livefiles_size(list, i), (long)rocksdb_livefiles_entries(list, i), (long)rocksdb_livefiles_deletions(list, i)));
         }
 
         rocksdb_livefiles_destroy(list);
         return files;
     }
 
-    /// <summary>Replaces a file by one on the same level, without expired entries. Skips it if a compaction has taken it.</summary>
+    /// <summary>Replaces a file by one on the same level, without expired, deleted and overwritten entries.</summary>
+    /// <returns>False if a compaction has taken the file, or a reader may still need its old entries.</returns>
     /// <exception cref="RocksDbException">It failed, and RocksDB may refuse writes until it is reopened.</exception>
-    public void Rewrite(TableFile file)
+    public bool TryRewrite(TableFile file)
     {
+        using ObsoleteEntries? obsolete = ObsoleteEntries.TryDropOnThisThread(this);
+        if (obsolete is null)
+        {
+            return false;
+        }
+
         nint options = rocksdb_compaction_options_create();
         rocksdb_compact_files(database, options, [file.Name], 1, file.Level, 0, 0, 0, 0, out nint error);
         rocksdb_compaction_options_destroy(options);
         try
         {
             ThrowOnError(error);
+            return true;
         }
         catch (RocksDbException taken) when (taken.Message.StartsWith("Operation aborted", StringComparison.Ordinal)
             || taken.Message.StartsWith("Invalid argument", StringComparison.Ordinal))
         {
-            // The file is being compacted, has moved to another level, or is gone.
+            return false; // the file is being compacted, has moved to another level, or is gone
         }
     }
 

@@ -9,6 +9,10 @@ internal static class RocksDatabaseSettings
     private const long GenerationMaxBytes = 32 * 1024 * 1024;
     private const long GenerationMinBytes = 2 * 1024 * 1024;
 
+    // RocksDB's defaults, which suit a large disk.
+    private const long BaseLevelMaxBytes = 256 * 1024 * 1024;
+    private const long CompactionMaxBytes = 25 * GenerationMaxBytes;
+
     /// <summary>Returns native options. Destroy them after the database is open.</summary>
     /// <param name="compact">Whether RocksDB compacts files in the background, which needs extra disk space.</param>
     /// <param name="hasOwnLog">True for a format without the journal. RocksDB then refuses a database that lacks one of its logs.</param>
@@ -43,6 +47,9 @@ internal static class RocksDatabaseSettings
             $"write_buffer_size={2 * GenerationBytes(path)}", // a merge makes one file
             "avoid_flush_during_shutdown=true", // the journal still has what an unfinished merge has written
             $"target_file_size_base={GenerationBytes(path)}", // half of the reserve is then enough to rewrite any file
+            // The first level holds second versions of entries, and a compaction needs room for a copy of its files.
+            $"max_bytes_for_level_base={ShareOfDisk(path, 32, 2 * GenerationMinBytes, BaseLevelMaxBytes)}",
+            $"max_compaction_bytes={ShareOfDisk(path, 8, 8 * GenerationMinBytes, CompactionMaxBytes)}",
             "manifest_preallocation_size=65536", // the default, 4 MiB, takes the last space of a full disk
             $"disable_auto_compactions={Text(!compact)}",
             "compression=kNoCompression", // encrypted values cannot be compressed
@@ -65,8 +72,10 @@ internal static class RocksDatabaseSettings
     /// The size of a generation of the journal, and of a table file. Opening the database merges up to two generations. On a small disk,
     /// the space of the reserve must be enough for their files.
     /// </summary>
-    public static long GenerationBytes(string path) =>
-        Math.Clamp(DiskSpace.SizeBytes(DiskSpace.NearestExisting(path)) / 64, GenerationMinBytes, GenerationMaxBytes);
+    public static long GenerationBytes(string path) => ShareOfDisk(path, 64, GenerationMinBytes, GenerationMaxBytes);
+
+    private static long ShareOfDisk(string path, int divisor, long minBytes, long maxBytes) =>
+        Math.Clamp(DiskSpace.SizeBytes(DiskSpace.NearestExisting(path)) / divisor, minBytes, maxBytes);
 
     /// <summary>
     /// Keys are hashes, so the neighbours of an entry are of no use, and <see cref="ValueCache"/> has what is read again. In a text of

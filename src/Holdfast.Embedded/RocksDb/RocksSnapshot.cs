@@ -15,6 +15,8 @@ internal sealed class RocksSnapshot : IDisposable
 
     public nint Handle { get; }
 
+    public long Sequence => (long)rocksdb_snapshot_get_sequence_number(Handle);
+
     public nint ReadOptions { get; } = rocksdb_readoptions_create();
 
     public void Dispose()

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Crash;
 
-/// <summary>A real disk that sessions have filled takes new ones soon after they have expired.</summary>
+/// <summary>A real disk that sessions have filled takes new ones soon after they have expired or were deleted.</summary>
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class ExpiredDiskTests : IDisposable
 {
@@ -55,21 +55,7 @@ public sealed class ExpiredDiskTests : IDisposable
                 store = EmbeddedSessionStore.Open(options, _time, NullLogger<EmbeddedSessionStore>.Instance);
             }
 
-            int expired = live.Count * (LiveOneIn - 1);
-            int logins = 0;
-            await Eventually.TrueAsync(
-                async () =>
-                {
-                    _time.Advance(TimeSpan.FromSeconds(2));
-                    while (logins < expired / 4 && await SetAsync(store, $"login{logins}", ttlSeconds: 0))
-                    {
-                        logins++;
-                    }
-
-                    return logins == expired / 4;
-                },
-                "room for new sessions"
-            );
+            await LogInAsync(store, live.Count * (LiveOneIn - 1) / 4);
             foreach (string key in live)
             {
                 ReadResult read = await store.GetAsync(Key(key), CancellationToken.None);
@@ -80,6 +66,90 @@ public sealed class ExpiredDiskTests : IDisposable
         finally
         {
             await store.DisposeAsync();
+        }
+    }
+
+    [Theory]
+    [InlineData("ext4", 16, false, 0)]
+    [InlineData("ext4", 16, false, 5)]
+    [InlineData("ext4", 4, true, 1)]
+    [InlineData("ext4", 0, false, 0)]
+    [InlineData("ext4", 0, true, 5)]
+    [InlineData("btrfs", 16, true, 1)]
+    public async Task Deleted_sessions_free_their_space_without_a_restart(
+        string type,
+        int minFreeMebibytes,
+        bool noFreeByte,
+        int keptOfTen
+    )
+    {
+        LoopMount.SkipUnlessPossible(type);
+        using LoopMount disk = LoopMount.Make(_folder.FullName, mebibytes: type == "ext4" ? 80 : 256, type: type);
+        EmbeddedStoreOptions options = new()
+        {
+            Path = Path.Combine(disk.Folder, "data"),
+            MinFreeBytes = minFreeMebibytes * Mebibyte,
+        };
+        await using EmbeddedSessionStore store = EmbeddedSessionStore.Open(
+            options,
+            _time,
+            NullLogger<EmbeddedSessionStore>.Instance
+        );
+        int count = 0;
+        while (
+            !(await Task.WhenAll(Enumerable.Range(count, 10).Select(i => SetAsync(store, $"{i}", ttlSeconds: 0)))).Contains(false)
+        )
+        {
+            count += 10;
+        }
+
+        if (noFreeByte)
+        {
+            disk.Fill();
+        }
+
+        int[] deleted = [.. Enumerable.Range(0, count).Where(i => i % 10 >= keptOfTen)];
+        foreach (int[] some in deleted.Chunk(500))
+        {
+            Change[] deletes = [.. some.Select(i => new Change(ChangeKind.Delete, Key($"{i}")))];
+            Assert.Equal(WriteResult.Ok, await store.CommitAsync(deletes, CancellationToken.None));
+        }
+
+        await LogInAsync(store, deleted.Length / 8);
+        for (int i = 0; i < count; i++)
+        {
+            ReadResult read = await store.GetAsync(Key($"{i}"), CancellationToken.None);
+            read.Value?.Dispose();
+            Assert.Equal(i % 10 < keptOfTen ? StoreStatus.Ok : StoreStatus.NotFound, read.Status);
+        }
+    }
+
+    /// <summary>A quarter of the manual's disk for 277 MiB of sessions. Compaction keeps up, however slow the machine is.</summary>
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_disk_of_the_documented_size_takes_every_overwrite()
+    {
+        const int Sessions = 69 * 128;
+        LoopMount.SkipUnlessPossible();
+        using LoopMount disk = LoopMount.Make(_folder.FullName, mebibytes: 280); // ext4 takes a tenth
+        EmbeddedStoreOptions options = new() { Path = Path.Combine(disk.Folder, "data"), MinFreeBytes = 64 * Mebibyte };
+        await using EmbeddedSessionStore store = EmbeddedSessionStore.Open(
+            options,
+            _time,
+            NullLogger<EmbeddedSessionStore>.Instance
+        );
+
+        foreach (int[] some in Enumerable.Range(0, 4 * Sessions).Chunk(128))
+        {
+            Assert.DoesNotContain(false, await Task.WhenAll(some.Select(i => SetAsync(store, $"{i % Sessions}", ttlSeconds: 0))));
+            await Eventually.TrueAsync(
+                () =>
+                {
+                    Assert.InRange(store.FreeBytes, options.MinFreeBytes, long.MaxValue);
+                    return store.Property("rocksdb.num-running-compactions") + store.Property("rocksdb.compaction-pending") == 0;
+                },
+                "the end of the compactions"
+            );
         }
     }
 
@@ -105,6 +175,24 @@ public sealed class ExpiredDiskTests : IDisposable
         await using HoldfastProcess server = await HoldfastProcess.StartAsync(data, environment: settings);
 
         await Requests.UntilAsync(async () => await http.PostAsync(server, "login", Value) == HttpStatusCode.Created, "a 201");
+    }
+
+    private Task LogInAsync(EmbeddedSessionStore store, int count)
+    {
+        int logins = 0;
+        return Eventually.TrueAsync(
+            async () =>
+            {
+                _time.Advance(TimeSpan.FromSeconds(2));
+                while (logins < count && await SetAsync(store, $"login{logins}", ttlSeconds: 0))
+                {
+                    logins++;
+                }
+
+                return logins == count;
+            },
+            "room for new sessions"
+        );
     }
 
     /// <summary>Stores sessions of 60 s until one is refused. Returns the keys of the few that never expire.</summary>

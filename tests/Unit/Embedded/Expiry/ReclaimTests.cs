@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.Embedded.Tests.Expiry;
 
-/// <summary>A store that is short of space removes what has expired, and nothing else.</summary>
+/// <summary>A store that is short of space removes what has expired or was replaced, and nothing else.</summary>
 public sealed class ReclaimTests : IDisposable
 {
     private const int Count = 20;
@@ -38,6 +38,31 @@ public sealed class ReclaimTests : IDisposable
         Assert.Equal("kept", await full.Get("live"));
         Assert.Null(await full.Get("bulk0"));
         Assert.Null(await full.Get("logged out"));
+    }
+
+    [Fact]
+    public async Task Deletes_that_only_the_journal_has_free_their_space_and_hold_after_a_restart()
+    {
+        await FillAsync(ttlSeconds: 0);
+        await using (EmbeddedSessionStore full = OpenShortOfSpace(_time))
+        {
+            await Task.WhenAll(Enumerable.Range(0, Count / 2).Select(i => full.Delete($"bulk{i}")));
+
+            await Eventually.TrueAsync(
+                () =>
+                {
+                    _time.Advance(TimeSpan.FromSeconds(10));
+                    return full.Property("rocksdb.live-sst-files-size") < Count * Bulk.Length * 0.8;
+                },
+                "smaller files"
+            );
+        }
+
+        await using EmbeddedSessionStore store = _folder.Open(_time);
+        for (int i = 0; i < Count; i++)
+        {
+            Assert.Equal(i < Count / 2 ? null : Bulk, await store.Get($"bulk{i}"));
+        }
     }
 
     [Fact]
