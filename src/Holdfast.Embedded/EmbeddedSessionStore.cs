@@ -41,6 +41,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _directory = folder;
         _time = time;
         _logger = logger;
+        RestoredBackupTime = BackupTime.Read(folder.Path);
         _current = new CurrentDatabase(database);
         ValueCache cache = new(options.CacheBytes);
         RenewalTable renewals = new(options.RenewalBytes);
@@ -164,6 +165,9 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     /// <summary>Size of the filesystem of the data, without the space that is reserved for root.</summary>
     public long SizeBytes => DiskSpace.SizeBytes(_directory.Path);
 
+    /// <summary>When the backup was made from which this store was restored; null if it was not.</summary>
+    internal DateTimeOffset? RestoredBackupTime { get; }
+
     /// <inheritdoc cref="DiskReserve.FindProblem"/>
     internal string? FindReserveProblem() => _directory.Reserve.FindProblem();
 
@@ -173,7 +177,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     /// <exception cref="IOException">The copy failed, or the folder is not empty.</exception>
     public Task BackupAsync(string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken) =>
-        StoreBackup.WriteAsync(() => EndGenerationAsync("a backup"), _current, _directory, _minFreeBytes, directory, progress, cancellationToken);
+        StoreBackup.WriteAsync(() => EndGenerationAsync("a backup"), _current, _directory, _minFreeBytes, _time.GetUtcNow(), directory, progress, cancellationToken);
 
     /// <summary>
     /// Uses the time until <see cref="DisposeAsync"/> to make it and the next start short. The store goes on serving. A renewed entry

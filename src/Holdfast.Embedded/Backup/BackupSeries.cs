@@ -59,6 +59,15 @@ public sealed class BackupSeries(string folder, string store)
     /// <summary>Deletes what an interrupted backup has left.</summary>
     public void DeleteUnfinished(DateTimeOffset time) => Directory.Delete(UnfinishedPathOf(time), recursive: true);
 
+    /// <summary>The newest complete backup of each series in a folder. The store may have had another path when they were made.</summary>
+    internal static List<string> FindNewestOfEachStore(string folder) =>
+        [
+            .. (Directory.Exists(folder) ? Directory.GetDirectories(folder, "????-??-??T??????Z-????????") : [])
+                .Where(IsComplete)
+                .OrderDescending(StringComparer.Ordinal)
+                .DistinctBy(path => path[path.LastIndexOf('-')..]),
+        ];
+
     private List<DateTimeOffset> Find(string suffix)
     {
         List<DateTimeOffset> times = [];

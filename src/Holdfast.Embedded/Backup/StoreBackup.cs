@@ -24,7 +24,7 @@ public static class StoreBackup
     /// <param name="progress">Gets the number of bytes copied.</param>
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     internal static async Task WriteAsync(
-        Func<Task> endGeneration, CurrentDatabase current, DataDirectory store, long minFreeBytes, string directory,
+        Func<Task> endGeneration, CurrentDatabase current, DataDirectory store, long minFreeBytes, DateTimeOffset now, string directory,
         IProgress<BackupProgress> progress, CancellationToken cancellationToken)
     {
         string storeFolder = store.Path;
@@ -52,6 +52,7 @@ public static class StoreBackup
         try
         {
             int format = Link(current, store.Journal, staging);
+            BackupTime.Write(staging, now);
             FileInfo[] files =
                 [.. new DirectoryInfo(staging).EnumerateFiles().OrderBy(file => file.Name, StringComparer.Ordinal)];
             RefuseWithoutRoom(files.Sum(file => file.Length), storeFolder, minFreeBytes, directory);
@@ -77,6 +78,7 @@ public static class StoreBackup
     public static async Task RestoreAsync(
         string directory, EmbeddedStoreOptions options, IProgress<BackupProgress>? progress, CancellationToken cancellationToken)
     {
+        RefuseSeries(directory);
         BackupManifest manifest = BackupManifest.Read(directory);
         string target = Path.GetFullPath(options.Path);
         using DataDirectory folder = DataDirectory.Claim(target);
@@ -101,6 +103,7 @@ public static class StoreBackup
         }
 
         AtomicFile.SyncFolder(database);
+        BackupTime.Write(target, BackupTime.Of(directory));
         folder.Format.Write(manifest.Format); // the first start converts an old store
 
         void Copied(long bytes) => progress?.Report(new BackupProgress(done = Math.Min(total, done + bytes), total));
@@ -115,6 +118,23 @@ public static class StoreBackup
         foreach (string folder in Directory.GetDirectories(storeFolder, StagingName + "*"))
         {
             Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    /// <summary>Says which earlier versions cannot restore a backup; null if version 0.3 can.</summary>
+    /// <exception cref="IOException">The folder is no backup.</exception>
+    internal static string? FindVersionLimit(string directory) => BackupManifest.Read(directory).Format < FormatFile.WithSortedSets
+        ? null
+        : "Holdfast 0.3 and earlier cannot restore this backup, because the store has held sorted sets, or collections of 16 KiB or more. "
+            + "Restore it with 0.4 or later.";
+
+    /// <summary>A restore undoes logouts, so the operator chooses the backup.</summary>
+    private static void RefuseSeries(string directory)
+    {
+        if (!File.Exists(Path.Combine(directory, BackupManifest.FileName)) && BackupSeries.FindNewestOfEachStore(directory) is [_, ..] newest)
+        {
+            string which = newest.Count == 1 ? "The newest is" : $"They are of {newest.Count} data folders, and the newest of each are";
+            throw new IOException($"{directory}: is a folder of backups, so name one of them. {which} {string.Join(" and ", newest)}");
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class BackupEndpoint(IEngine engine)
             }
             else if (context.Response.HasStarted)
             {
-                await SendAsync(context, new(Directory: request.Directory));
+                await SendAsync(context, new(Directory: request.Directory, Note: backup.FindVersionLimit(request.Directory)));
             }
             else
             {

@@ -4,10 +4,16 @@ using Holdfast.Engines.Features;
 
 namespace Holdfast.Admin;
 
-/// <summary>One line of the answer to a backup with progress. It has exactly one of the three fields.</summary>
+/// <summary>One line of the answer to a backup with progress. It has exactly one of the first three fields.</summary>
 /// <param name="Directory">In the last line, if the backup is complete.</param>
 /// <param name="Error">In the last line, if the backup has failed.</param>
-internal sealed record BackupLine(CopyProgress? Progress = null, string? Directory = null, string? Error = null)
+/// <param name="Note">Beside the directory, if earlier versions cannot restore the backup.</param>
+internal sealed record BackupLine(
+    CopyProgress? Progress = null,
+    string? Directory = null,
+    string? Error = null,
+    string? Note = null
+)
 {
     public const string MediaType = "application/x-ndjson";
 }

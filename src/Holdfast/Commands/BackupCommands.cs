@@ -25,8 +25,14 @@ internal static class BackupCommands
             try
             {
                 await WarnOfMoveAsync(terminal, listener, cancellation);
-                await ProgressDisplay.ShowAsync(terminal, "backup", report => RequestAsync(listener, directory, report, cancellation));
+                string? note = null;
+                await ProgressDisplay.ShowAsync(terminal, "backup", async report => note = await RequestAsync(listener, directory, report, cancellation));
                 terminal.Output.MarkupLineInterpolated($"[green]backed up[/] to {directory}");
+                if (note is not null)
+                {
+                    terminal.Error.WriteLine($"note: {note}");
+                }
+
                 return ExitCode.Success;
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -50,25 +56,27 @@ internal static class BackupCommands
         return ConfigCommand.AddOptions(restore);
     }
 
-    /// <summary>Asks the server for a backup, and waits until it is complete.</summary>
-    internal static async Task RequestAsync(AdminListener listener, string directory, Action<CopyProgress> report, CancellationToken cancellation)
+    /// <summary>Asks the server for a backup, and waits until it is complete. Returns the server's note, if it has one.</summary>
+    internal static async Task<string?> RequestAsync(AdminListener listener, string directory, Action<CopyProgress> report, CancellationToken cancellation)
     {
         using HttpRequestMessage request = new(HttpMethod.Post, BackupEndpoint.Path)
         {
             Content = JsonContent.Create(new BackupRequest(directory), AdminJson.Default.BackupRequest),
         };
         request.Headers.Accept.ParseAdd(BackupLine.MediaType);
+        string? note = null;
         await AdminClient.SendAsync(
-            listener, request, (answer, waiting) => ReadAnswerAsync(answer, report, waiting), Timeout.InfiniteTimeSpan, cancellation);
+            listener, request, async (answer, waiting) => note = await ReadAnswerAsync(answer, report, waiting), Timeout.InfiniteTimeSpan, cancellation);
+        return note;
     }
 
     /// <summary>Returns only if the answer says that the backup is complete.</summary>
-    internal static async Task ReadAnswerAsync(HttpContent answer, Action<CopyProgress> report, CancellationToken cancellation)
+    internal static async Task<string?> ReadAnswerAsync(HttpContent answer, Action<CopyProgress> report, CancellationToken cancellation)
     {
         if (answer.Headers.ContentType?.MediaType != BackupLine.MediaType)
         {
             _ = await answer.ReadFromJsonAsync(AdminJson.Default.BackupRequest, cancellation); // an older server sends no progress
-            return;
+            return null;
         }
 
         using StreamReader lines = new(await answer.ReadAsStreamAsync(cancellation));
@@ -81,8 +89,8 @@ internal static class BackupCommands
                 case { Progress: { } progress }:
                     report(progress);
                     break;
-                case { Directory: not null }:
-                    return;
+                case { Directory: not null } last:
+                    return last.Note;
             }
         }
 

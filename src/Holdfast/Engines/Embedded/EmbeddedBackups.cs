@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Holdfast.Embedded;
+using Holdfast.Embedded.Backup;
 using Holdfast.Engines.Features;
 using Holdfast.Health;
 using Holdfast.Telemetry;
@@ -42,7 +43,8 @@ internal sealed class EmbeddedBackups(EmbeddedSessionStore store, TimeProvider t
     {
         using var value = (await store.GetAsync(InternalKeys.LastBackup, cancellationToken)).Value;
         var text = value is null ? null : Encoding.UTF8.GetString(value.Copy());
-        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var backup) ? backup : null;
+        DateTimeOffset? noted = DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var backup) ? backup : null;
+        return noted is null || store.RestoredBackupTime > noted ? store.RestoredBackupTime : noted;
     }
 
     private async Task<bool> TryCopyAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken)
@@ -55,6 +57,10 @@ internal sealed class EmbeddedBackups(EmbeddedSessionStore store, TimeProvider t
         try
         {
             await store.BackupAsync(directory, new ProgressRelay(report), cancellationToken);
+            if (StoreBackup.FindVersionLimit(directory) is { } limit)
+            {
+                logger.BackupNeedsVersion(limit);
+            }
 
             // Only the status reads this entry, so a failed write does not fail the backup.
             var now = Encoding.UTF8.GetBytes(time.GetUtcNow().ToString("O", CultureInfo.InvariantCulture));

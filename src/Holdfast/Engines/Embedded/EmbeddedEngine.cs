@@ -95,6 +95,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
     public Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken) =>
         Backups.TryBackUpAsync(directory, report, cancellationToken);
 
+    public string? FindVersionLimit(string directory) => StoreBackup.FindVersionLimit(directory);
+
     public async Task RestoreAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken)
     {
         try

@@ -11,4 +11,7 @@ internal interface IBackup
     /// <param name="report">Must not block.</param>
     /// <exception cref="IOException">The message explains the cause to an operator.</exception>
     Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken);
+
+    /// <summary>Says which earlier versions cannot restore a complete backup; null if there is nothing to say.</summary>
+    string? FindVersionLimit(string directory) => null;
 }

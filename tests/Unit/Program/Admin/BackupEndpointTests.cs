@@ -21,6 +21,7 @@ public sealed class BackupEndpointTests : IAsyncLifetime
     {
         HoldfastOptions options = new();
         (options.Service.ListenAddress, options.Service.ListenPort, options.Admin.ListenPort) = ("127.0.0.1", 0, 0);
+        options.Redis.ListenPort = 0;
         options.Admin.Socket = _folder.Combine("admin.sock");
         _client = AdminClient.Connect(new AdminListener(null, options.Admin.Socket!));
         _client.BaseAddress = new Uri("http://localhost");
@@ -63,6 +64,20 @@ public sealed class BackupEndpointTests : IAsyncLifetime
         var refused = await Assert.ThrowsAsync<AdminRequestException>(
             () => BackupCommands.RequestAsync(listener, _folder.Combine("copy"), reports.Add, CancellationToken.None));
         Assert.Contains("(422)", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_backup_says_so_if_version_0_3_cannot_restore_it()
+    {
+        AdminListener listener = new(null, _folder.Combine("admin.sock"));
+        await using var client = await RedisSocket.ConnectAsync(_server.RedisAddress!);
+
+        await client.TellAsync("SADD set member");
+        Assert.Null(await BackupCommands.RequestAsync(listener, _folder.Combine("before"), _ => { }, CancellationToken.None));
+
+        await client.TellAsync("ZADD sorted 1 member");
+        var note = await BackupCommands.RequestAsync(listener, _folder.Combine("after"), _ => { }, CancellationToken.None);
+        Assert.Contains("0.3 and earlier cannot restore", note, StringComparison.Ordinal);
     }
 
     [Fact]
