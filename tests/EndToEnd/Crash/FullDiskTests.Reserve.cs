@@ -11,7 +11,11 @@ public sealed partial class FullDiskTests
     [InlineData("ext4", true, 1024)] // the copy refuses values from its start
     [InlineData("btrfs", false, 16)]
     [Trait(TestRun.Trait, TestRun.Ci)]
-    public async Task Deletes_succeed_on_a_full_disk_after_a_sparse_copy_and_on_btrfs(string type, bool isCopied, int minFreeMebibytes)
+    public async Task Deletes_succeed_on_a_full_disk_after_a_sparse_copy_and_on_btrfs(
+        string type,
+        bool isCopied,
+        int minFreeMebibytes
+    )
     {
         using LoopMount disk = Disk(type == "ext4" ? 40 : 256, type);
         string[] keys = Keys(0, 300);
@@ -22,7 +26,12 @@ public sealed partial class FullDiskTests
 
         if (isCopied)
         {
-            LoopMount.Must("sh", "-c", "cd \"$0\" && mv data old && cp -a --sparse=always old data && rm -r old && sync -f .", disk.Folder);
+            LoopMount.Must(
+                "sh",
+                "-c",
+                "cd \"$0\" && mv data old && cp -a --sparse=always old data && rm -r old && sync -f .",
+                disk.Folder
+            );
         }
 
         await using EmbeddedSessionStore store = Open(disk, minFreeMebibytes * 1024 * 1024);
