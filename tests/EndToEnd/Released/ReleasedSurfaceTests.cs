@@ -1,6 +1,7 @@
 using System.Net;
 using System.Reflection;
 using System.Text.Json.Nodes;
+using Holdfast.Acceptance.Proxying;
 using Holdfast.Access;
 using Holdfast.Configuration;
 using Xunit;
@@ -62,6 +63,7 @@ public sealed class ReleasedSurfaceTests : IDisposable
     public async Task Every_field_of_JSON_that_is_written_by_hand_is_kept()
     {
         await using HoldfastProcess server = await StartAsync();
+        await using var proxy = await ProxyProcess.StartAsync([server.Redis!]);
         var depool = await Testing.HoldfastProcess.RunAsync(
             Path.GetDirectoryName(server.Configuration)!,
             ["depool", "--config", server.Configuration, "--reason", "so that /readyz has a reason"]
@@ -71,6 +73,8 @@ public sealed class ReleasedSurfaceTests : IDisposable
         {
             ["/healthz"] = await GetAsync(new Uri(server.Admin, "healthz")),
             ["/readyz"] = await GetAsync(new Uri(server.Admin, "readyz")),
+            ["proxy/healthz"] = await GetAsync(new Uri(proxy.Admin, "healthz")),
+            ["proxy/readyz"] = await GetAsync(new Uri(proxy.Admin, "readyz")),
             ["problem"] = await GetAsync(new Uri(server.Sessions, "absent")),
             ["log"] = server.Output.Split('\n').First(line => line.Contains("\"addresses\":", StringComparison.Ordinal)),
         };
@@ -97,11 +101,17 @@ public sealed class ReleasedSurfaceTests : IDisposable
             HoldfastProcess.LongDeadline
         );
         (Uri main, Uri admin) = await server.ServingAsync();
+        await using var proxy = await ProxyProcess.ListenAsync(["--redis", "0", "--to", $"127.0.0.1:{Ports.Free()}"]);
         List<string> gone = [];
         foreach (string line in ReleasedList.Read("routes.txt"))
         {
             string[] words = line.Split(' ');
-            Uri listener = words[0] == "admin" ? admin : main;
+            Uri listener = words[0] switch
+            {
+                "admin" => admin,
+                "proxy" => proxy.Admin,
+                _ => main,
+            };
             using HttpRequestMessage request = new(new HttpMethod(words[1]), new Uri(listener, words[2]));
             request.Content = words[1] is "POST" or "PUT" ? new ByteArrayContent([1]) : null;
             using HttpResponseMessage response = await _http.SendAsync(request);
@@ -118,13 +128,25 @@ public sealed class ReleasedSurfaceTests : IDisposable
     public async Task Every_Redis_command_and_its_options_are_kept()
     {
         const string Rights = "read,write,delete,list,flush";
+        Uri sentinel = new($"redis://127.0.0.1:{Ports.Free()}");
         await using HoldfastProcess server = await StartAsync(
+            ("HOLDFAST__REDIS__SENTINEL_PORT", $"{sentinel.Port}"),
             ("HOLDFAST__ACCESS__FILE", _folder.Write("access", AccessList.Format("user", "token"u8.ToArray(), Rights, []))),
             ("HOLDFAST__LISTING__KEY_FILE", _folder.Write("listing.key", new string('k', 32)))
         );
-        await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
+        await using var proxy = await ProxyProcess.StartAsync([server.Redis!]);
+
+        await AssertCommandsAreKeptAsync("redis.txt", server.Redis!);
+        await AssertCommandsAreKeptAsync("redis.txt", proxy.Redis);
+        await AssertCommandsAreKeptAsync("redis-link.txt", server.Redis!);
+        await AssertCommandsAreKeptAsync("redis-sentinel.txt", sentinel);
+    }
+
+    private static async Task AssertCommandsAreKeptAsync(string list, Uri listener)
+    {
+        await using RedisSocket redis = await RedisSocket.ConnectAsync(listener);
         List<string> gone = [];
-        foreach (string line in ReleasedList.Read("redis.txt"))
+        foreach (string line in ReleasedList.Read(list))
         {
             string reply = await redis.AskAsync(line.Split(' '));
             if (reply.StartsWith('-'))
@@ -133,7 +155,7 @@ public sealed class ReleasedSurfaceTests : IDisposable
             }
         }
 
-        ReleasedList.AssertNoneGone("redis.txt", gone);
+        ReleasedList.AssertNoneGone(list, gone);
     }
 
     private Task<HoldfastProcess> StartAsync(params (string Name, string Value)[] environment) =>
