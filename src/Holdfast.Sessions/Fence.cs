@@ -7,10 +7,12 @@ namespace Holdfast.Sessions;
 /// </summary>
 /// <remarks>
 /// A store with conditions commits only while <see cref="Key"/> has no entry. A store that orders writes by timestamps writes only within
-/// the window that the proxy has granted. One command at a time uses a fence.
+/// the window that the proxy has granted. Several commands may use a fence at once, but none while its window changes.
 /// </remarks>
 internal sealed class Fence(SessionKey key)
 {
+    private readonly Lock _lock = new();
+    private long _missed;
     private long _until = long.MaxValue;
     private volatile bool _isRaised;
 
@@ -29,8 +31,8 @@ internal sealed class Fence(SessionKey key)
     /// <summary>Each timestamp is later than this one.</summary>
     public long After { get; private set; }
 
-    /// <summary>The timestamp that a write has needed beyond the window; null if none has.</summary>
-    public long? Missed { get; private set; }
+    /// <summary>The latest timestamp that a write has needed beyond the window; null if none has.</summary>
+    public long? Missed => Volatile.Read(ref _missed) is > 0 and var missed ? missed : null;
 
     private static ReadOnlySpan<byte> KeyPrefix => "\0holdfast-fence/"u8;
 
@@ -40,13 +42,16 @@ internal sealed class Fence(SessionKey key)
     public static bool IsKey(SessionKey key) => key.Utf8.Span.StartsWith(KeyPrefix);
 
     /// <summary>Sets the timestamps that the next writes may have, in microseconds.</summary>
-    public void OpenWindow(long after, long until) => (After, _until, Missed) = (Math.Max(After, after), until, null);
+    public void OpenWindow(long after, long until) => (After, _until, _missed) = (Math.Max(After, after), until, 0);
 
     /// <summary>Moves a timestamp into the window. Returns false if it lies beyond the end.</summary>
     public bool TryStamp(ref long timestamp)
     {
-        timestamp = timestamp > After ? timestamp : ++After;
-        Missed = timestamp > _until ? timestamp : Missed;
-        return timestamp <= _until;
+        lock (_lock)
+        {
+            timestamp = timestamp > After ? timestamp : ++After;
+            _missed = timestamp > _until ? Math.Max(timestamp, _missed) : _missed;
+            return timestamp <= _until;
+        }
     }
 }

@@ -3,7 +3,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Operations.Waiting;
 
-/// <summary>What the waits of one connection share: their time, and their end. They follow each other. Thread-safe.</summary>
+/// <summary>What the waits of one connection share: their time, and their end. Thread-safe.</summary>
 /// <param name="requests">Counts a command as failed when it begins to wait, so that alerts do not wait with it.</param>
 /// <param name="hasClosed">Whether the client has closed its side of the connection.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and another thread may cancel it at any time.")]
@@ -46,7 +46,7 @@ internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestC
     public void NoteReceive() => (_arrived, _hasTimedOut) = (waits.Time.GetTimestamp(), false);
 
     /// <summary>The time of the last receive, and the next number on this connection. Writes of one key keep this order.</summary>
-    public (long Time, long Place) NextArrival() => (_arrived, _started++);
+    public (long Time, long Place) NextArrival() => (_arrived, Interlocked.Increment(ref _started));
 
     /// <summary>Ends all waits of this client, for good.</summary>
     public void Stop() => _stopped.CancelSoon();

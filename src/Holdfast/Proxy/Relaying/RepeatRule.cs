@@ -110,7 +110,7 @@ internal static class RepeatRule
     private static bool IsRenewal(Request request) =>
         (request.Command!.OperationOf?.Invoke(request.Arguments) ?? request.Command.Operation).HasFlag(Operation.Renew);
 
-    private static bool ShowsTtl(Request request) => request.Name is "TTL" or "PTTL" or "EXPIRETIME" or "PEXPIRETIME" or "EXEC";
+    private static bool ShowsTtl(Request request) => request.Name == "EXEC" || request.Command?.Has(Traits.ShowsTtl) is true;
 
     /// <summary>The keys that some of the later commands may have changed.</summary>
     private sealed class LaterWrites

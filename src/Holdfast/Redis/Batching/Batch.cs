@@ -65,6 +65,13 @@ internal sealed class Batch : IKeyWriter, IDisposable
 
     public Transaction Transaction { get; }
 
+    /// <summary>The batch that these commands of one connection begin with.</summary>
+    public static Batch Next(ArraySegment<PendingCommand> commands)
+    {
+        var (sessions, waiting) = (commands[0].Call.Server.Sessions, commands[0].Call.Client.Waiting);
+        return new(commands[..BatchPlan.CountNext(sessions, commands)], waiting, waiting.NextArrival());
+    }
+
     public static IEnumerable<SessionKey> KeysWrittenBy(IEnumerable<PendingCommand> commands) =>
         commands
             .Where(command => command.IsAdmitted && command.Operation != Operation.Read)
@@ -118,6 +125,13 @@ internal sealed class Batch : IKeyWriter, IDisposable
         {
             _commands[index].StartsBatch = true;
         }
+    }
+
+    /// <summary>Lets later writes of its keys wait. Returns whether the commands behind it should do the same. Thread-safe.</summary>
+    public bool HoldPlace()
+    {
+        Wait.HoldPlace();
+        return Wait.HoldsPlace || Wait.Writer is null;
     }
 
     /// <summary>Releases the place among the waiting writes. The replies stay valid until the batch is disposed.</summary>

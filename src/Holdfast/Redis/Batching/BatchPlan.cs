@@ -90,7 +90,7 @@ internal sealed class BatchPlan(SessionService sessions)
 
             // A logout drops later writes of its key only at their commits. Until then, other commands would see their values.
             var isFinal = isKnown && !(earlier.OnlyEdits && use.OnlyEdits) && sessions.Logouts.Covers(key);
-            if (isFinal || !sessions.Store.Supports(key, Need.Conditions))
+            if (isFinal || (command.Operation != Operation.Read && !sessions.Store.Supports(key, Need.Conditions)))
             {
                 return false;
             }

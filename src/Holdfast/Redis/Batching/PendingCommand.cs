@@ -30,6 +30,9 @@ internal sealed class PendingCommand(Call call, long started, Activity? span)
     /// <summary>True if it must not share a commit with the command before it, because that has been tried.</summary>
     public bool StartsBatch { get; set; }
 
+    /// <summary>True if the budget had no room for it within an <see cref="Overlap"/>.</summary>
+    public bool MustNotOverlap { get; set; }
+
     public Reply Reply { get; set; }
 
     /// <summary>Null unless it has ended with an error.</summary>
@@ -37,6 +40,9 @@ internal sealed class PendingCommand(Call call, long started, Activity? span)
 
     /// <summary>Whether it may have taken effect, although it has failed.</summary>
     public bool IsInDoubt { get; set; }
+
+    /// <summary>Whether it has changed a key, or may have.</summary>
+    public bool MayHaveWritten => IsInDoubt || (IsFinished && Failure is null && (Effect.Done & ~Operation.Read) != 0);
 
     /// <summary>Whether its failure was no outage, so that waiting would not help.</summary>
     public bool IsHopeless { get; set; }

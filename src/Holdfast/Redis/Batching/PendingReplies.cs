@@ -11,15 +11,15 @@ internal sealed class PendingReplies(Client client, Stream stream)
 
     private readonly Lock _lock = new();
     private int? _ticks;
-    private (Pipeline Pipeline, Batch Batch)? _running;
+    private Pipeline? _running;
     private Task _pushing = Task.CompletedTask;
 
     /// <param name="pipeline">Its commands must not change until the end, and neither must their arguments.</param>
-    public void Begin(Pipeline pipeline, Batch batch)
+    public void Begin(Pipeline pipeline)
     {
         lock (_lock)
         {
-            (_ticks, _running) = (0, (pipeline, batch));
+            (_ticks, _running) = (0, pipeline);
         }
     }
 
@@ -43,9 +43,9 @@ internal sealed class PendingReplies(Client client, Stream stream)
                 _pushing = WaitingPush.SendAsync(stream);
             }
 
-            if (_ticks > 1 && _running is var (pipeline, batch))
+            if (_ticks > 1)
             {
-                pipeline.HoldPlaces(batch);
+                _running!.HoldPlaces();
             }
 
             return _ticks > 1;

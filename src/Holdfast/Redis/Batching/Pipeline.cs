@@ -1,17 +1,17 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
-using Holdfast.Operations.Waiting;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
-using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Batching;
 
-/// <summary>The commands of one connection that have arrived and have no reply yet. They take effect in their order.</summary>
-/// <remarks>One <see cref="Batch"/> runs at a time. So commands that have arrived together share one read and one commit.</remarks>
+/// <summary>The commands of one connection that have arrived and have no reply yet.</summary>
+/// <remarks>
+/// One <see cref="Batch"/> runs at a time, so commands that have arrived together share one read and one commit. On a store that commits
+/// only one key at a time, an <see cref="Overlap"/> runs the batches of different keys side by side.
+/// </remarks>
 internal sealed class Pipeline(CommandRunner runner, Client client, PendingReplies pending, IBufferWriter<byte> output)
-    : IKeyWriter
 {
     private const int MaxCommands = 128;
 
@@ -20,7 +20,13 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     private int _answered;
 
     /// <summary>Holds the place of the commands behind a slow batch.</summary>
-    private StorageWait? _behind;
+    private HeldPlace? _behind;
+
+    /// <summary>Null unless the connection waits for a single batch.</summary>
+    private Batch? _running;
+
+    /// <summary>Those that have run since the pipeline was idle. They hold the places of the commands that they have left.</summary>
+    private List<Overlap>? _overlaps;
 
     public bool IsIdle => _count == 0;
 
@@ -29,6 +35,8 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
 
     /// <summary>What the replies in the output have reserved in the budget.</summary>
     public long Reserved { get; private set; }
+
+    private ArraySegment<PendingCommand> Unanswered => new(_commands, _answered, _count - _answered);
 
     /// <summary>Whether the commands so far must run before this one is added.</summary>
     public bool MustRunBefore(Call call) => !IsIdle && BatchPlan.KindOf(call) != BatchPlan.KindOf(_commands[0].Call);
@@ -44,27 +52,37 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         MustRun = _count == MaxCommands || command.IsFinished || BatchPlan.KindOf(call) == BatchKind.Alone;
     }
 
-    /// <summary>Runs the next batch, and writes the replies that are then due. It throws nothing.</summary>
+    /// <summary>Runs the next batch or overlap, and writes the replies that are then due. It throws nothing.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask RunNextAsync()
     {
-        using var batch = _commands[_answered].IsFinished ? null : NextBatch();
-        if (batch is not null)
+        var overlap = Overlap.TryPlan(runner, client, Unanswered);
+        using var batch = overlap is not null || _commands[_answered].IsFinished ? null : Batch.Next(Unanswered);
+        if (overlap is not null)
+        {
+            (_overlaps ??= []).Add(overlap);
+            pending.Begin(this);
+            await overlap.RunAsync();
+            await pending.EndAsync();
+        }
+        else if (batch is not null)
         {
             var running = runner.Batches.RunAsync(batch);
             var isPending = !running.IsCompleted;
             if (isPending)
             {
-                pending.Begin(this, batch);
+                _running = batch;
+                pending.Begin(this);
             }
 
             await running;
             var pushing = isPending ? pending.EndAsync() : Task.CompletedTask;
+            _running = null;
 
             // Without a gap, or a logout that has waited for the batch could overtake the commands that it has left.
             if (batch.Wait.HoldsPlace && _commands[_answered.._count].Any(command => !command.IsFinished))
             {
-                HoldPlaceOfRest(batch);
+                HoldPlaceOfRest();
             }
 
             batch.End();
@@ -96,16 +114,17 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     }
 
     /// <summary>Lets later writes of their keys wait for the commands. Another thread calls this while a batch runs.</summary>
-    public void HoldPlaces(Batch running)
+    public void HoldPlaces()
     {
-        running.Wait.HoldPlace();
-        if (_answered + running.Commands.Count < _count && (running.Wait.HoldsPlace || running.Wait.Writer is null))
+        if (_running is null)
         {
-            HoldPlaceOfRest(running);
+            _overlaps![^1].HoldPlaces();
+        }
+        else if (_running.HoldPlace() && _answered + _running.Commands.Count < _count)
+        {
+            HoldPlaceOfRest();
         }
     }
-
-    public IEnumerable<SessionKey> NamedKeys() => Batch.KeysWrittenBy(_commands[_answered.._count]);
 
     /// <summary>Writes a reply that belongs to no call. The pipeline must be idle.</summary>
     public void Write(in Reply reply) => new RespWriter(output, client.IsResp3).Write(reply);
@@ -128,7 +147,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     private void HandBack(ProxyLink link)
     {
         var unanswered = _commands[_answered.._count];
-        var inDoubt = Array.FindLastIndex(unanswered, command => command.IsInDoubt) + 1;
+        var inDoubt = Array.FindLastIndex(unanswered, command => command.MayHaveWritten) + 1;
         var error = link.IsStoppedByFence ? default : runner.End(unanswered[0]);
 
         // An instance leaves the pool because another one serves, so the proxy should wait for that one.
@@ -148,22 +167,13 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         Clear();
     }
 
-    private void HoldPlaceOfRest(Batch running)
-    {
-        _behind ??= new(client.Waiting, (running.Wait.Arrival.Time, long.MaxValue), commands: 0, bytes: 0) { Writer = this };
-        _behind.HoldPlace();
-    }
-
-    private Batch NextBatch()
-    {
-        var count = BatchPlan.CountNext(runner.Server.Sessions, _commands.AsSpan(_answered.._count));
-        return new(new ArraySegment<PendingCommand>(_commands, _answered, count), client.Waiting, client.Waiting.NextArrival());
-    }
+    private void HoldPlaceOfRest() => (_behind ??= new(client.Waiting, Unanswered)).Hold();
 
     private void Clear()
     {
         Array.Clear(_commands, 0, _count);
         _behind?.Dispose();
-        (_count, _answered, _behind, MustRun) = (0, 0, null, false);
+        _overlaps?.ForEach(overlap => overlap.Dispose());
+        (_count, _answered, _behind, _overlaps, MustRun) = (0, 0, null, null, false);
     }
 }

@@ -19,6 +19,8 @@ internal readonly record struct AddOptions(int FirstScore)
 
     public bool Increments { get; init; }
 
+    public bool IsNone => FirstScore == 2;
+
     /// <summary>It refuses nothing: <see cref="Check"/> does.</summary>
     public static AddOptions Read(Arguments arguments)
     {

@@ -44,6 +44,9 @@ internal sealed record Command(
     /// <summary>For a command that is <see cref="Traits.Idempotent"/> only with some arguments.</summary>
     public Func<Arguments, bool>? IsIdempotentWith { get; init; }
 
+    /// <summary>For a command that is <see cref="Traits.Unconditional"/> only with some arguments. It must not throw.</summary>
+    public Func<Call, bool>? IsUnconditionalWith { get; init; }
+
     /// <summary>The index of the destination key, which the command overwrites without a read.</summary>
     public int? ReplacedKey { get; init; }
 

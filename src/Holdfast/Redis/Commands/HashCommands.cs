@@ -46,7 +46,7 @@ internal static class HashCommands
             Keys.First,
             Operation.Write,
             async call => Reply.Integer(await SetAsync(call)),
-            Traits.NeedsNoCondition | Traits.Idempotent | Traits.NamedItems
+            Traits.NeedsNoCondition | Traits.Idempotent | Traits.Unconditional | Traits.NamedItems
         ),
         new(
             "HMSET",
@@ -54,7 +54,7 @@ internal static class HashCommands
             Keys.First,
             Operation.Write,
             SetManyAsync,
-            Traits.NeedsNoCondition | Traits.Idempotent | Traits.NamedItems
+            Traits.NeedsNoCondition | Traits.Idempotent | Traits.Unconditional | Traits.NamedItems
         ),
         new("HSETNX", 4, Keys.First, Operation.Write, async call =>
             Reply.Integer(await FindAsync(call) is null ? await SetAsync(call) : 0)

@@ -10,21 +10,29 @@ internal static class LifeCommands
 {
     public static readonly Command[] Rows =
     [
-        new("TTL", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.Seconds)),
-        new("PTTL", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.Millis)),
-        new("EXPIRETIME", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.UnixSeconds)),
-        new("PEXPIRETIME", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.UnixMillis)),
+        new("TTL", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.Seconds), Traits.ShowsTtl),
+        new("PTTL", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.Millis), Traits.ShowsTtl),
+        new("EXPIRETIME", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.UnixSeconds), Traits.ShowsTtl),
+        new("PEXPIRETIME", 2, Keys.First, Operation.Read, call => ReadAsync(call, TimeUnit.UnixMillis), Traits.ShowsTtl),
         Expire("EXPIRE", TimeUnit.Seconds),
         Expire("PEXPIRE", TimeUnit.Millis),
         Expire("EXPIREAT", TimeUnit.UnixSeconds),
         Expire("PEXPIREAT", TimeUnit.UnixMillis),
-        new("PERSIST", 2, Keys.First, Operation.Renew, PersistAsync, Traits.NeedsNoCondition),
+        new("PERSIST", 2, Keys.First, Operation.Renew, PersistAsync, Traits.NeedsNoCondition | Traits.Unconditional),
     ];
 
     private static Command Expire(string name, TimeUnit unit) =>
-        new(name, -3, Keys.First, Operation.Renew, call => ExpireAsync(call, unit), Traits.NeedsNoCondition | Traits.Idempotent)
+        new(
+            name,
+            -3,
+            Keys.First,
+            Operation.Renew,
+            call => ExpireAsync(call, unit),
+            Traits.NeedsNoCondition | Traits.Idempotent | Traits.Unconditional
+        )
         {
             IsIdempotentWith = arguments => arguments.Count == 3,
+            IsUnconditionalWith = call => call.Arguments.Count == 3 && Lives.IsAhead(call, 2, unit),
             OperationOf = arguments => Integers.Parse(arguments[2].Span) <= 0 ? Operation.Delete : Operation.Renew,
         };
 

@@ -42,6 +42,10 @@ internal static class Lives
         return Math.Max(end, 1);
     }
 
+    /// <summary>Whether an argument is a time in the future. Any other expiry deletes the key, or is an error.</summary>
+    public static bool IsAhead(Call call, int index, TimeUnit unit) =>
+        Integers.Parse(call.Arguments[index].Span) > (unit.IsFromNow ? 0 : call.Server.Sessions.Store.NowMs / unit.Milliseconds);
+
     /// <summary>The end of a string that is written without a time; 0 for never.</summary>
     public static long DefaultEnd(Call call) => call.Server.Sessions.DefaultLife.EndFrom(call.Transaction.NowMs);
 }

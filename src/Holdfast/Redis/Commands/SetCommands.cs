@@ -31,7 +31,7 @@ internal static class SetCommands
         new("SUNION", -2, Keys.All, Operation.Read, call => ShowAsync(call, Unite)),
         new("SDIFF", -2, Keys.All, Operation.Read, call => ShowAsync(call, Subtract)),
         new("SINTERCARD", -3, Keys.Counted, Operation.Read, CountIntersectionAsync),
-        new("SADD", -3, Keys.First, Operation.Write, AddAsync, Traits.NamedItems),
+        new("SADD", -3, Keys.First, Operation.Write, AddAsync, Traits.Unconditional | Traits.NamedItems),
         new("SREM", -3, Keys.First, Operation.Write, RemoveAsync, Traits.NamedItems),
         new("SPOP", -2, Keys.First, ReadAndWrite, PopAsync),
         new("SMOVE", 4, Keys.FirstTwo, ReadAndWrite, MoveAsync),

@@ -18,9 +18,17 @@ internal static class SortedSetCommands
         new("ZREVRANK", 3, Keys.First, Operation.Read, call => GetRankAsync(call, Side.Right)),
         new("ZRANDMEMBER", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
         new("ZSCAN", -3, Keys.First, Operation.Read, ScanAsync, Traits.Slow),
-        new("ZADD", -4, Keys.First, Operation.Write, call => AddAsync(call, AddOptions.Read(call.Arguments)))
+        new(
+            "ZADD",
+            -4,
+            Keys.First,
+            Operation.Write,
+            call => AddAsync(call, AddOptions.Read(call.Arguments)),
+            Traits.Unconditional
+        )
         {
             OperationOf = arguments => AddOptions.Read(arguments).Increments ? ReadAndWrite : Operation.Write,
+            IsUnconditionalWith = call => AddOptions.Read(call.Arguments).IsNone,
         },
         new("ZREM", -3, Keys.First, Operation.Write, RemoveAsync),
         new("ZINCRBY", 4, Keys.First, ReadAndWrite, call =>

@@ -8,7 +8,7 @@ namespace Holdfast.Redis.Commands;
 internal static class StringCommands
 {
     private const Operation ReadAndWrite = Operation.Read | Operation.Write;
-    private const Traits Overwrites = Traits.NeedsNoCondition | Traits.Idempotent;
+    private const Traits Overwrites = Traits.NeedsNoCondition | Traits.Idempotent | Traits.Unconditional;
 
     public static readonly Command[] Rows =
     [
@@ -16,6 +16,7 @@ internal static class StringCommands
         new("GETEX", -2, Keys.First, Operation.Read | Operation.Renew, GetExAsync, Overwrites)
         {
             OperationOf = arguments => arguments.Count == 2 ? Operation.Read : Operation.Read | Operation.Renew,
+            IsUnconditionalWith = call => StringOptions.AreUnconditional(call, first: 2),
         },
         new("GETDEL", 2, Keys.First, Operation.Read | Operation.Delete, GetDelAsync),
         new("GETRANGE", 4, Keys.First, Operation.Read, GetRangeAsync),
@@ -26,6 +27,7 @@ internal static class StringCommands
         {
             OperationOf = OperationOfSet,
             ReadsOf = ReadsOfSet,
+            IsUnconditionalWith = call => StringOptions.AreUnconditional(call, first: 3),
             IsIdempotentWith = arguments =>
                 !Enumerable
                     .Range(3, arguments.Count - 3)
@@ -40,8 +42,8 @@ internal static class StringCommands
             Reads = Reads.Nothing,
         },
         new("MSETNX", -3, Keys.Pairs, Operation.Write, SetAllIfAbsentAsync) { Reads = Reads.Metadata },
-        new("APPEND", 3, Keys.First, Operation.Write, AppendAsync),
-        new("SETRANGE", 4, Keys.First, Operation.Write, SetRangeAsync),
+        new("APPEND", 3, Keys.First, Operation.Write, AppendAsync, Traits.Unconditional),
+        new("SETRANGE", 4, Keys.First, Operation.Write, SetRangeAsync, Traits.Unconditional),
     ];
 
     private static async ValueTask<Reply> GetAsync(Call call) =>

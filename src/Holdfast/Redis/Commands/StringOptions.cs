@@ -51,6 +51,16 @@ internal record struct StringOptions(
         return options;
     }
 
+    /// <summary>Whether the options from an index on only give the key a future expiry, keep its expiry, or remove it.</summary>
+    public static bool AreUnconditional(Call call, int first) =>
+        (call.Arguments.Count - first) switch
+        {
+            0 => true,
+            1 => call.Arguments.WordAt(first) is "KEEPTTL" or "PERSIST",
+            2 => UnitAt(call.Arguments, first) is { } unit && Lives.IsAhead(call, first + 1, unit),
+            _ => false,
+        };
+
     /// <summary>Returns null if no option has a time.</summary>
     public readonly long? EndIn(Call call) => Unit is { } unit ? Lives.EndAt(call, TimeAt, unit, mustBePositive: true) : null;
 

@@ -52,4 +52,10 @@ internal enum Traits
 
     /// <summary>It uses only the fields or members that it names, so it is quick even in a large hash or set.</summary>
     NamedItems = 65536,
+
+    /// <summary>It writes or renews without a condition, and deletes nothing. So it may overlap with commands for other keys.</summary>
+    Unconditional = 131072,
+
+    /// <summary>A renewal of its key changes its reply.</summary>
+    ShowsTtl = 262144,
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Holdfast.Health;
 using Holdfast.Sessions;
 
@@ -25,6 +26,12 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
 
     /// <summary>What a slow disk or a distant standby adds to each commit.</summary>
     public TimeSpan CommitDelay { get; set; }
+
+    /// <summary>As <see cref="FailsClients"/>, for one key of database 0.</summary>
+    public string? FailingKey { get; set; }
+
+    /// <summary>Collects the keys of clients that calls have named; null to collect none.</summary>
+    public HashSet<string>? AskedKeys { get; set; }
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         CallAsync(key, () => store.ReadAsync(key, s_never.Token), EntryResult.Failed(s_timedOut));
@@ -85,9 +92,14 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
 
     private async ValueTask<T> CallAsync<T>(SessionKey key, Func<ValueTask<T>> call, T failure)
     {
-        if (FailsClients && Databases.DatabaseOf(key.Utf8.Span) is not null)
+        if (Databases.DatabaseOf(key.Utf8.Span) is not null)
         {
-            return failure;
+            var name = Encoding.Latin1.GetString(key.Utf8.Span);
+            AskedKeys?.Add(name);
+            if (FailsClients || name == FailingKey)
+            {
+                return failure;
+            }
         }
 
         TaskCompletionSource<T> answer = new();

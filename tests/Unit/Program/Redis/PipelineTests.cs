@@ -29,7 +29,7 @@ public sealed class PipelineTests
     }
 
     [Fact]
-    public async Task No_command_begins_before_the_commit_ahead_of_it_has_ended()
+    public async Task A_delete_or_a_conditional_write_overlaps_with_no_other_command()
     {
         await using var server = await RedisCommandTests.StartAsync();
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
@@ -42,9 +42,9 @@ public sealed class PipelineTests
             return WriteResult.Ok;
         };
 
-        var replies = await client.PipelineAsync("SET data 1", "SET pointer 1", "DEL lock", "GET pointer", "GET data");
+        var replies = await client.PipelineAsync("SET data 1", "SET pointer 1 NX", "GET pointer", "DEL lock", "GET data");
 
-        Assert.Equal(["+OK", "+OK", ":1", "$1\r\n1", "$1\r\n1"], replies);
+        Assert.Equal(["+OK", "+OK", "$1\r\n1", ":1", "$1\r\n1"], replies);
         Assert.Equal(1, mostRunning);
     }
 

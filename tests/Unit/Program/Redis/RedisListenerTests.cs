@@ -98,7 +98,7 @@ public sealed class RedisListenerTests
     }
 
     [Fact]
-    public async Task Commands_in_one_packet_wait_for_a_slow_one_before_them()
+    public async Task Commands_in_one_packet_wait_for_a_slow_conditional_write_before_them()
     {
         await using var server = await RedisCommandTests.StartAsync();
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
@@ -106,7 +106,7 @@ public sealed class RedisListenerTests
         TaskCompletionSource<WriteResult> first = new(TaskCreationOptions.RunContinuationsAsynchronously);
         server.Store.Intercept = _ => Interlocked.Increment(ref calls) == 1 ? new(first.Task) : new(WriteResult.Ok);
 
-        await client.SendAsync(RedisSocket.Encode("SET", "a", "1") + RedisSocket.Encode("SET", "b", "2") + RedisSocket.Encode("GET", "c")
+        await client.SendAsync(RedisSocket.Encode("SET", "a", "1", "NX") + RedisSocket.Encode("SET", "b", "2") + RedisSocket.Encode("GET", "c")
             + RedisSocket.Encode("PING") + RedisSocket.Encode("GET", "a") + RedisSocket.Encode("DEL", "a", "b") + RedisSocket.Encode("GET", "b"));
 
         await Eventually.TrueAsync(() => Volatile.Read(ref calls) > 0, "the first command");

@@ -44,14 +44,14 @@ public sealed class StorageWaitTests
     }
 
     [Fact]
-    public async Task No_command_begins_behind_one_that_waits()
+    public async Task No_command_begins_behind_a_delete_that_waits()
     {
         await using var server = await StartAwayAsync();
         await using var client = await ConnectAsync(server);
         ConcurrentQueue<string> asked = [];
         server.Store.Asked = key => asked.Enqueue(Encoding.UTF8.GetString(key.Utf8.Span));
         string[] keys = [.. "jihgfedcba".Select(letter => $"{letter}")];
-        await client.SendAsync(string.Concat(keys.Select(key => RedisSocket.Encode("GET", key))));
+        await client.SendAsync(string.Concat(keys.Select(key => RedisSocket.Encode(key == keys[0] ? "DEL" : "GET", key))));
         await WaitingAsync(server, 1);
         Assert.DoesNotContain(asked, keys[1..].Contains);
 
