@@ -31,8 +31,28 @@ internal static class SchemaCommand
         schema.Add(Create(
             terminal, "apply", "Creates the tables, and Cassandra's keyspace, where they are missing; changes nothing that is there.",
             "How often the keyspace is replicated in a data centre; once for each. Cassandra needs it.", isRequired: true,
-            (tables, dataCenters, cancellation) => ApplyAsync(terminal, tables, dataCenters, cancellation)));
+            async (tables, dataCenters, cancellation) => Report(terminal, await tables.ApplyAsync(dataCenters, cancellation))));
+        schema.Add(CreateDowngrade(terminal));
         return schema;
+    }
+
+    private static Command CreateDowngrade(Terminal terminal)
+    {
+        Option<bool> deletesLive = new("--delete-sorted-sets") { Description = "Also deletes the sorted sets that have not expired." };
+        var command = ConfigCommand.AddOptions(
+            new("downgrade", "Prepares Cassandra's tables for version 0.3: removes expired sorted sets, and counts the others.") { deletesLive });
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            if (ConfigCommand.Load(terminal, parsed) is not { Options: var options })
+            {
+                return ExitCode.BadConfiguration;
+            }
+
+            return EngineChoice.For(options, TimeProvider.System).GetFeature<ISchema>() is IDowngrade tables
+                ? Report(terminal, await tables.DowngradeAsync(parsed.GetValue(deletesLive), cancellation))
+                : terminal.Fail("Only Cassandra needs this command. For this engine, see 'Go back' in CHANGELOG.md.", ExitCode.Failure);
+        });
+        return command;
     }
 
     private static Command Create(
@@ -67,10 +87,8 @@ internal static class SchemaCommand
         return command;
     }
 
-    private static async Task<int> ApplyAsync(
-        Terminal terminal, ISchema schema, KeyValuePair<string, int>[] dataCenters, CancellationToken cancellation)
+    private static int Report(Terminal terminal, SchemaAnswer answer)
     {
-        var answer = await schema.ApplyAsync(dataCenters, cancellation);
         if (!answer.IsReady)
         {
             return terminal.Fail(answer.Text, ExitCode.Failure);

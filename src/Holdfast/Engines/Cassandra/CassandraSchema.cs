@@ -1,4 +1,5 @@
 using Holdfast.Cassandra;
+using Holdfast.Cassandra.Atomic;
 using Holdfast.Configuration;
 using Holdfast.Cql;
 using Holdfast.Engines.Features;
@@ -7,10 +8,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Kask's keyspace and table, and the tables for atomic keys.</summary>
-internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions cassandra, TimeProvider time) : ISchema
+internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions cassandra, TimeProvider time)
+    : ISchema,
+        IDowngrade
 {
     private static readonly TimeSpan s_reachMin = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_applyMax = TimeSpan.FromMinutes(2);
+
+    /// <summary>Connecting, the login and reading the topology may each take the time to connect.</summary>
+    private TimeSpan ReachTimeout => cassandra.ConnectTimeout * 3 > s_reachMin ? cassandra.ConnectTimeout * 3 : s_reachMin;
 
     public IReadOnlyList<string> Statements(IReadOnlyList<KeyValuePair<string, int>> replicas) =>
         [
@@ -36,9 +42,7 @@ internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions 
         );
         cluster.Start();
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-
-        // Connecting, the login and reading the topology may each take the time to connect.
-        var patience = cassandra.ConnectTimeout * 3 > s_reachMin ? cassandra.ConnectTimeout * 3 : s_reachMin;
+        var patience = ReachTimeout;
         either.CancelAfter(patience);
         SchemaResult result;
         try
@@ -73,5 +77,44 @@ internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions 
                 ? "and every node agrees on the schema"
                 : $"but not yet on {string.Join(", ", result.HostsBehind)}. A host that is down gets the schema when it starts";
         return new(true, $"{cassandra.Keyspace}.{cassandra.Table} is there, {agreement}");
+    }
+
+    public async Task<SchemaAnswer> DowngradeAsync(bool deletesLive, CancellationToken cancellationToken)
+    {
+        SortedSetRemoval removal = new(CassandraSettings.Sessions(options, cassandra), time);
+        var client = CassandraSettings.Cluster(options, cassandra) with
+        {
+            Keyspace = cassandra.Keyspace,
+            Probe = removal.Probe,
+            Deadline = ReachTimeout, // no user waits for these requests
+        };
+        await using CqlCluster cluster = new(client, removal.Statements, time, NullLoggerFactory.Instance, null);
+        cluster.Start();
+        var began = time.GetTimestamp();
+        while (!cluster.CanServe)
+        {
+            if (time.GetElapsedTime(began) > ReachTimeout)
+            {
+                return new(false, $"no node serves within {ReachTimeout.TotalSeconds:0} s: {cluster.DescribeUnreachable()}");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellationToken);
+        }
+
+        try
+        {
+            var (removed, kept) = await removal.RunAsync(cluster, client.Deadline, deletesLive, cancellationToken);
+            return kept == 0
+                ? new(true, $"version 0.3 can read all rows. Sorted sets removed: {removed}")
+                : new(
+                    false,
+                    $"version 0.3 cannot read sorted sets. Expired and removed: {removed}. Still live: {kept}. "
+                        + "To delete those too, add --delete-sorted-sets."
+                );
+        }
+        catch (ClusterFailedException failure)
+        {
+            return new(false, $"some sorted sets may be left: {failure.Message}. Run the command again when all nodes are up.");
+        }
     }
 }
