@@ -118,7 +118,7 @@ internal sealed class KeyListing(
         }
         catch (RocksDbException error)
         {
-            return WriteResult.Unavailable(error.SafeMessage);
+            return error.ToResult();
         }
     }
 }

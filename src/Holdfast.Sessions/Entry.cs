@@ -48,10 +48,13 @@ public readonly record struct EntryResult(StoreStatus Status, Entry? Entry = nul
     /// <inheritdoc cref="WriteResult.IsPermanent"/>
     internal bool IsPermanent { get; init; }
 
+    /// <inheritdoc cref="WriteResult.IsDamaged"/>
+    internal bool IsDamaged { get; init; }
+
     /// <summary>The result without its entry.</summary>
-    internal WriteResult Result => new(Status, Reason) { IsPermanent = IsPermanent };
+    internal WriteResult Result => new(Status, Reason) { IsPermanent = IsPermanent, IsDamaged = IsDamaged };
 
     /// <summary>A read that has failed.</summary>
     internal static EntryResult Failed(WriteResult failure) =>
-        new(failure.Status, Reason: failure.Reason) { IsPermanent = failure.IsPermanent };
+        new(failure.Status, Reason: failure.Reason) { IsPermanent = failure.IsPermanent, IsDamaged = failure.IsDamaged };
 }

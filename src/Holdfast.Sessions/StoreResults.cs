@@ -50,6 +50,9 @@ public readonly record struct WriteResult(StoreStatus Status, string? Reason = n
     /// <summary>True for a failure that is no outage, such as a damaged entry or a missing right. Waiting would not help.</summary>
     internal bool IsPermanent { get; init; }
 
+    /// <summary>True for a permanent failure whose cause is stored data that cannot be read.</summary>
+    internal bool IsDamaged { get; init; }
+
     /// <summary>
     /// Set if a failed commit is in doubt: it may have taken effect, in whole or in part. A commit that is
     /// <see cref="StoreStatus.Unavailable"/> and has none has changed nothing that a repeat would change again.
@@ -64,6 +67,9 @@ public readonly record struct WriteResult(StoreStatus Status, string? Reason = n
 
     /// <inheritdoc cref="IsPermanent"/>
     internal static WriteResult Permanent(string reason) => Unavailable(reason) with { IsPermanent = true };
+
+    /// <inheritdoc cref="IsDamaged"/>
+    internal static WriteResult Damaged(string reason) => Permanent(reason) with { IsDamaged = true };
 }
 
 /// <summary>How an operation on a session store ended.</summary>

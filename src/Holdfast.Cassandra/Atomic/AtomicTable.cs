@@ -19,9 +19,11 @@ internal sealed class AtomicTable(
 {
     public const int RowsPerPage = 1000;
 
-    private static readonly WriteResult s_unknownKind = WriteResult.Permanent(
+    private static readonly WriteResult s_unknownKind = WriteResult.Damaged(
         "an atomic key has a type of a later version: upgrade this instance"
     );
+
+    private static readonly WriteResult s_incomplete = WriteResult.Damaged("a row of the atomic table is damaged");
 
     /// <param name="began">The timestamp at which the operation began.</param>
     public async ValueTask<AtomicRow> ReadAsync(SessionKey key, long began, CancellationToken cancellationToken)
@@ -138,7 +140,10 @@ internal sealed class AtomicTable(
         }
     }
 
-    private static long NumberIn(CqlRows rows, int column) => BinaryPrimitives.ReadInt64BigEndian(rows.Column(column));
+    private static long NumberIn(CqlRows rows, int column) =>
+        BinaryPrimitives.TryReadInt64BigEndian(rows.Column(column), out long number)
+            ? number
+            : throw new ClusterFailedException(s_incomplete);
 
     private TimeSpan LeftSince(long began) =>
         deadline - time.GetElapsedTime(began) is var left && left > TimeSpan.Zero

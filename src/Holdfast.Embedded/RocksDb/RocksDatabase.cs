@@ -281,7 +281,7 @@ internal sealed class RocksDbException(string message) : Exception(message)
 {
     /// <summary>The result of a request that has met this error. Damage does not pass, unlike an error of the disk.</summary>
     public WriteResult ToResult() => Message == EntryKey.Damaged || Message.StartsWith("Corruption", StringComparison.Ordinal)
-        ? WriteResult.Permanent(SafeMessage)
+        ? WriteResult.Damaged(SafeMessage)
         : WriteResult.Unavailable(SafeMessage);
 
     /// <summary>

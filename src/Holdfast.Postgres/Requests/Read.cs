@@ -7,7 +7,7 @@ namespace Holdfast.Postgres.Requests;
 /// <summary>A request for the entries of some keys. One statement reads all entries from one snapshot.</summary>
 internal sealed class Read : Request<Snapshot>
 {
-    private static readonly WriteResult s_damaged = WriteResult.Permanent("an entry in PostgreSQL is damaged");
+    private static readonly WriteResult s_damaged = WriteResult.Damaged("an entry in PostgreSQL is damaged");
 
     private readonly byte[] _digests;
     private readonly WantsValue _wantsValue;

@@ -41,6 +41,9 @@ internal sealed class ProblemDetails(int status, string name, string title, stri
     public static ProblemDetails ServerError { get; } = new(
         500, "server_error", "Internal server error", "The server encountered an error with your request");
 
+    public static ProblemDetails Damaged { get; } = new(
+        500, "server_error", "Internal server error", "A stored entry is damaged or from a later version, see the log of Holdfast");
+
     public static ProblemDetails Unavailable { get; } = new(
         503, "storage_unavailable", "Storage unavailable", "The storage cannot serve right now, try again");
 
@@ -69,6 +72,7 @@ internal sealed class ProblemDetails(int status, string name, string title, stri
         Outcome.ValueTooLarge => TooLarge,
         Outcome.Busy or Outcome.Unavailable => Unavailable,
         Outcome.OutOfSpace => OutOfSpace,
+        Outcome.Damaged => Damaged,
         _ => ServerError,
     };
 

@@ -181,6 +181,6 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
     {
         var read = await store.ReadAsync(key, CancellationToken.None);
         read.Entry?.Value.Dispose();
-        return StoreFailedException.IsOk(read.Status, read.Reason);
+        return StoreFailedException.IsOk(read.Result);
     }
 }

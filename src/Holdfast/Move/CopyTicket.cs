@@ -48,6 +48,6 @@ internal sealed class CopyTicket(SessionKey key, IEntryStore store)
     {
         var read = await store.ReadAsync(key, CancellationToken.None);
         read.Entry?.Value.Dispose();
-        return StoreFailedException.IsOk(read.Status, read.Reason) ? read.Entry!.Value with { Value = null! } : null;
+        return StoreFailedException.IsOk(read.Result) ? read.Entry!.Value with { Value = null! } : null;
     }
 }

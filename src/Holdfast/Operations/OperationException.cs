@@ -13,7 +13,7 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
     public string Code { get; init; } =
         outcome switch
         {
-            Outcome.Busy or Outcome.Unavailable or Outcome.Fault => "LOADING",
+            Outcome.Busy or Outcome.Unavailable or Outcome.Damaged or Outcome.Fault => "LOADING",
             Outcome.OutOfSpace => "OOM",
             _ => "ERR",
         };
@@ -38,6 +38,7 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
         {
             Outcome.OutOfSpace => new("the storage has no room for more values", outcome),
             Outcome.Unavailable => new("storage unavailable, try again", outcome),
+            Outcome.Damaged => new("a stored entry is damaged or from a later version, see the log of Holdfast", outcome),
             _ => new("internal error, see the log of Holdfast", Outcome.Fault),
         };
 }

@@ -24,6 +24,9 @@ internal enum Outcome
     Unavailable,
     OutOfSpace,
 
+    /// <summary>The storage answers, but what it has stored cannot be read. Trying again would not help.</summary>
+    Damaged,
+
     /// <summary>A bug of this program.</summary>
     Fault,
 }

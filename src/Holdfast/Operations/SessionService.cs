@@ -233,7 +233,7 @@ internal sealed class SessionService(
             if (!await TryFollowWritesAsync(change.Key))
             {
                 const string Reason = "an earlier write of the key waits for the storage";
-                return Failures.Judge(StoreCalls.OperationOf([change]), StoreStatus.Unavailable, Reason, change.Key);
+                return Failures.Judge(StoreCalls.OperationOf([change]), WriteResult.Unavailable(Reason), change.Key);
             }
 
             using var held = await Locks.TakeAsync([change.Key]);

@@ -9,6 +9,7 @@ internal sealed class StorageFailures
 {
     private const string Unavailable = "unavailable";
     private const string OutOfSpace = "out_of_space";
+    private const string Damaged = "damaged";
     private const string Fault = "fault";
 
     private readonly Counter<long> _failures;
@@ -31,13 +32,15 @@ internal sealed class StorageFailures
         {
             Count(operation, Unavailable, 0);
             Count(operation, OutOfSpace, 0);
+            Count(operation, Damaged, 0);
             Count(operation, Fault, 0);
         }
     }
 
     /// <param name="key">Only for the id of its request.</param>
-    public Outcome Judge(StoreOperation operation, StoreStatus status, string? reason, in SessionKey key)
+    public Outcome Judge(StoreOperation operation, in WriteResult result, in SessionKey key)
     {
+        var (status, reason) = result;
         switch (status)
         {
             case StoreStatus.Ok:
@@ -46,6 +49,14 @@ internal sealed class StorageFailures
                 return Outcome.Missing;
             case StoreStatus.Exists:
                 return Outcome.Exists;
+            case StoreStatus.Unavailable when result.IsDamaged:
+                _logger.StorageFailed(
+                    operation,
+                    $"{reason}; see 'A damaged entry' in docs/troubleshooting.md",
+                    key.RequestId ?? Log.NoRequestId
+                );
+                Count(operation, Damaged);
+                return Outcome.Damaged;
             default:
                 _logger.StorageFailed(operation, reason ?? status.ToString(), key.RequestId ?? Log.NoRequestId);
                 Count(operation, status == StoreStatus.OutOfSpace ? OutOfSpace : Unavailable);

@@ -86,7 +86,7 @@ internal readonly struct StoreCalls(SessionService service, StorageWait? wait, F
         var isFailure = result.Status is StoreStatus.Unavailable or StoreStatus.OutOfSpace;
         return isFailure && (wait?.Note(result) is false || IsStoppedByFence)
             ? Outcome.Unavailable
-            : service.Failures.Judge(operation, result.Status, result.Reason, key);
+            : service.Failures.Judge(operation, result, key);
     }
 
     /// <summary>Turns an exception of the store into an outcome.</summary>

@@ -106,7 +106,7 @@ internal sealed partial class Transaction
         {
             const string Reason = "other writers keep changing the keys of a transaction";
             throw OperationException.StorageFailed(
-                service.Failures.Judge(StoreOperation.Write, StoreStatus.Unavailable, Reason, default)
+                service.Failures.Judge(StoreOperation.Write, WriteResult.Unavailable(Reason), default)
             );
         }
 

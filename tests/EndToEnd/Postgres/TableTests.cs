@@ -162,6 +162,7 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
         EntryResult read = await store.ReadAsync(Key("a"), CancellationToken.None);
         Assert.Equal(StoreStatus.Unavailable, read.Status);
         Assert.Contains(reason, read.Reason, StringComparison.Ordinal);
+        Assert.Equal(reason == "damaged", read.IsDamaged);
     }
 
     [Fact]

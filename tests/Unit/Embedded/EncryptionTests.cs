@@ -65,6 +65,7 @@ public sealed class EncryptionTests : IDisposable
         WriteResult renewal = await store.TouchAsync(id, new SessionTtl(60), CancellationToken.None);
 
         Assert.Equal((StoreStatus.Unavailable, "an entry on disk is damaged"), (read.Status, read.Reason));
+        Assert.True((await ((IEntryStore)store).ReadAsync(id, CancellationToken.None)).IsDamaged);
         Assert.Equal(StoreStatus.Unavailable, renewal.Status);
         Assert.Equal(StoreStatus.Ok, (await store.Set("key", "new")).Status);
         Assert.Equal("new", await store.Get("key"));

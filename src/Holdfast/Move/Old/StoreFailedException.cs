@@ -8,7 +8,10 @@ internal sealed class StoreFailedException(string reason, StoreStatus status = S
     /// <inheritdoc cref="WriteResult.IsPermanent"/>
     public bool IsPermanent { get; init; }
 
-    public WriteResult Result => new(status, Message) { IsPermanent = IsPermanent };
+    /// <inheritdoc cref="WriteResult.IsDamaged"/>
+    public bool IsDamaged { get; init; }
+
+    public WriteResult Result => IsDamaged ? WriteResult.Damaged(Message) : new(status, Message) { IsPermanent = IsPermanent };
 
     /// <summary>Returns true for success, and false for a missing entry or a condition that does not hold.</summary>
     /// <exception cref="StoreFailedException">The status is a failure.</exception>
@@ -18,5 +21,8 @@ internal sealed class StoreFailedException(string reason, StoreStatus status = S
             : status == StoreStatus.Ok;
 
     /// <inheritdoc cref="IsOk(StoreStatus, string?)"/>
-    public static bool IsOk(WriteResult result) => IsOk(result.Status, result.Reason);
+    public static bool IsOk(WriteResult result) =>
+        result.IsDamaged
+            ? throw new StoreFailedException(result.Reason!) { IsDamaged = true }
+            : IsOk(result.Status, result.Reason);
 }

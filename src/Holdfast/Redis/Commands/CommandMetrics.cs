@@ -34,7 +34,7 @@ internal sealed class CommandMetrics
 
     /// <summary>Whether the cause lies in Holdfast or its storage.</summary>
     public static bool IsFailure(Outcome outcome) =>
-        outcome is Outcome.Busy or Outcome.Unavailable or Outcome.OutOfSpace or Outcome.Fault;
+        outcome is Outcome.Busy or Outcome.Unavailable or Outcome.OutOfSpace or Outcome.Damaged or Outcome.Fault;
 
     /// <param name="command">Null for one that the table does not have.</param>
     public void Count(Command? command, Outcome outcome, TimeSpan duration)

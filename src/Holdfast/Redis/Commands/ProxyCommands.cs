@@ -61,7 +61,7 @@ internal static class ProxyCommands
         {
             null => false,
             CommandException error => error.Outcome == Outcome.Unavailable,
-            OperationException error => error.Outcome is Outcome.Unavailable or Outcome.Fault,
+            OperationException error => error.Outcome is Outcome.Unavailable or Outcome.Damaged or Outcome.Fault,
             _ => true,
         };
 

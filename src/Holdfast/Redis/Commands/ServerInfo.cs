@@ -133,7 +133,7 @@ internal static class ServerInfo
             var (result, keys, expiring) = await keyspace.ReadAsync(database);
             if (result.Status != StoreStatus.Ok)
             {
-                server.Sessions.Failures.Judge(StoreOperation.Read, result.Status, result.Reason, default);
+                server.Sessions.Failures.Judge(StoreOperation.Read, result, default);
                 return ["holdfast_keyspace_unavailable:1"];
             }
 

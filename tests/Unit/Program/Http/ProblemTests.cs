@@ -13,7 +13,8 @@ namespace Holdfast.Tests.Http;
 public sealed class ProblemTests
 {
     private static readonly Dictionary<int, ProblemDetails> s_all = typeof(ProblemDetails).GetProperties(BindingFlags.Public | BindingFlags.Static)
-        .Select(property => property.GetValue(null)).OfType<ProblemDetails>().Except([ProblemDetails.MalformedPath]).ToDictionary(problem => problem.Status);
+        .Select(property => property.GetValue(null)).OfType<ProblemDetails>().Except([ProblemDetails.MalformedPath, ProblemDetails.Damaged])
+        .ToDictionary(problem => problem.Status);
 
     private const string Errors = "https://www.mediawiki.org/wiki/Kask/errors/";
 
