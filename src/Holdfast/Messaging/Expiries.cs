@@ -26,6 +26,7 @@ internal sealed class Expiries(
 
     private readonly Channel<SessionKey> _missed = Channel.CreateBounded<SessionKey>(MaxMissedKeys);
     private readonly OnceAMinute _warning = new(time);
+    private bool _cannotSearch;
 
     /// <summary>Keys that a command has met before the time of their expiry was confirmed. Spring asks for each key only once.</summary>
     private readonly ConcurrentDictionary<SessionKey, bool> _postponed = new();
@@ -35,7 +36,17 @@ internal sealed class Expiries(
     private IExpiredEntries? Entries => store.GetFeature<IExpiredEntries>();
 
     /// <summary>Call this when the event is turned on or off.</summary>
-    public void NoteClasses() => Entries?.KeepExpired(isOn());
+    public void NoteClasses()
+    {
+        Entries?.KeepExpired(isOn());
+
+        // A warning and no refusal: Spring Session turns the event on at its start, and touches its expired keys itself.
+        var cannotSearch = isOn() && Entries is not null && store.GetFeature<IKeyListing>() is not { CanList: true };
+        if (!Interlocked.Exchange(ref _cannotSearch, cannotSearch) && cannotSearch)
+        {
+            logger.ExpiredEventsNeedListing();
+        }
+    }
 
     /// <summary>For keys that a commit is about to write or delete. The commit would remove all signs of their expiry.</summary>
     public async Task MeetAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)

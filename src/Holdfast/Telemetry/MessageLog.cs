@@ -41,4 +41,12 @@ internal static partial class MessageLog
 
     [LoggerMessage(807, LogLevel.Warning, "redis.notify_keyspace_events has no effect: {Reason}")]
     public static partial void KeyEventsUnsupported(this ILogger logger, string reason);
+
+    [LoggerMessage(
+        808,
+        LogLevel.Warning,
+        "The key event 'expired' comes only when a command touches the expired key, because Holdfast cannot search for such keys. "
+            + "Set listing.key_file, unless the application touches its keys itself, as Spring Session does"
+    )]
+    public static partial void ExpiredEventsNeedListing(this ILogger logger);
 }

@@ -159,6 +159,34 @@ public sealed class KeyEventTests
         );
     }
 
+    [Theory]
+    [InlineData(false, null, "Egx", 1)]
+    [InlineData(false, "Egx", "Egx", 1)]
+    [InlineData(false, null, "Eg", 0)]
+    [InlineData(true, "Egx", "Egx", 0)]
+    public async Task The_operator_hears_once_that_expired_needs_listing(
+        bool canList,
+        string? configured,
+        string set,
+        int warnings
+    )
+    {
+        await using var server = await StartAsync(
+            options => options.ListingKeyFile = canList ? options.ListingKeyFile : null,
+            configured
+        );
+        await using var client = await server.ConnectAsync();
+
+        Assert.Equal("+OK\r\n", await client.AskAsync("CONFIG", "SET", "notify-keyspace-events", set));
+        await client.AskAsync("CONFIG", "SET", "notify-keyspace-events", $"{set}h");
+
+        await Eventually.TrueAsync(
+            () => server.Log.Contains("name more than Holdfast sends", StringComparison.Ordinal),
+            "a later line"
+        );
+        Assert.Equal(warnings, server.Log.AsSpan().Count("Set listing.key_file, unless"));
+    }
+
     private Task<EmbeddedServer> StartAsync(Action<HoldfastOptions>? change = null, string? letters = "Egx") =>
         EmbeddedServer.StartAsync(
             options =>
