@@ -11,28 +11,30 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Released;
 
-/// <summary>What 0.3.0 wrote on each engine opens whole. <c>Stores/README.md</c> lists the entries.</summary>
+/// <summary>What 0.3.0 and 0.4.0 wrote on each engine opens whole. <c>Stores/README.md</c> lists the entries.</summary>
 /// <remarks>The entries that expire are read first, with the clock of their day. The program then serves the others.</remarks>
 public sealed class StoresOfEachEngineTests
 {
-    private static readonly DateTimeOffset s_written = DateTimeOffset.FromUnixTimeSeconds(1_798_284_294);
     private static readonly (string, string) s_listingKey = ("HOLDFAST__LISTING__KEY_FILE", StoreFiles.PathOf("listing.key"));
     private static readonly (string, string) s_redis = ("HOLDFAST__REDIS__LISTEN_PORT", "0");
 
     [Theory]
-    [InlineData("format-3-data", "$15 only in the log")]
-    [InlineData("format-3-backup", "$-1")]
-    public async Task The_embedded_store_has_every_entry(string files, string afterBackup)
+    [InlineData("0.3.0", "format-3-data", "$15 only in the log")]
+    [InlineData("0.3.0", "format-3-backup", "$-1")]
+    [InlineData("0.4.0", "format-5-data", "$15 only in the log")]
+    [InlineData("0.4.0", "format-4-backup", "$-1")]
+    public async Task The_embedded_store_has_every_entry(string release, string files, string afterBackup)
     {
         using TemporaryFolder folder = new();
         string data = folder.Combine("data");
+        bool isBackup = files.EndsWith("backup", StringComparison.Ordinal);
         await StoreFiles.InstallAsync(files, data);
 
         EmbeddedStoreOptions options = new() { Path = data, MinFreeBytes = 0 };
-        ShiftedClock clock = new(s_written);
+        ShiftedClock clock = new(WrittenBy(release));
         await using (var store = EmbeddedSessionStore.Open(options, clock, NullLogger<EmbeddedSessionStore>.Instance))
         {
-            await AssertExpiringEntriesAsync(store, isBackup: files.EndsWith("backup", StringComparison.Ordinal));
+            await AssertExpiringEntriesAsync(store, release, hasMargin: files != "format-3-data");
         }
 
         await using HoldfastProcess server = await HoldfastProcess.StartAsync(
@@ -41,23 +43,30 @@ public sealed class StoresOfEachEngineTests
         );
         await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
         Assert.Equal(afterBackup, await AskAsync(redis, "GETDEL after-backup"));
-        await AssertLastingEntriesAsync(server);
+        await AssertLastingEntriesAsync(server, release);
+        if (release != "0.3.0")
+        {
+            await AssertEditedEntriesAsync(redis, isBackup);
+        }
+
         Assert.EndsWith("format 5\n", File.ReadAllText(Path.Combine(data, "FORMAT")), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_dump_of_PostgreSQL_has_every_entry()
+    [Theory]
+    [InlineData("0.3.0", "postgres-format-1")]
+    [InlineData("0.4.0", "postgres-of-0.4.0")]
+    public async Task A_dump_of_PostgreSQL_has_every_entry(string release, string files)
     {
         await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
         string url = RealPostgres.UrlOf(postgres.Address);
-        string dump = StoreFiles.PathOf("postgres-format-1", "dump.sql");
+        string dump = StoreFiles.PathOf(files, "dump.sql");
         string psql = Path.Combine(RealPostgres.Programs, "psql");
         (bool isLoaded, string printed) = await ForeignProgram.RunAsync(".", psql, "-v", "ON_ERROR_STOP=1", "-f", dump, url);
         Assert.True(isLoaded, printed);
 
-        await using (var store = await Stores.OpenAsync(url, new ShiftedClock(s_written)))
+        await using (var store = await Stores.OpenAsync(url, new ShiftedClock(WrittenBy(release))))
         {
-            await AssertExpiringEntriesAsync(store);
+            await AssertExpiringEntriesAsync(store, release);
         }
 
         await using HoldfastProcess server = await HoldfastProcess.StartOnPostgresAsync(
@@ -65,11 +74,13 @@ public sealed class StoresOfEachEngineTests
             s_listingKey,
             ("HOLDFAST__POSTGRES__TIMEOUT", "5m")
         );
-        await AssertLastingEntriesAsync(server);
+        await AssertLastingEntriesAsync(server, release);
     }
 
-    [Fact]
-    public async Task The_rows_of_atomic_keys_have_every_entry()
+    [Theory]
+    [InlineData("0.3.0", "cassandra-atomic-1")]
+    [InlineData("0.4.0", "cassandra-of-0.4.0")]
+    public async Task The_rows_of_atomic_keys_have_every_entry(string release, string files)
     {
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(19);
         CqlClusterOptions client = new()
@@ -80,29 +91,32 @@ public sealed class StoresOfEachEngineTests
             Keyspace = "kask",
             Deadline = TimeSpan.FromSeconds(60),
         };
-        await InsertRowsAsync(client);
+        await InsertRowsAsync(client, files);
 
         // Neither reader is given the pattern. Only its row can tell them that the keys are atomic.
         CassandraStoreOptions options = new() { AtomicKeys = new([], Values.Glob.Matches) };
-        ShiftedClock clock = new(s_written);
+        ShiftedClock clock = new(WrittenBy(release));
         await using (CassandraSessionStore store = new(options, client, clock, NullLoggerFactory.Instance, null))
         {
             await Eventually.TrueAsync(
                 async () => (await store.CheckHealthAsync(CancellationToken.None)).IsHealthy,
                 "an open store"
             );
-            await AssertExpiringEntriesAsync(store.Entries!);
+            await AssertExpiringEntriesAsync(store.Entries!, release);
         }
 
         await using HoldfastProcess server = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true, s_redis);
-        await AssertLastingEntriesAsync(server);
+        await AssertLastingEntriesAsync(server, release);
     }
 
-    private static async Task InsertRowsAsync(CqlClusterOptions client)
+    private static DateTimeOffset WrittenBy(string release) =>
+        DateTimeOffset.FromUnixTimeSeconds(release == "0.3.0" ? 1_798_284_294 : 1_798_677_721);
+
+    private static async Task InsertRowsAsync(CqlClusterOptions client, string files)
     {
         await using CqlCluster cql = new(client, [], TimeProvider.System, NullLoggerFactory.Instance, null);
         cql.Start();
-        foreach (string insert in await File.ReadAllLinesAsync(StoreFiles.PathOf("cassandra-atomic-1", "rows.cql")))
+        foreach (string insert in await File.ReadAllLinesAsync(StoreFiles.PathOf(files, "rows.cql")))
         {
             await Eventually.TrueAsync(
                 async () =>
@@ -116,9 +130,10 @@ public sealed class StoresOfEachEngineTests
         }
     }
 
-    private static async Task AssertExpiringEntriesAsync(IEntryStore store, bool isBackup = false)
+    /// <param name="hasMargin">True if the disk may have the later expiry of a renewal. Only a clean stop writes the exact one.</param>
+    private static async Task AssertExpiringEntriesAsync(IEntryStore store, string release, bool hasMargin = false)
     {
-        long writtenMs = s_written.ToUnixTimeMilliseconds();
+        long writtenMs = WrittenBy(release).ToUnixTimeMilliseconds();
         long expiresMs = writtenMs + TimeSpan.MillisecondsPerDay;
         Entry? text = await store.Read(EntryCalls.Key("ttl:string"));
         Entry? hash = await store.Read(EntryCalls.Key("ttl:hash"));
@@ -128,13 +143,31 @@ public sealed class StoresOfEachEngineTests
         Assert.Equal(expiresMs, text?.EndsAtMs);
         Assert.Equal(EntryKind.Hash, hash?.Kind);
 
-        // The backup was made while the disk had the later expiry of a renewal.
-        Assert.InRange(hash?.EndsAtMs ?? 0, expiresMs, expiresMs + (isBackup ? TimeSpan.MillisecondsPerDay / 10 : 0));
+        long latestMs = expiresMs + (hasMargin ? TimeSpan.MillisecondsPerDay / 10 : 0);
+        Assert.InRange(hash?.EndsAtMs ?? 0, expiresMs, latestMs);
+        if (release != "0.3.0")
+        {
+            Entry? sorted = await store.Read(EntryCalls.Key("ttl:zset"));
+            Assert.Equal(EntryKind.SortedSet, sorted?.Kind);
+            Assert.InRange(sorted?.EndsAtMs ?? 0, expiresMs, latestMs);
+        }
+
         Assert.InRange(TimeSpan.FromMilliseconds((tombstone?.EndsAtMs ?? 0) - writtenMs).TotalMinutes, 30, 90);
         Assert.Null(await store.Read(FinalLogouts.MarkOf(EntryCalls.Key("sess:live"))));
     }
 
-    private static async Task AssertLastingEntriesAsync(HoldfastProcess server)
+    /// <summary>The edits of the hash lie in a table file. The other changes are only in the journal.</summary>
+    private static async Task AssertEditedEntriesAsync(RedisSocket redis, bool isBackup)
+    {
+        string large = $"$16384 {new string('x', 16_384)}";
+        Assert.Equal($"*4 $1 a {large} $1 b $1 2", await AskAsync(redis, "HGETALL large:hash"));
+        Assert.Equal(isBackup ? "$1 x" : "$-1", await AskAsync(redis, "GET deleted-after-backup"));
+        Assert.Equal(isBackup ? "*0" : $"*2 {large} $1 z", await AskAsync(redis, "SMEMBERS large:set"));
+        Assert.Equal(isBackup ? "*0" : $"*3 {large} $1 1 $1 2", await AskAsync(redis, "LRANGE large:list 0 -1"));
+        Assert.Equal(isBackup ? "*0" : $"*4 {large} $1 1 $1 y $1 3", await AskAsync(redis, "ZRANGE large:zset 0 -1 WITHSCORES"));
+    }
+
+    private static async Task AssertLastingEntriesAsync(HoldfastProcess server, string release)
     {
         (string Command, string Reply)[] expected =
         [
@@ -146,6 +179,10 @@ public sealed class StoresOfEachEngineTests
             ("HGETALL hash", "*4 $1 a $1 1 $1 b $1 2"),
             ("SMEMBERS set", "*2 $1 x $1 y"),
             ("LRANGE list 0 -1", "*3 $1 1 $1 2 $1 1"),
+            (
+                "ZRANGE zset 0 -1 WITHSCORES",
+                release == "0.3.0" ? "*0" : "*8 $3 low $4 -inf $1 a $3 1.5 $1 b $3 1.5 $4 high $13 1798000000000"
+            ),
             ("GET overwritten", "$3 new"),
             ("GET sess:live", "$5 alice"),
             ("MGET deleted sess:ended", "*2 $-1 $-1"),
