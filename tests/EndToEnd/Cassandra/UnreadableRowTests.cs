@@ -1,0 +1,112 @@
+using System.Net;
+using Holdfast.Acceptance.Cluster;
+using Holdfast.Acceptance.Proxying;
+using Holdfast.Cql;
+using Microsoft.Extensions.Logging.Abstractions;
+using Xunit;
+
+namespace Holdfast.Acceptance.Cassandra;
+
+/// <summary>Rows of the atomic table that this version, or version 0.3, cannot read.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
+public sealed class UnreadableRowTests
+{
+    private const string Damaged = "-LOADING a stored entry is damaged or from a later version, see the log of Holdfast";
+
+    [Fact]
+    public async Task A_damaged_row_is_called_so_on_both_protocols_and_fails_only_its_own_command()
+    {
+        await using var cluster = await ClusterOnSockets.StartAsync(19);
+        await using var server = await StartAsync(cluster);
+        await using var proxy = await ProxyProcess.StartAsync([server.Redis!]);
+        const string Insert = "INSERT INTO kask.values_atomic (key, kind, value, ends_at_ms, hides_until_ms, version) VALUES ";
+        await QueryAsync(cluster, Insert + "(0x61, 99, 0x31, 0, 0, 1)");
+        await QueryAsync(cluster, Insert + "(0x62, 0, 0x31, null, 0, 1)");
+
+        foreach (var listener in new[] { server.Redis!, proxy.Redis })
+        {
+            await using var redis = await RedisSocket.ConnectAsync(listener);
+            Assert.Equal([Damaged, "+OK", Damaged, "$1\r\n1"], await redis.PipelineAsync("GET a", "SET c 1", "GET b", "GET c"));
+        }
+
+        using HttpClient http = new();
+        using var response = await http.GetAsync(new Uri(server.Sessions, "a"));
+        Assert.Equal((HttpStatusCode.InternalServerError, null), (response.StatusCode, response.Headers.RetryAfter));
+        Assert.Contains("entry is damaged", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Matches("reason=\"damaged\"} [1-9]", await http.GetStringAsync(new Uri(server.Admin, "metrics")));
+        await Eventually.TrueAsync(
+            () => server.Output.Contains("docs/troubleshooting.md", StringComparison.Ordinal),
+            "the remedy"
+        );
+    }
+
+    /// <summary>Version 0.3 fails on each row without a kind.</summary>
+    [Fact]
+    public async Task A_downgrade_removes_expired_sorted_sets_and_live_ones_only_on_request()
+    {
+        await using var cluster = await ClusterOnSockets.StartAsync(19);
+        await using var server = await StartAsync(cluster);
+        await using var redis = await RedisSocket.ConnectAsync(server.Redis!);
+        await redis.PipelineAsync("ZADD expired 1 a", "PEXPIRE expired 1");
+        await Eventually.TrueAsync(async () => await redis.AskAsync("EXISTS", "expired") == ":0\r\n", "the expiry");
+        await redis.PipelineAsync("SELECT 1", "ZADD live 1 a", "HSET session user alice");
+        Assert.Equal(2, await CountRowsWithoutKindAsync());
+
+        var careful = await DowngradeAsync();
+        Assert.Equal((1, 1), (careful.ExitCode, await CountRowsWithoutKindAsync()));
+        Assert.Contains("--delete-sorted-sets", careful.Error, StringComparison.Ordinal);
+        Assert.Equal(":1\r\n", await redis.AskAsync("ZCARD", "live"));
+
+        Assert.Equal((0, 0), ((await DowngradeAsync("--delete-sorted-sets")).ExitCode, await CountRowsWithoutKindAsync()));
+        Assert.Equal([":0", "$5\r\nalice"], await redis.PipelineAsync("EXISTS live", "HGET session user"));
+
+        Task<int> CountRowsWithoutKindAsync() => QueryAsync(cluster, "SELECT kind FROM kask.values_atomic");
+
+        Task<(int ExitCode, string Output, string Error)> DowngradeAsync(params string[] options) =>
+            Testing.HoldfastProcess.RunAsync(
+                Path.GetDirectoryName(server.Configuration)!,
+                ["schema", "downgrade", "--config", server.Configuration, .. options],
+                ("HOLDFAST__CASSANDRA__CONNECT_TIMEOUT_MS", "60000")
+            );
+    }
+
+    private static async Task<HoldfastProcess> StartAsync(ClusterOnSockets cluster)
+    {
+        await QueryAsync(cluster, "INSERT INTO kask.values_patterns (scope, name, value) VALUES ('all', 'pattern *', 'added 1')");
+        return await HoldfastProcess.StartOnClusterAsync(
+            cluster,
+            protection: true,
+            ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
+            ("HOLDFAST__CASSANDRA__ATOMIC_KEYS", "*")
+        );
+    }
+
+    /// <summary>Returns the number of rows whose first column is null.</summary>
+    private static async Task<int> QueryAsync(ClusterOnSockets cluster, string statement)
+    {
+        CqlClusterOptions client = new()
+        {
+            ContactPoints = cluster.Hosts,
+            Port = cluster.Port,
+            LocalDataCenter = "eqiad",
+            Keyspace = "kask",
+            Deadline = TimeSpan.FromSeconds(60),
+        };
+        await using CqlCluster cql = new(client, [], TimeProvider.System, NullLoggerFactory.Instance, null);
+        cql.Start();
+        CqlResult result = default;
+        await Eventually.TrueAsync(
+            async () =>
+                (result = await cql.QueryAsync(statement, ConsistencyLevel.LocalQuorum, CancellationToken.None)).Reason is null,
+            statement
+        );
+        using var rows = result.Rows;
+        var nulls = 0;
+        while (rows?.Read() is true)
+        {
+            nulls += rows.IsNull(0) ? 1 : 0;
+        }
+
+        return nulls;
+    }
+}
