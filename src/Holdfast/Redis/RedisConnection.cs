@@ -173,7 +173,7 @@ internal sealed class RedisConnection : IDisposable
                         await RunPipelineAsync();
                     }
 
-                    _client.HasQuit |= isAbandoned && ProxyLink.CouldUndoLogout(call);
+                    _client.HasQuit |= isAbandoned && ProxyCommands.CouldUndoLogout(call);
                     if (!_client.HasQuit) // an error of the command before it can close the connection
                     {
                         _pipeline.Add(call);

@@ -1,6 +1,4 @@
 using System.Text;
-using Holdfast.Operations;
-using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 
@@ -30,11 +28,6 @@ internal sealed class ProxyLink(string name)
     /// <remarks>The check of the socket is a system call, which a busy link skips.</remarks>
     public static bool IsAbandoned(Client client) =>
         client.Link is not null && client.IdleTime > s_shortPause && client.Waiting.HasClosed;
-
-    /// <summary>True for any write except a plain delete. An abandoned link drops it, because nobody may have raised the fence.</summary>
-    public static bool CouldUndoLogout(Call call) =>
-        call.Command is { Operation: not Operation.Delete } command
-        && (command.Name == "EXEC" || command.RepeatOf(call.Arguments) != Repeat.Freely);
 
     /// <summary>Notes the failure that ends the connection.</summary>
     /// <param name="inDoubt">As <see cref="Goodbye.InDoubt"/>.</param>

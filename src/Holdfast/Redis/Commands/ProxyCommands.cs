@@ -65,6 +65,11 @@ internal static class ProxyCommands
             _ => true,
         };
 
+    /// <summary>True for any write except a plain delete. An abandoned link drops it, because nobody may have raised the fence.</summary>
+    public static bool CouldUndoLogout(Call call) =>
+        call.Command is { Operation: not Operation.Delete } command
+        && (command.Name == "EXEC" || command.RepeatOf(call.Arguments) != Repeat.Freely);
+
     private static async ValueTask<Reply> ProbeAsync(Call call)
     {
         LinkOf(call).IsProbe = true;
