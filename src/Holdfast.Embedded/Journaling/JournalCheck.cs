@@ -14,7 +14,7 @@ internal readonly record struct JournalCheck(long End, long TornBytes, string? D
     /// for each frame, several frames can be torn, and whole frames can follow.
     /// </summary>
     /// <param name="file">At its start.</param>
-    /// <param name="knownEnd">No acknowledged frame lies behind this position.</param>
+    /// <param name="knownEnd">Where the frames are said to end. Damage behind it is harmless, unless frames follow after all.</param>
     public static JournalCheck Of(Stream file, long generation, long knownEnd)
     {
         (long end, long frameEnd, long writtenEnd, bool hasGap) = (Sector.PageBytes, 0, 0, false);
@@ -23,6 +23,13 @@ internal readonly record struct JournalCheck(long End, long TornBytes, string? D
         for (long at = 0; file.ReadAtLeast(sector, Sector.Bytes, throwOnEndOfStream: false) == Sector.Bytes; at += Sector.Bytes)
         {
             SectorState state = Sector.StateOf(sector, at, generation);
+            if (state == SectorState.Written && at >= knownEnd)
+            {
+                // A copy can keep the seal of its own trial start, and then get a longer journal with the same number.
+                file.Position = 0;
+                return Of(file, generation, knownEnd: long.MaxValue);
+            }
+
             bool isUnused = at < end || at >= knownEnd; // before the end: the page of the header, or the zeros that fill a page
             if (state == SectorState.Damaged)
             {

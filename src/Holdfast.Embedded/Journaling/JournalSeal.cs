@@ -5,7 +5,7 @@ namespace Holdfast.Embedded.Journaling;
 
 /// <summary>
 /// Where the journal ended at a clean stop. It is an empty file with both numbers in its name, so it fits on a full disk, cannot be torn,
-/// and no copying tool takes it for unchanged. Each start begins a new generation, so a seal that is left over does no harm.
+/// and no copying tool takes it for unchanged. It is only a lower bound, so a seal that is left over hides no write.
 /// </summary>
 internal readonly record struct JournalSeal(long Generation, long End)
 {
@@ -14,7 +14,8 @@ internal readonly record struct JournalSeal(long Generation, long End)
     public string FileName => string.Create(CultureInfo.InvariantCulture, $"{Generation}-{End}{Extension}");
 
     /// <summary>The newest seal in the folder of a journal; null if there is none.</summary>
-    public static JournalSeal? Find(string folder) => FilesIn(folder).Select(Parse).MaxBy(seal => seal?.Generation);
+    public static JournalSeal? Find(string folder) =>
+        FilesIn(folder).Select(Parse).MaxBy(seal => (seal?.Generation, seal?.End));
 
     public static void RemoveAll(string folder) => Array.ForEach(FilesIn(folder), File.Delete);
 
@@ -28,7 +29,7 @@ internal readonly record struct JournalSeal(long Generation, long End)
     public StoreOpenException Refuse(string file) =>
         new(
             $"{file}: the database is damaged or incomplete and was not opened: this file lacks writes that it had at the last stop. "
-                + "Nothing was dropped. If the folder is a copy, copy it again. Otherwise restore a backup into an empty folder, or "
+                + "Nothing was dropped. If the folder is a copy, copy it again into an empty folder. Otherwise restore a backup, or "
                 + $"delete {FileName} beside this file to start without those writes. Both can undo logouts."
         );
 

@@ -76,6 +76,18 @@ public sealed class SealedJournalTests : IDisposable
         Assert.Equal("in", await started.Get("user"));
     }
 
+    [Fact]
+    public async Task The_seal_of_a_trial_start_of_a_copy_hides_no_write_of_the_same_generation()
+    {
+        await LogInAndOutAsync();
+        var seal = Assert.Single(Seals(_folder.Data));
+        File.Move(seal, $"{seal[..seal.LastIndexOf('-')]}-{2 * Page}.seal");
+
+        await using var store = _folder.Open();
+
+        Assert.Equal(("in", null), (await store.Get("other"), await store.Get("user")));
+    }
+
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, false)]
