@@ -31,7 +31,7 @@ public sealed class UnreadableRowTests
 
         using HttpClient http = new();
         using var response = await http.GetAsync(new Uri(server.Sessions, "a"));
-        Assert.Equal((HttpStatusCode.InternalServerError, null), (response.StatusCode, response.Headers.RetryAfter));
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, null), (response.StatusCode, response.Headers.RetryAfter));
         Assert.Contains("entry is damaged", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.Matches("reason=\"damaged\"} [1-9]", await http.GetStringAsync(new Uri(server.Admin, "metrics")));
         await Eventually.TrueAsync(
