@@ -13,7 +13,8 @@ public sealed class ProxyTests
     public async Task A_real_Redis_is_refused_with_or_without_a_password()
     {
         using var open = await RealRedis.StartAsync();
-        using var locked = await RealRedis.StartAsync("--requirepass", "secret");
+        using var locked = await RealRedis.StartAsync();
+        await locked.UntilAsync("+OK", "CONFIG", "SET", "requirepass", "secret");
         await using var proxy = await ProxyProcess.ListenAsync(
             ["--redis", "0", "--to", $"{open.Address.Authority},{locked.Address.Authority}"],
             ("HOLDFAST__REDIS__STORAGE_WAIT", "0s")
