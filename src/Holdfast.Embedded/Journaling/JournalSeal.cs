@@ -14,8 +14,7 @@ internal readonly record struct JournalSeal(long Generation, long End)
     public string FileName => string.Create(CultureInfo.InvariantCulture, $"{Generation}-{End}{Extension}");
 
     /// <summary>The newest seal in the folder of a journal; null if there is none.</summary>
-    public static JournalSeal? Find(string folder) =>
-        FilesIn(folder).Select(Parse).MaxBy(seal => (seal?.Generation, seal?.End));
+    public static JournalSeal? Find(string folder) => FilesIn(folder).Select(Parse).MaxBy(seal => (seal?.Generation, seal?.End));
 
     public static void RemoveAll(string folder) => Array.ForEach(FilesIn(folder), File.Delete);
 
