@@ -154,6 +154,7 @@ internal sealed class RedisConnection : IDisposable
             var round = SocketRound.Current;
             _received.Advance(count);
             Waiting.NoteReceive();
+            var arrivedAt = _runner.Server.Sessions.Time.GetTimestamp();
             var unread = _received.Bytes;
             var result = RespResult.Command;
             while (!_client.HasQuit && result is not (RespResult.Incomplete or RespResult.Malformed))
@@ -167,7 +168,7 @@ internal sealed class RedisConnection : IDisposable
                 if (result == RespResult.Command)
                 {
                     _guard.EndInput(); // the command is complete, and may wait for the storage
-                    Call call = new(arguments, _client, _runner.Server);
+                    Call call = new(arguments, _client, _runner.Server) { ArrivedAt = arrivedAt };
                     if (_pipeline.MustRunBefore(call))
                     {
                         await RunPipelineAsync();

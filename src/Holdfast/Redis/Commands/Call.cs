@@ -31,6 +31,9 @@ internal sealed class Call
 
     public RedisServer Server { get; }
 
+    /// <summary>The timestamp at which it reached this instance or its proxy. It is never earlier than the true arrival.</summary>
+    public long ArrivedAt { get; init; }
+
     /// <summary>It is set before the method of the command runs.</summary>
     public Transaction Transaction { get; set; } = null!;
 
