@@ -30,14 +30,14 @@ internal static class PeerFindings
 
     private static IEnumerable<string> WarnOfState(Peer instance, int index)
     {
-        if (instance.State == InstanceState.Unreachable)
+        if (instance.State == PeerState.Unreachable)
         {
             var tried = instance.Row.Urls.Count == 0 ? "" : $" at {string.Join(" or ", instance.Row.Urls)}";
             yield return $"The instance on {NameOf(instance)} does not answer{tried}. If this instance loses the storage and reaches no "
                 + "other instance, it keeps reporting ready. If that instance is running, check the network, or set its readiness.advertise_url.";
         }
 
-        if (instance.State == InstanceState.LeftPool && index > 0)
+        if (instance.State == PeerState.LeftPool && index > 0)
         {
             yield return $"The instance on {NameOf(instance)} cannot read the storage, and has left the pool. Its status has the cause.";
         }
@@ -48,7 +48,7 @@ internal static class PeerFindings
         from own in instances.Take(1).SelectMany(instance => instance.Row.Settings)
         let others = instances
             .Where(peer =>
-                peer.State != InstanceState.Gone && peer.Row.Settings.GetValueOrDefault(own.Key, own.Value) != own.Value
+                peer.State != PeerState.Gone && peer.Row.Settings.GetValueOrDefault(own.Key, own.Value) != own.Value
             )
             .Select(NameOf)
             .ToList()

@@ -9,7 +9,7 @@ internal sealed record PeerView(
     string Machine,
     string Address,
     string Version,
-    InstanceState State,
+    PeerState State,
     DateTimeOffset Started,
     bool IsThis
 );

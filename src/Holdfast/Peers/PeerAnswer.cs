@@ -5,7 +5,7 @@ namespace Holdfast.Peers;
 
 /// <summary>All that travels between instances.</summary>
 /// <param name="Id">As in the <see cref="InstanceRow"/> of the instance that answers, and so is the place.</param>
-internal sealed record PeerAnswer(string Id, string Place, InstanceState State)
+internal sealed record PeerAnswer(string Id, string Place, PeerState State)
 {
     /// <summary>With this header, <c>/readyz</c> gives a peer's answer. A path of its own could hide a session of that name.</summary>
     public const string Header = "Holdfast-Peer";

@@ -13,7 +13,7 @@ internal sealed class PeerClient(string ownId, TimeProvider time) : IDisposable
 
     /// <summary>Returns the answer with the address that gave it, or null.</summary>
     /// <param name="lastUrl">The address that answered last time. Without one, all are tried.</param>
-    public async Task<(Uri Url, InstanceState State)?> AskAsync(InstanceRow peer, Uri? lastUrl, CancellationToken stopping)
+    public async Task<(Uri Url, PeerState State)?> AskAsync(InstanceRow peer, Uri? lastUrl, CancellationToken stopping)
     {
         using CancellationTokenSource timeout = new(s_timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
@@ -48,7 +48,7 @@ internal sealed class PeerClient(string ownId, TimeProvider time) : IDisposable
             SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
         };
 
-    private async Task<(Uri, InstanceState)?> AskAtAsync(Uri url, InstanceRow peer, CancellationToken cancellationToken)
+    private async Task<(Uri, PeerState)?> AskAtAsync(Uri url, InstanceRow peer, CancellationToken cancellationToken)
     {
         try
         {

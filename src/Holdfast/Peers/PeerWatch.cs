@@ -58,7 +58,7 @@ internal sealed class PeerWatch : IDisposable
         );
         _ = meter.CreateObservableGauge(
             "holdfast_peers_unreachable",
-            () => _peers.Count(peer => peer.State == InstanceState.Unreachable),
+            () => _peers.Count(peer => peer.State == PeerState.Unreachable),
             null,
             "Other instances on the same storage that do not answer this one."
         );
@@ -115,14 +115,14 @@ internal sealed class PeerWatch : IDisposable
         }
     }
 
-    private InstanceState ReadOwnState() =>
+    private PeerState ReadOwnState() =>
         _health switch
         {
-            { Phase: ServicePhase.Starting } => InstanceState.Starting,
-            { Phase: ServicePhase.Draining } => InstanceState.Stopping,
-            { LeftPool: not null } => InstanceState.LeftPool,
-            { DepoolReason: not null } => InstanceState.Depooled,
-            _ => CanRead() ? InstanceState.Serving : InstanceState.NoStorage,
+            { Phase: ServicePhase.Starting } => PeerState.Starting,
+            { Phase: ServicePhase.Draining } => PeerState.Stopping,
+            { LeftPool: not null } => PeerState.LeftPool,
+            { DepoolReason: not null } => PeerState.Depooled,
+            _ => CanRead() ? PeerState.Serving : PeerState.NoStorage,
         };
 
     private Task Judge(CancellationToken stopping)
@@ -201,7 +201,7 @@ internal sealed class PeerWatch : IDisposable
         async Task<Peer> AskOneAsync(InstanceRow row) =>
             await _client.AskAsync(row, urls[row.Id].FirstOrDefault(), stopping) is var (url, state)
                 ? new(row, state, url)
-                : new(row, InstanceList.IsOutdated(row, listed.AtMs) ? InstanceState.Gone : InstanceState.Unreachable);
+                : new(row, InstanceList.IsOutdated(row, listed.AtMs) ? PeerState.Gone : PeerState.Unreachable);
     }
 
     /// <summary>The rows of the peers, and when they were read.</summary>

@@ -49,24 +49,24 @@ internal sealed class PoolRule
     }
 
     /// <param name="states">What the peers have answered to one round of questions.</param>
-    public void PeersAnswered(IReadOnlyCollection<InstanceState> states, TimeSpan now)
+    public void PeersAnswered(IReadOnlyCollection<PeerState> states, TimeSpan now)
     {
         // The silence of a peer that has announced its stop says nothing about the network.
-        _isAnyPeerAnswering = states.Any(state => state is not (InstanceState.Unreachable or InstanceState.Gone));
+        _isAnyPeerAnswering = states.Any(state => state is not (PeerState.Unreachable or PeerState.Gone));
         if (_isAnyPeerAnswering || states.Count == 0)
         {
             var staysUp = states.Any(state =>
-                state is not (InstanceState.Unreachable or InstanceState.Gone or InstanceState.Stopping)
+                state is not (PeerState.Unreachable or PeerState.Gone or PeerState.Stopping)
             );
             _peerAnsweredAt = staysUp ? now : null;
         }
 
-        var isAnyServing = states.Contains(InstanceState.Serving);
+        var isAnyServing = states.Contains(PeerState.Serving);
         _peerServedAt = isAnyServing ? now : _peerServedAt;
         if (!CanRead(now))
         {
             _peerServesSince = isAnyServing ? _peerServesSince ?? now : null;
-            _isOutageShared |= !isAnyServing && states.Any(state => state is InstanceState.NoStorage or InstanceState.LeftPool);
+            _isOutageShared |= !isAnyServing && states.Any(state => state is PeerState.NoStorage or PeerState.LeftPool);
         }
     }
 

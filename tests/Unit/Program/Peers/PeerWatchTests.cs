@@ -81,7 +81,7 @@ public sealed class PeerWatchTests
     private async Task AnswerAsync(HttpListener listener, InstanceRow peer, CancellationToken stopping)
     {
         var answer = JsonSerializer.SerializeToUtf8Bytes(
-            new PeerAnswer(peer.Id, peer.Place, InstanceState.Serving),
+            new PeerAnswer(peer.Id, peer.Place, PeerState.Serving),
             PeerJson.Default.PeerAnswer
         );
         while (true)

@@ -1,6 +1,6 @@
 using Holdfast.Peers;
 using Xunit;
-using static Holdfast.Peers.InstanceState;
+using static Holdfast.Peers.PeerState;
 
 namespace Holdfast.Tests.Peers;
 
@@ -14,7 +14,7 @@ public sealed class PoolRuleTests
     [InlineData(Serving)]
     [InlineData(NoStorage)]
     [InlineData(Unreachable)]
-    internal void It_leaves_within_four_seconds_if_one_peer_serves_and_returns_with_its_first_read(InstanceState third)
+    internal void It_leaves_within_four_seconds_if_one_peer_serves_and_returns_with_its_first_read(PeerState third)
     {
         Run(10, canRead: true, Serving, Serving);
 
@@ -75,7 +75,7 @@ public sealed class PoolRuleTests
     [Theory]
     [InlineData(Stopping)]
     [InlineData(NoStorage)]
-    internal void It_stays_if_its_peer_falls_silent_for_a_known_reason(InstanceState last)
+    internal void It_stays_if_its_peer_falls_silent_for_a_known_reason(PeerState last)
     {
         Run(10, canRead: true, Serving);
         Run(2, canRead: false, last);
@@ -87,7 +87,7 @@ public sealed class PoolRuleTests
     [InlineData(Depooled)]
     [InlineData(Starting)]
     [InlineData(Stopping)]
-    internal void It_stays_if_no_peer_takes_requests(InstanceState peer)
+    internal void It_stays_if_no_peer_takes_requests(PeerState peer)
     {
         Run(10, canRead: true, peer);
 
@@ -117,7 +117,7 @@ public sealed class PoolRuleTests
     }
 
     /// <summary>Returns the last reason to be out. It fails if the instance leaves and returns within one call.</summary>
-    private string? Run(double seconds, bool canRead, params InstanceState[] peers)
+    private string? Run(double seconds, bool canRead, params PeerState[] peers)
     {
         var changes = 0;
         for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end; )

@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace Holdfast.Peers;
 
-[JsonConverter(typeof(JsonStringEnumConverter<InstanceState>))]
-internal enum InstanceState
+[JsonConverter(typeof(JsonStringEnumConverter<PeerState>))]
+internal enum PeerState
 {
     /// <summary>It can read, and asks for requests.</summary>
     Serving,
