@@ -47,9 +47,7 @@ internal static class PeerFindings
     private static IEnumerable<string> WarnOfSettings(IReadOnlyList<Peer> instances) =>
         from own in instances.Take(1).SelectMany(instance => instance.Row.Settings)
         let others = instances
-            .Where(peer =>
-                peer.State != PeerState.Gone && peer.Row.Settings.GetValueOrDefault(own.Key, own.Value) != own.Value
-            )
+            .Where(peer => peer.State != PeerState.Gone && peer.Row.Settings.GetValueOrDefault(own.Key, own.Value) != own.Value)
             .Select(NameOf)
             .ToList()
         where others.Count > 0

@@ -7,6 +7,7 @@ using Holdfast.Messaging;
 using Holdfast.Operations;
 using Holdfast.Redis;
 using Holdfast.Redis.Commands;
+using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Connections;

@@ -11,6 +11,7 @@ using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Peers;
 using Holdfast.Redis;
+using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;

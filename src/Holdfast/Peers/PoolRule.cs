@@ -55,9 +55,7 @@ internal sealed class PoolRule
         _isAnyPeerAnswering = states.Any(state => state is not (PeerState.Unreachable or PeerState.Gone));
         if (_isAnyPeerAnswering || states.Count == 0)
         {
-            var staysUp = states.Any(state =>
-                state is not (PeerState.Unreachable or PeerState.Gone or PeerState.Stopping)
-            );
+            var staysUp = states.Any(state => state is not (PeerState.Unreachable or PeerState.Gone or PeerState.Stopping));
             _peerAnsweredAt = staysUp ? now : null;
         }
 

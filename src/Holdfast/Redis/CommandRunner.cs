@@ -92,7 +92,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
     private static Writer WriterOf(Client client)
     {
         client.Login.TryFindCaller(out var caller);
-        return new(caller?.Name, client.Link is null ? Via.Redis : Via.Proxy, client.Remote?.Address, client.UnixUser);
+        return new(caller?.Name, client.Dialect.Via, client.Remote?.Address, client.UnixUser);
     }
 
     /// <summary>Tells a hit from a miss, and a write from one whose condition did not hold.</summary>

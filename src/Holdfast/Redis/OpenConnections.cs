@@ -36,7 +36,7 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
 
     /// <summary>A connection that stays gets errors, because no command reaches the storage while the instance is out of the pool.</summary>
     private static bool MustLeave(RedisConnection connection) =>
-        connection.IsOfProxy ? !connection.IsProbeOfProxy : connection.Age >= s_pageTime;
+        connection.Dialect.FailsOver ? !connection.Dialect.IsMonitor : connection.Age >= s_pageTime;
 
     private void Tick()
     {

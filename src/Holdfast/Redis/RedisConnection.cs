@@ -58,9 +58,7 @@ internal sealed class RedisConnection : IDisposable
 
     public TimeSpan Age => _client.Age;
 
-    public bool IsOfProxy => _client.Link is not null;
-
-    public bool IsProbeOfProxy => _client.Link is { IsProbe: true };
+    public Dialect Dialect => _client.Dialect;
 
     /// <param name="access">Null to let everybody do everything.</param>
     public static async Task ServeAsync(
@@ -82,7 +80,7 @@ internal sealed class RedisConnection : IDisposable
             await using var registration = endingInput.UnsafeRegister(static served => ((RedisConnection)served!).EndInput(), served);
             served._guard.AwaitLogin();
             await served.ServeAsync(served._closing.Token);
-            await (served._client.Link?.SayGoodbyeAsync(served._stream, time) ?? Task.CompletedTask);
+            await served.Dialect.EndAsync(served._stream);
         }
         catch (Exception gone) when (gone is IOException or SocketException or ObjectDisposedException)
         {
@@ -120,7 +118,7 @@ internal sealed class RedisConnection : IDisposable
     /// <summary>A proxy needs no replies to its last commands. The goodbye reports those commands as not run.</summary>
     private void EndInput()
     {
-        if (_client.Link is null && _socket is not null)
+        if (!Dialect.FailsOver && _socket is not null)
         {
             ClientSockets.EndInput(_socket);
         }
@@ -130,10 +128,9 @@ internal sealed class RedisConnection : IDisposable
     {
         var early = _connection.Features.Get<EarlyConnection>();
         _client.Database = early?.Database ?? 0;
-        var isAbandoned = false;
         for (var roundsLeft = ClientSockets.RoundsAfterStop; roundsLeft > 0; roundsLeft -= stopping.IsCancellationRequested ? 1 : 0)
         {
-            var endingReceive = Platform.Current.ShutdownEndsReceive && _client.Link is null ? default : stopping;
+            var endingReceive = Platform.Current.ShutdownEndsReceive && !Dialect.FailsOver ? default : stopping;
             int count;
             try
             {
@@ -150,11 +147,10 @@ internal sealed class RedisConnection : IDisposable
                 return;
             }
 
-            isAbandoned |= ProxyLink.IsAbandoned(_client);
             var round = SocketRound.Current;
             _received.Advance(count);
             Waiting.NoteReceive();
-            var arrivedAt = _runner.Server.Sessions.Time.GetTimestamp();
+            var receivedAt = _runner.Server.Sessions.Time.GetTimestamp();
             var unread = _received.Bytes;
             var result = RespResult.Command;
             while (!_client.HasQuit && result is not (RespResult.Incomplete or RespResult.Malformed))
@@ -168,13 +164,18 @@ internal sealed class RedisConnection : IDisposable
                 if (result == RespResult.Command)
                 {
                     _guard.EndInput(); // the command is complete, and may wait for the storage
+                    var arrivedAt = receivedAt;
+                    if (!Dialect.Admits(arguments, ref arrivedAt))
+                    {
+                        continue;
+                    }
+
                     Call call = new(arguments, _client, _runner.Server) { ArrivedAt = arrivedAt };
                     if (_pipeline.MustRunBefore(call))
                     {
                         await RunPipelineAsync();
                     }
 
-                    _client.HasQuit |= isAbandoned && ProxyCommands.CouldUndoLogout(call);
                     if (!_client.HasQuit) // an error of the command before it can close the connection
                     {
                         _pipeline.Add(call);
@@ -244,7 +245,7 @@ internal sealed class RedisConnection : IDisposable
         {
             _pipeline.Write(_runner.RefuseMalformed(_client, _reader.Problem));
         }
-        else if (result != RespResult.Incomplete)
+        else if (result != RespResult.Incomplete && Dialect.AdmitsSkipped())
         {
             _pipeline.Write(_runner.RefuseSkipped(_client, result));
         }

@@ -13,8 +13,6 @@ internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider 
     /// <summary>After this time, a probe tries a new connection. The old one may have been dropped on the way.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
 
-    private static readonly Arguments s_probe = Arguments.Of("PROXY", "PROBE");
-
     /// <summary>0.3.0 answers this without a login, and tells its operator nothing of it.</summary>
     private static readonly Arguments s_oldProbe = Arguments.Of("RESET");
 
@@ -87,7 +85,7 @@ internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider 
     {
         if (link.Process.Length > 0)
         {
-            var reply = await link.AskAsync(s_probe, cancellationToken);
+            var reply = await link.AskAsync(ProxyProtocol.Probe, cancellationToken);
             return InstanceReport.Parse((Link.StringIn(reply) ?? reply).Span);
         }
 

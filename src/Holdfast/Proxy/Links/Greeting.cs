@@ -17,7 +17,7 @@ internal static class Greeting
     /// <exception cref="HandshakeException">The server is no instance, or does not take the link.</exception>
     public static async Task<string> ExchangeAsync(Link link, CancellationToken cancellationToken)
     {
-        var reply = await AskAsync(link, Arguments.Of("HELLO", "PROXY", link.Name), cancellationToken);
+        var reply = await AskAsync(link, ProxyProtocol.Hello(link.Name), cancellationToken);
         if (Link.StringIn(reply) is { IsEmpty: false } process)
         {
             return Encoding.ASCII.GetString(process.Span);

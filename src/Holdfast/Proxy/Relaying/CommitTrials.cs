@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Proxy.Instances;
-using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
@@ -14,7 +13,7 @@ internal sealed class CommitTrials(KnownScripts scripts, TimeProvider time)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
-    private static readonly Arguments s_commit = Arguments.Of("PROXY", "FENCE", ProxyCommands.TrialName);
+    private static readonly Arguments s_commit = ProxyProtocol.Fence(ProxyProtocol.TrialName);
 
     private readonly ConditionalWeakTable<Instance, Trials> _trials = [];
 

@@ -10,7 +10,6 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_subscriberGrace = TimeSpan.FromSeconds(2);
-    private static readonly Arguments s_reset = Arguments.Of("PROXY", "RESET");
 
     private readonly ProxyServices _services = context.Services;
     private Instance? _instance;
@@ -140,7 +139,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         isReusable &= (!hasTraces || link.Process.Length > 0) && !Fencing.HasLeftTraces && link.OnMessage is null;
         if (isReusable && hasTraces)
         {
-            link.AddOwn(s_reset);
+            link.AddOwn(ProxyProtocol.Reset);
         }
 
         Link = null;

@@ -1,7 +1,5 @@
-using System.Globalization;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
@@ -43,23 +41,21 @@ internal sealed class Fencing
     /// <summary>Raises the fence with this name. Returns false if the instance refuses that.</summary>
     /// <exception cref="IOException">The link has ended.</exception>
     public static async Task<bool> TryRaiseAsync(Link link, string name, CancellationToken cancellationToken) =>
-        (await link.AskAsync(Arguments.Of("PROXY", "FENCE", name), cancellationToken)).Span[0] == '+';
+        (await link.AskAsync(ProxyProtocol.Fence(name), cancellationToken)).Span[0] == '+';
 
     /// <summary>Call this before commands that may write are added to a link.</summary>
     public void AddWindow(Link link, Instance instance, int commands)
     {
         if (instance.Timestamp is { } now)
         {
-            (_after, _seen) = (_seen - now is > 0 and < ProxyCommands.FurthestAhead ? Math.Max(_after, _seen) : _after, 0);
+            (_after, _seen) = (_seen - now is > 0 and < ProxyProtocol.FurthestAhead ? Math.Max(_after, _seen) : _after, 0);
             HasLeftTraces |= _after > now;
             var expected = instance.ReadLatency * RoundTripsPerCommand * Math.Min(commands, CommandsPerWindow);
             _window = Math.Clamp((long)expected.TotalMicroseconds, _window, LongestWindow);
             _until = long.CreateSaturating((Int128)Math.Max(Math.Max(now, _needed), _after) + _window);
-            link.AddOwn(Arguments.Of("PROXY", "WINDOW", Text(_after), Text(_until)));
+            link.AddOwn(ProxyProtocol.Window(_after, _until));
             _after += _after > 0 ? Math.Min(commands, _until - _after) : 0;
         }
-
-        static string Text(long timestamp) => timestamp.ToString(CultureInfo.InvariantCulture);
     }
 
     /// <summary>Notes the timestamp of the instance that the client leaves. Its next write must be later, even on a slower clock.</summary>

@@ -20,7 +20,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
 
     /// <summary>Whether no instance may get the command. A client could otherwise change the fence or the window of its link.</summary>
     public static bool IsForProxy(Request request) =>
-        request.Command?.Name is "QUIT" or "PROXY" || (request.Name == "HELLO" && request.Arguments.Is(1, "PROXY"u8));
+        request.Command?.Name is "QUIT" or "PROXY" || ProxyProtocol.IsHello(request.Arguments);
 
     /// <summary>Whether the proxy answers a command, or may do so once those before it have their replies.</summary>
     public bool MayAnswer(Request request) =>

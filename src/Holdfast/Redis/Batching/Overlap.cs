@@ -39,7 +39,7 @@ internal sealed class Overlap : IDisposable
             return null;
         }
 
-        var (planned, reserved) = (OverlapPlan.LanesOf(commands, isFromProxy: client.Link is not null), 0L);
+        var (planned, reserved) = (OverlapPlan.LanesOf(commands, client.Dialect.FailsOver), 0L);
         if (planned.Count < 2 || !sessions.Limits.Buffers.TryCover(ref reserved, planned.Count * LaneBytes))
         {
             return null;
@@ -78,8 +78,7 @@ internal sealed class Overlap : IDisposable
     {
         while (lane.Rest is [var next, ..] rest)
         {
-            // A proxy gets a failed command back, with all behind it.
-            if (next.MustNotOverlap || (_client.Link is not null && lane.HasFailed))
+            if (next.MustNotOverlap || lane.IsTakenBack)
             {
                 lane.Place.Hold();
                 return;
@@ -153,7 +152,7 @@ internal sealed class Overlap : IDisposable
 
         public HeldPlace Place => place;
 
-        public bool HasFailed => Array.Exists(commands, command => ProxyCommands.IsFailureOfInstance(command.Failure));
+        public bool IsTakenBack => Array.Exists(commands, command => command.Call.Client.Dialect.TakesBack(command.Failure));
 
         public Batch? Running
         {

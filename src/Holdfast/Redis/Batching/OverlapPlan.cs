@@ -12,8 +12,8 @@ internal static class OverlapPlan
     private const int MaxKeysOfCommand = 128;
 
     /// <summary>Divides the commands at the start of a pipeline into lanes. No two lanes share a key, and each keeps its order.</summary>
-    /// <param name="isFromProxy">A proxy must be able to send all of the commands again if the first one fails.</param>
-    public static List<List<PendingCommand>> LanesOf(ReadOnlySpan<PendingCommand> commands, bool isFromProxy)
+    /// <param name="failsOver">Whether the client must be able to send all of the commands again if the first one fails.</param>
+    public static List<List<PendingCommand>> LanesOf(ReadOnlySpan<PendingCommand> commands, bool failsOver)
     {
         List<List<PendingCommand>> lanes = [];
         Dictionary<SessionKey, List<PendingCommand>> laneOfKey = [];
@@ -27,7 +27,7 @@ internal static class OverlapPlan
             SessionKey[] keys = [.. command.Call.AllKeys];
             var touched = keys.Where(laneOfKey.ContainsKey).Select(key => laneOfKey[key]).Distinct().ToList();
             var lane = touched.FirstOrDefault() ?? [];
-            if (touched.Count > 1 || (isFromProxy && !StaysRepeatable(lane, command)))
+            if (touched.Count > 1 || (failsOver && !StaysRepeatable(lane, command)))
             {
                 break;
             }
@@ -52,7 +52,7 @@ internal static class OverlapPlan
             || (call.Command!.Has(Traits.Unconditional) && call.Command.IsUnconditionalWith?.Invoke(call) is not false)
         );
 
-    /// <summary>A proxy does not repeat a read or a renewal if a later command may have changed what it would find.</summary>
+    /// <summary>A failover does not repeat a read or a renewal if a later command may have changed what it would find.</summary>
     private static bool StaysRepeatable(List<PendingCommand> lane, PendingCommand next) =>
         next.Call.Command!.RepeatOf(next.Call.Arguments) switch
         {

@@ -97,9 +97,9 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         // The replies may use the memory of the batch.
         for (; _answered < _count && _commands[_answered].IsFinished; _answered++)
         {
-            if (client.Link is { } link && ProxyCommands.IsFailureOfInstance(_commands[_answered].Failure))
+            if (client.Dialect.TakesBack(_commands[_answered].Failure))
             {
-                HandBack(link);
+                HandBack();
                 return;
             }
 
@@ -144,14 +144,14 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     }
 
     /// <summary>Leaves a failed command and all behind it to the proxy, which can keep their order on another instance.</summary>
-    private void HandBack(ProxyLink link)
+    private void HandBack()
     {
         var unanswered = _commands[_answered.._count];
         var inDoubt = Array.FindLastIndex(unanswered, command => command.MayHaveWritten) + 1;
-        var error = link.IsStoppedByFence ? default : runner.End(unanswered[0]);
+        var error = client.Dialect.HasCancelledWrites ? default : runner.End(unanswered[0]);
 
         // An instance leaves the pool because another one serves, so the proxy should wait for that one.
-        link.End(inDoubt, error, unanswered[0].IsHopeless && !runner.Server.Sessions.HasLeftPool());
+        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsHopeless && !runner.Server.Sessions.HasLeftPool());
         client.HasQuit = true;
         DropUnanswered();
     }

@@ -51,12 +51,7 @@ internal sealed class Client(
     /// <summary>Whether it has subscriptions in version 2 of the protocol, and so may send only a few commands.</summary>
     public bool IsOnlySubscriber => !HasAskedForResp3 && Inbox.IsSubscribed;
 
-    /// <summary>Null unless the connection comes from a proxy.</summary>
-    public ProxyLink? Link
-    {
-        get;
-        set => (field, waiting.Fence) = (value, value?.Fence);
-    }
+    public Dialect Dialect { get; set; } = Dialect.Plain;
 
     /// <summary>Negative after a refused SELECT.</summary>
     public int Database { get; set; }
@@ -76,9 +71,12 @@ internal sealed class Client(
     /// <summary>Whether it has ever sent a command about subscriptions, even one that still waits.</summary>
     public bool UsesSubscriptions { get; set; }
 
-    /// <summary>Whether it gets a <see cref="WaitingPush"/>. A proxy sends its own.</summary>
+    /// <summary>Whether it gets a <see cref="WaitingPush"/>.</summary>
     public bool SkipsPushes =>
-        Link is null && HasAskedForResp3 && !UsesSubscriptions && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
+        !Dialect.HasStrictFraming
+        && HasAskedForResp3
+        && !UsesSubscriptions
+        && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 
     /// <summary>The connection closes after the reply.</summary>
     public bool HasQuit

@@ -13,9 +13,8 @@ internal sealed class ConnectedClients
 
     public long Connected => _clients.Count;
 
-    /// <summary>The oldest first. The connection through which a proxy watches the instance is no client.</summary>
-    public IEnumerable<Client> All =>
-        _clients.Values.Where(client => client.Link is not { IsProbe: true }).OrderBy(client => client.Id);
+    /// <summary>The oldest first.</summary>
+    public IEnumerable<Client> All => _clients.Values.Where(client => !client.Dialect.IsMonitor).OrderBy(client => client.Id);
 
     public long NextId() => Interlocked.Increment(ref _received);
 

@@ -33,9 +33,7 @@ internal sealed class Inbox(Client client, SessionService sessions) : IDisposabl
         }
 
         client.Login.TryFindCaller(out var caller);
-
-        // A proxy tells messages from replies by their type.
-        RespWriter writer = new(output, client.IsResp3 || client.Link is not null);
+        RespWriter writer = new(output, client.IsResp3 || client.Dialect.HasStrictFraming);
         var taken = 0;
         for (var bytes = 0L; taken < count && bytes < maxBytes && Subscriber!.TryTake(out var delivery); taken++)
         {
@@ -68,7 +66,6 @@ internal sealed class Inbox(Client client, SessionService sessions) : IDisposabl
         }
     }
 
-    /// <summary>A proxy gets a goodbye instead of a closed connection, or it would subscribe again and hide the loss from its client.</summary>
     private void NoteDrop(DropReason reason)
     {
         if (reason != DropReason.Gap)
@@ -76,13 +73,6 @@ internal sealed class Inbox(Client client, SessionService sessions) : IDisposabl
             sessions.Refusals.Report(reason == DropReason.TooSlow ? s_tooSlow : Refusal.NotLoggedIn, client.Address);
         }
 
-        if (client.Link is { } link)
-        {
-            link.NoteDroppedSubscriber();
-        }
-        else
-        {
-            _ = Task.Run(client.Connection.Abort); // the caller may be delivering to others
-        }
+        client.Dialect.DropSubscriber(client.Connection.Abort);
     }
 }

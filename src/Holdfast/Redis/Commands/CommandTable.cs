@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Text;
+using Holdfast.Redis.Proxies;
 
 namespace Holdfast.Redis.Commands;
 

@@ -1,6 +1,7 @@
 using Holdfast.Health;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Proxies;
 
 namespace Holdfast.Redis.Commands;
 
@@ -59,9 +60,9 @@ internal static class ConnectionCommands
     private static async ValueTask<Reply> HelloAsync(Call call)
     {
         var (arguments, client) = (call.Arguments, call.Client);
-        if (arguments.Count == 3 && arguments.Is(1, "PROXY"u8))
+        if (ProxyCommands.TryOpenLink(call) is { } opened)
         {
-            return ProxyCommands.OpenLink(call);
+            return opened;
         }
 
         long version = client.IsResp3 ? 3 : 2;

@@ -1,6 +1,7 @@
 using Holdfast.Health;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
+using Holdfast.Redis.Proxies;
 using Holdfast.Scripting;
 
 namespace Holdfast.Redis.Commands;

@@ -96,7 +96,6 @@ internal static class SubscriptionCommands
     private static Reply Confirm(Call call, Reply topic, int count) =>
         Reply.Push(Reply.String(call.Command!.Name.ToLowerInvariant()), topic, Reply.Integer(count));
 
-    /// <summary>A proxy needs one reply for each command, so it gets an array, and unwraps it.</summary>
     private static Reply Sequence(Call call, Reply[] confirmations) =>
-        call.Client.Link is null ? Reply.Sequence(confirmations) : Reply.Array(confirmations);
+        call.Client.Dialect.HasStrictFraming ? Reply.Array(confirmations) : Reply.Sequence(confirmations);
 }

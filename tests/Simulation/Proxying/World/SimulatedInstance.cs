@@ -4,7 +4,7 @@ using Holdfast.Cassandra;
 using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Hosting;
-using Holdfast.Redis;
+using Holdfast.Redis.Proxies;
 using Holdfast.Simulation.Tests.Client;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Tests.Health;

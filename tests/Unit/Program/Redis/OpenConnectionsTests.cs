@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Holdfast.Health;
 using Holdfast.Hosting;
 using Holdfast.Redis;
+using Holdfast.Redis.Proxies;
 using Holdfast.Tests.Engines;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;

@@ -5,7 +5,7 @@ using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 
-namespace Holdfast.Redis;
+namespace Holdfast.Redis.Proxies;
 
 /// <summary>Tells proxies whether this instance can read, and which storage it has. Thread-safe.</summary>
 /// <remarks>All proxies share one read at a time. Without a proxy, nothing is read, and the storage gets no id.</remarks>
@@ -35,6 +35,9 @@ internal sealed class SelfReport(
 
     public string Process { get; } = readIds?.Invoke().Own ?? DrawId();
 
+    /// <summary>The timestamp from which <see cref="InstanceReport.Uptime"/> counts.</summary>
+    public long Started { get; } = time.GetTimestamp();
+
     /// <summary>Ends before the store may close. It never fails.</summary>
     public Task Reading { get; private set; } = Task.CompletedTask;
 
@@ -59,6 +62,7 @@ internal sealed class SelfReport(
             IsListed = ids?.IsRecent & ids?.HasOwn,
             IsLeaving = health.Phase == ServicePhase.Draining || health.DepoolReason is not null,
             Timestamp = _timestamps?.NextTimestamp(),
+            Uptime = time.GetElapsedTime(Started),
         };
     }
 

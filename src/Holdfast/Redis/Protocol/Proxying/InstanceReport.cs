@@ -38,6 +38,9 @@ internal sealed record InstanceReport(string Process, string Version)
     /// <summary>What a write would get now, in microseconds; null for a storage without write timestamps.</summary>
     public long? Timestamp { get; init; }
 
+    /// <summary>Its monotonic clock. Null up to 0.4.0, which takes no <see cref="AgeHeader"/>.</summary>
+    public TimeSpan? Uptime { get; init; }
+
     /// <summary>Whether the asking connection has no rights before AUTH.</summary>
     public bool NeedsLogin { get; init; }
 

@@ -1,7 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Operations;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Redis.Proxies;
 
 /// <summary>Limits the fences of callers that cannot store a value: the disk is full, or they may only delete. Thread-safe.</summary>
 /// <remarks>A proxy needs such a fence to repeat a logout. Without a limit, fences could use up the space that is reserved for logouts.</remarks>

@@ -2,24 +2,15 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Operations;
-using Holdfast.Redis.Clients;
+using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Redis.Proxies;
 
 /// <summary>What <c>holdfast proxy</c> asks of an instance. docs/internals/decisions/proxy.md describes the exchange.</summary>
 internal static class ProxyCommands
 {
-    /// <summary>The name of a link has so many hexadecimal digits.</summary>
-    public const int NameLength = 32;
-
-    /// <summary>No link has this name. A proxy raises its fence to time a commit.</summary>
-    public const string TrialName = "00000000000000000000000000000000";
-
-    /// <summary>A write may be at most this far ahead of the clock, in microseconds. Other instances follow its timestamp that far.</summary>
-    public const long FurthestAhead = 10 * TimeSpan.MicrosecondsPerSecond;
-
     /// <summary>No instance stays frozen for longer, and then goes on.</summary>
     private const long FenceTtlMs = 30 * TimeSpan.MillisecondsPerDay;
 
@@ -32,7 +23,13 @@ internal static class ProxyCommands
     );
 
     private static readonly Subcommands s_subcommands = new(
-        [new("PROBE", 2, ProbeAsync), new("RESET", 2, Reset), new("WINDOW", 4, OpenWindow), new("FENCE", 3, FenceAsync)],
+        [
+            new("PROBE", 2, ProbeAsync),
+            new("RESET", 2, Reset),
+            new("WINDOW", 4, OpenWindow),
+            new("FENCE", 3, FenceAsync),
+            new("AGE", 3, AskForResend),
+        ],
         notOffered: ""
     );
 
@@ -41,34 +38,30 @@ internal static class ProxyCommands
         new("PROXY", s_subcommands, Traits.BeforeLogin | Traits.NeverQueued | Traits.NotInScripts | Traits.WhileSubscribed),
     ];
 
-    /// <summary>
-    /// <c>HELLO PROXY name</c>. It is no subcommand of PROXY, because 0.3.0 would report that to its operator for each connection.
-    /// </summary>
-    public static Reply OpenLink(Call call)
+    /// <summary>Runs <see cref="ProxyProtocol.Hello"/>. Returns null for any other HELLO.</summary>
+    public static Reply? TryOpenLink(Call call)
     {
-        if (call.Client.Link is not null || call.Client.Pending.Queued is not null)
+        if (call.Arguments.Count != 3 || !ProxyProtocol.IsHello(call.Arguments))
+        {
+            return null;
+        }
+
+        var (client, report, time) = (call.Client, call.Server.Report, call.Server.Sessions.Time);
+        if (client.Dialect is ProxyLink || client.Pending.Queued is not null)
         {
             throw Errors.Syntax();
         }
 
-        call.Client.Link = new ProxyLink(NameAt(call, 2));
-        return Reply.String(call.Server.Report.Process);
+        ProxyLink link = new(NameAt(call, 2), new(time, report.Started, () => client.Waiting.HasClosed), time);
+        (client.Dialect, client.Waiting.Fence) = (link, link.Fence);
+        return Reply.String(report.Process);
     }
 
-    /// <summary>Whether another instance might serve a command that has failed in this way.</summary>
-    public static bool IsFailureOfInstance(Exception? failure) =>
-        failure switch
-        {
-            null => false,
-            CommandException error => error.Outcome == Outcome.Unavailable,
-            OperationException error => error.Outcome is Outcome.Unavailable or Outcome.Damaged or Outcome.Fault,
-            _ => true,
-        };
-
-    /// <summary>True for any write except a plain delete. An abandoned link drops it, because nobody may have raised the fence.</summary>
-    public static bool CouldUndoLogout(Call call) =>
-        call.Command is { Operation: not Operation.Delete } command
-        && (command.Name == "EXEC" || command.RepeatOf(call.Arguments) != Repeat.Freely);
+    /// <summary><see cref="LinkInput"/> lets a header run only if it is late or malformed.</summary>
+    private static Reply AskForResend(Call call) =>
+        AgeHeader.Parse(call.Arguments) is { Commands: > 0 }
+            ? Reply.Status(AgeHeader.ResendStatus(LinkOf(call).Name))
+            : throw Errors.Syntax();
 
     private static async ValueTask<Reply> ProbeAsync(Call call)
     {
@@ -97,7 +90,7 @@ internal static class ProxyCommands
     {
         var (link, sessions) = (LinkOf(call), call.Server.Sessions);
         var (after, until) = (call.IntegerAt(2, least: 0), call.IntegerAt(3, least: 0));
-        var latest = (sessions.Store.NowMs * TimeSpan.MicrosecondsPerMillisecond) + FurthestAhead;
+        var latest = (sessions.Store.NowMs * TimeSpan.MicrosecondsPerMillisecond) + ProxyProtocol.FurthestAhead;
         if (after > latest)
         {
             sessions.Refusals.Report(s_farWindow, call.Client.Address);
@@ -134,7 +127,7 @@ internal static class ProxyCommands
             Value = new("1"u8.ToArray()),
             EndsAtMs = sessions.Store.NowMs + FenceTtlMs,
         };
-        if (name == TrialName)
+        if (name == ProxyProtocol.TrialName)
         {
             return await sessions.CommitAsync([raise]); // always the same entry, so it needs no quota
         }
@@ -146,10 +139,10 @@ internal static class ProxyCommands
     }
 
     private static ProxyLink LinkOf(Call call) =>
-        call.Client.Link ?? throw new CommandException("ERR PROXY is only for 'holdfast proxy'");
+        call.Client.Dialect as ProxyLink ?? throw new CommandException("ERR PROXY is only for 'holdfast proxy'");
 
     private static string NameAt(Call call, int index) =>
-        call.Arguments[index].Span is { Length: NameLength } name && !name.ContainsAnyExcept(s_digits)
+        call.Arguments[index].Span is { Length: ProxyProtocol.NameLength } name && !name.ContainsAnyExcept(s_digits)
             ? Encoding.ASCII.GetString(name)
             : throw Errors.Syntax();
 }

@@ -1,52 +1,69 @@
 using System.Text;
+using Holdfast.Operations;
+using Holdfast.Redis.Clients;
+using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
+using Holdfast.Telemetry.Writers;
 
-namespace Holdfast.Redis.Clients;
+namespace Holdfast.Redis.Proxies;
 
-/// <summary>The fence of a connection from a proxy, and the goodbye that ends the connection.</summary>
+/// <summary>This folder: the instance's side of the <see cref="ProxyProtocol"/>. The rest of the server sees it as a <see cref="Dialect"/>.</summary>
 /// <param name="name">The proxy has drawn it.</param>
-internal sealed class ProxyLink(string name)
+internal sealed class ProxyLink(string name, LinkInput input, TimeProvider time) : Dialect
 {
     /// <summary>A command that was on its way arrives within this time. A proxy looks for a goodbye before it sends a later one.</summary>
     private static readonly TimeSpan s_crossing = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_closeTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>A proxy waits longer than this before it gives up on a command.</summary>
-    private static readonly TimeSpan s_shortPause = TimeSpan.FromMilliseconds(200);
-
     private Goodbye _goodbye = new(GoodbyeReason.Closing);
+
+    public string Name => name;
 
     public Fence Fence { get; } = new(Fence.KeyOf(name));
 
     /// <summary>Whether the proxy watches the instance through it. It then serves no client.</summary>
     public bool IsProbe { get; set; }
 
-    public bool IsStoppedByFence => Fence is { IsRaised: true } or { Missed: not null };
+    public override Via Via => Via.Proxy;
 
-    /// <summary>Whether a proxy has given up on the commands that have just arrived, as after a freeze of this process.</summary>
-    /// <remarks>The check of the socket is a system call, which a busy link skips.</remarks>
-    public static bool IsAbandoned(Client client) =>
-        client.Link is not null && client.IdleTime > s_shortPause && client.Waiting.HasClosed;
+    public override bool IsMonitor => IsProbe;
 
-    /// <summary>Notes the failure that ends the connection.</summary>
-    /// <param name="inDoubt">As <see cref="Goodbye.InDoubt"/>.</param>
-    /// <param name="isHopeless">Whether waiting would not help.</param>
-    public void End(int inDoubt, in Reply error, bool isHopeless) =>
+    public override bool FailsOver => true;
+
+    public override bool HasStrictFraming => true;
+
+    public override bool HasCancelledWrites => Fence is { IsRaised: true } or { Missed: not null };
+
+    public override bool Admits(Arguments command, ref long arrivedAt) => input.Admits(command, ref arrivedAt);
+
+    public override bool AdmitsSkipped() => input.AdmitsNext();
+
+    /// <summary>True if another instance might serve the command.</summary>
+    public override bool TakesBack(Exception? failure) =>
+        failure switch
+        {
+            null => false,
+            CommandException error => error.Outcome == Outcome.Unavailable,
+            OperationException error => error.Outcome is Outcome.Unavailable or Outcome.Damaged or Outcome.Fault,
+            _ => true,
+        };
+
+    public override void HandBack(int inDoubt, in Reply error, bool isPermanent) =>
         _goodbye = Fence.Missed is { } needed
             ? new(GoodbyeReason.Late, inDoubt, needed)
             : new(
-                isHopeless ? GoodbyeReason.Failure : GoodbyeReason.Outage,
+                isPermanent ? GoodbyeReason.Failure : GoodbyeReason.Outage,
                 inDoubt,
                 Error: Encoding.Latin1.GetString(error.Bytes.Span)
             );
 
-    /// <summary>Any thread may call it.</summary>
-    public void NoteDroppedSubscriber() => _goodbye = new(GoodbyeReason.Dropped);
+    /// <summary>After a closed connection, the proxy would subscribe again, and hide the loss from its client.</summary>
+    public override void DropSubscriber(Action abort) => _goodbye = new(GoodbyeReason.Dropped);
 
     /// <summary>Sends the goodbye, and drops what still arrives. A close with unread bytes would reset the connection, and could lose it.</summary>
     /// <exception cref="IOException">The proxy is gone.</exception>
-    public async Task SayGoodbyeAsync(Stream stream, TimeProvider time)
+    public override async Task EndAsync(Stream stream)
     {
         using CancellationTokenSource timeout = new(s_closeTimeout, time);
         var dropped = new byte[4096];
