@@ -52,7 +52,7 @@ internal static class CassandraLimits
     public static bool FitsKasksTable(SessionKey key) =>
         Databases.IsPlainName(key.Utf8.Span) || Databases.DatabaseOf(key.Utf8.Span) is null;
 
-    /// <inheritdoc cref="IEntryStore.WhyUnsupported"/>
+    /// <inheritdoc cref="Capabilities.WhyUnsupported"/>
     /// <param name="isInKasksTable">Whether a key lies there, and not in the atomic table.</param>
     public static Limitation? WhyUnsupported(SessionKey key, Need need, Func<SessionKey, bool> isInKasksTable) =>
         need switch

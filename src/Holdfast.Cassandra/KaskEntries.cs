@@ -14,7 +14,14 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
 {
     public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public bool KeepsDefaultLife => true;
+    public Capabilities Capabilities =>
+        field ??= new()
+        {
+            WhyUnsupported = static (key, need) => CassandraLimits.WhyUnsupported(key, need, static _ => true),
+            KeepsDefaultTtl = true,
+            Truncation = store,
+            WriteTimestamps = store,
+        };
 
     protected CassandraSessionStore Store => store;
 
@@ -36,11 +43,6 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
             : OneByOne.CommitAsync(this, changes, ApplyAsync, cancellationToken);
 
     public abstract ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken);
-
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => store as TFeature;
-
-    public Limitation? WhyUnsupported(SessionKey key, Need need) => CassandraLimits.WhyUnsupported(key, need, static _ => true);
 
     protected abstract ValueTask<CqlResult> SelectAsync(SessionKey key, CancellationToken cancellationToken);
 

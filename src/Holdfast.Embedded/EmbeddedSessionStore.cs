@@ -21,8 +21,6 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     private readonly CurrentDatabase _current;
     private readonly EntryReader _reader;
     private readonly SnapshotReader _snapshots;
-    private readonly KeyListing _listing;
-    private readonly FreeSpace _freeSpace;
     private readonly ExpiredEntries _expired;
     private readonly WriteQueue _queue;
     private readonly DiskSpaceMonitor _space;
@@ -49,10 +47,9 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         DiskPace pace = new(TimeProvider.System); // the disk takes real time, even if a test controls the clock for expiry
         _reader = new EntryReader(_current, recent, cache, renewals, pace, time, logger);
         _snapshots = new SnapshotReader(_reader, recent, cache, renewals, logger);
-        _listing = new KeyListing(_current, recent, renewals, options.ListingSecret, time);
+        KeyListing listing = new(_current, recent, renewals, options.ListingSecret, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
         _space = new DiskSpaceMonitor(options.MinFreeBytes);
-        _freeSpace = new FreeSpace(folder.Path, options.MinFreeBytes);
         _minFreeBytes = options.MinFreeBytes;
         _metrics = new StoreMetrics(meters, () => FreeBytes, () => SizeBytes, Property);
         DatabaseRecovery recovery = new(folder.Opener.Reopen, folder.Opener.OpenForReads, _metrics, () => FreeBytes, logger);
@@ -62,8 +59,16 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         }
 
         bool sync = options.Durability == Durability.Sync;
-        IdSeal? ids = _listing.CanList ? new IdSeal(options.ListingSecret) : null;
+        IdSeal? ids = listing.CanList ? new IdSeal(options.ListingSecret) : null;
         _expired = new ExpiredEntries(this, _current, recent, renewals, folder.Clock, ids);
+        Capabilities = new()
+        {
+            KeepsDefaultTtl = !folder.IsMarkedAsNew,
+            Listing = listing,
+            SealedExport = listing,
+            ExpiredEntries = _expired,
+            FreeSpace = new FreeSpace(folder.Path, options.MinFreeBytes),
+        };
         CommitBatch batch = new(_current, recent, cache, renewals, ids);
         _commitThread = new CommitThread(
             folder.Journal, _current, recovery, batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
@@ -125,7 +130,11 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     public bool IsPlain => false;
 
     /// <inheritdoc/>
-    public bool KeepsDefaultLife => !_directory.IsMarkedAsNew;
+    public bool KeepsDefaultLife => Capabilities.KeepsDefaultTtl;
+
+    Capabilities IEntryStore.Capabilities => Capabilities;
+
+    internal Capabilities Capabilities { get; }
 
     internal override IEntryStore Adapted => this;
 
@@ -148,7 +157,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
     /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()
-        where TFeature : class => _listing as TFeature ?? _freeSpace as TFeature ?? _expired as TFeature;
+        where TFeature : class => Capabilities.FindPublic<TFeature>();
 
     /// <inheritdoc/>
     public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)

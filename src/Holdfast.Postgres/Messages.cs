@@ -4,16 +4,18 @@ using Holdfast.Sessions;
 namespace Holdfast.Postgres;
 
 /// <summary>What messages between instances need of this store: a secret that the database does not have.</summary>
-internal sealed class Messages(ReadOnlyMemory<byte> listingSecret) : IMessageSecret
+internal static class Messages
 {
     private static readonly Limitation s_noSecret = new(
         $"PostgreSQL serves {Limitation.Asked} only with listing.key_file, because messages contain session ids and must be encrypted there",
         "Give all instances the same listing.key_file."
     );
 
-    public string MessageSecret { get; } = Convert.ToHexString(IdSeal.Derive(listingSecret.Span, "holdfast messages"u8));
+    /// <inheritdoc cref="Capabilities.MessageSecret"/>
+    public static string DeriveSecret(ReadOnlySpan<byte> listingSecret) =>
+        Convert.ToHexString(IdSeal.Derive(listingSecret, "holdfast messages"u8));
 
-    /// <inheritdoc cref="IEntryStore.WhyUnsupported"/>
+    /// <inheritdoc cref="Capabilities.WhyUnsupported"/>
     public static Limitation? WhyUnsupported(Need need, bool hasSecret) =>
         need == Need.Messages && !hasSecret ? s_noSecret : null;
 }

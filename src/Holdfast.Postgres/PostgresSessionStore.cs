@@ -26,9 +26,6 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private readonly StoreMetrics _metrics;
     private readonly Chores _chores;
     private readonly Opening _opening;
-    private readonly KeyListing _listing;
-    private readonly ExpiredEntries? _expired;
-    private readonly Messages? _messages;
     private readonly WriteHealth _writeHealth;
     private readonly Gatherer<Read, Snapshot> _reads;
     private readonly Gatherer<Commit, WriteResult> _commits;
@@ -60,10 +57,18 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
         _opening = new Opening(Hosts, _chores, options.Timeout, time, logger);
-        _listing = new KeyListing(_opening, _chores, _ids, () => NowMs);
+        KeyListing listing = new(_opening, _chores, _ids, () => NowMs);
         RemovalClock removals = new(() => NowMs, options.TestClock ?? time);
-        _expired = _ids is null ? null : new ExpiredEntries(ReadWithExpiredAsync, _chores, _ids, removals);
-        _messages = _ids is null ? null : new Messages(options.ListingSecret);
+        Capabilities = new()
+        {
+            WhyUnsupported = (_, need) => Messages.WhyUnsupported(need, hasSecret: _ids is not null),
+            MayReadUnconfirmed = true,
+            MessageSecret = _ids is null ? null : Messages.DeriveSecret(options.ListingSecret.Span),
+            Listing = listing,
+            SealedExport = listing,
+            SealedImport = this,
+            ExpiredEntries = _ids is null ? null : new ExpiredEntries(ReadWithExpiredAsync, _chores, _ids, removals),
+        };
         _writeHealth = new WriteHealth(Hosts);
         _links =
         [
@@ -94,10 +99,14 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     public bool IsPlain => false;
 
     /// <inheritdoc/>
-    public bool KeepsDefaultLife => false;
+    public bool KeepsDefaultLife => Capabilities.KeepsDefaultTtl;
 
     /// <summary>A commit is visible without its standby after a cancelled wait, and after a restart of the primary.</summary>
-    public bool MayReadUnconfirmed => true;
+    public bool MayReadUnconfirmed => Capabilities.MayReadUnconfirmed;
+
+    Capabilities IEntryStore.Capabilities => Capabilities;
+
+    internal Capabilities Capabilities { get; }
 
     internal override IEntryStore Adapted => this;
 
@@ -150,10 +159,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
 
     /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()
-        where TFeature : class => _listing as TFeature ?? _expired as TFeature ?? _messages as TFeature ?? this as TFeature;
-
-    Limitation? IEntryStore.WhyUnsupported(SessionKey key, Need need) =>
-        Messages.WhyUnsupported(need, hasSecret: _ids is not null);
+        where TFeature : class => Capabilities.FindPublic<TFeature>();
 
     /// <inheritdoc/>
     public override async ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)

@@ -16,6 +16,12 @@ public interface IEntryStore
     /// <summary>The store's clock, by which entries expire. Milliseconds since the Unix epoch.</summary>
     long NowMs { get; }
 
+    /// <summary>
+    /// What the store can do. Every request reads this, so return a stored object. The public properties below and
+    /// <see cref="GetFeature"/> repeat parts of it for users of the libraries.
+    /// </summary>
+    internal Capabilities Capabilities => Capabilities.Default;
+
     /// <summary>True for a store that applies the changes of a commit one by one, and cannot flush database 0. Its keys are plain as a rule.</summary>
     bool IsPlain => !this.Supports(Need.MultiKeyCommits);
 
@@ -26,16 +32,16 @@ public interface IEntryStore
     bool IsPlainKey(SessionKey key) => IsPlain;
 
     /// <summary>True if the store has served while a write without a time still got <c>default_ttl</c>. Its clients may rely on that.</summary>
-    bool KeepsDefaultLife => false;
+    bool KeepsDefaultLife => Capabilities.KeepsDefaultTtl;
 
     /// <summary>
     /// True if a read can show a change that was never acknowledged, and that a failover can still undo. The next commit that succeeds
     /// confirms it.
     /// </summary>
-    bool MayReadUnconfirmed => false;
+    bool MayReadUnconfirmed => Capabilities.MayReadUnconfirmed;
 
     /// <summary>True if a read can miss a write that another data centre has acknowledged. A later delete still wins over it.</summary>
-    bool MayLag => false;
+    bool MayLag => Capabilities.MayLag;
 
     /// <summary>Reads the live entry of a key. The caller disposes of its value.</summary>
     ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);
@@ -61,7 +67,7 @@ public interface IEntryStore
 
     /// <summary>Returns something that not every store has, such as <see cref="IKeyListing"/>; null if this one does not.</summary>
     TFeature? GetFeature<TFeature>()
-        where TFeature : class;
+        where TFeature : class => Capabilities.FindPublic<TFeature>();
 
     /// <summary>
     /// Reads the live entries of several keys. A store that meets <see cref="Need.MultiKeyCommits"/> reads them at one moment, in one round
@@ -73,8 +79,4 @@ public interface IEntryStore
         WantsValue wantsValue,
         CancellationToken cancellationToken
     ) => Snapshot.ReadPiecemealAsync(keys, wantsValue, ReadAsync, cancellationToken);
-
-    /// <summary>Returns null if the store meets a need. The program asks before it relies on one, so this must be cheap.</summary>
-    /// <param name="key">The default for a need that is not about one key.</param>
-    internal Limitation? WhyUnsupported(SessionKey key, Need need) => null;
 }

@@ -25,6 +25,9 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
     /// <inheritdoc/>
     public bool KeepsDefaultLife => true;
 
+    Capabilities IEntryStore.Capabilities { get; } =
+        new() { WhyUnsupported = static (_, need) => need == Need.Key ? null : s_limitation, KeepsDefaultTtl = true };
+
     /// <inheritdoc/>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
@@ -46,8 +49,6 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
     /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()
         where TFeature : class => sessions as TFeature;
-
-    Limitation? IEntryStore.WhyUnsupported(SessionKey key, Need need) => need == Need.Key ? null : s_limitation;
 
     private ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
     {

@@ -1,8 +1,11 @@
 namespace Holdfast.Sessions;
 
-/// <summary><see cref="IEntryStore.WhyUnsupported"/> for code that adapts to a store, and does not refuse.</summary>
+/// <summary>Short forms of <see cref="Capabilities.WhyUnsupported"/>.</summary>
 internal static class StoreNeeds
 {
+    public static Limitation? WhyUnsupported(this IEntryStore store, SessionKey key, Need need) =>
+        store.Capabilities.WhyUnsupported(key, need);
+
     public static bool Supports(this IEntryStore store, SessionKey key, Need need) => store.WhyUnsupported(key, need) is null;
 
     /// <summary>For a need that is not about one key.</summary>

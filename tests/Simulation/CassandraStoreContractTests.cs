@@ -90,9 +90,9 @@ internal sealed class InVirtualTime(IEntryStore store, Scheduler scheduler) : IE
 {
     public long NowMs => store.NowMs;
 
-    public bool IsPlainKey(SessionKey key) => store.IsPlainKey(key);
+    public Capabilities Capabilities => store.Capabilities;
 
-    public Limitation? WhyUnsupported(SessionKey key, Need need) => store.WhyUnsupported(key, need);
+    public bool IsPlainKey(SessionKey key) => store.IsPlainKey(key);
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         RunAsync(cancel => store.ReadAsync(key, cancel), cancellationToken);
@@ -102,9 +102,6 @@ internal sealed class InVirtualTime(IEntryStore store, Scheduler scheduler) : IE
 
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
         RunAsync(store.CheckHealthAsync, cancellationToken);
-
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => null;
 
     private async ValueTask<T> RunAsync<T>(Func<CancellationToken, ValueTask<T>> call, CancellationToken cancellationToken)
     {

@@ -113,5 +113,22 @@ public abstract partial class EntryStoreContract
             (Store.IsPlain, Store.IsPlainKey(A), Store.Supports(A, Need.Key))
         );
 
+    [Fact]
+    public void The_released_members_repeat_the_capabilities()
+    {
+        var can = Store.Capabilities;
+
+        Assert.Equal(
+            (can.KeepsDefaultTtl, can.MayReadUnconfirmed, can.MayLag),
+            (Store.KeepsDefaultLife, Store.MayReadUnconfirmed, Store.MayLag)
+        );
+        Assert.Same(can.Listing, Store.GetFeature<IKeyListing>());
+        Assert.Same(can.SlowListing, Store.GetFeature<ISlowListing>());
+        Assert.Same(can.Truncation, Store.GetFeature<ITruncation>());
+        Assert.Same(can.SealedExport, Store.GetFeature<ISealedExport>());
+        Assert.Same(can.SealedImport, Store.GetFeature<ISealedImport>());
+        Assert.Same(can.BackdatedWrites, Store.GetFeature<IBackdatedWrites>());
+    }
+
     private static string? TextOf(Entry? entry) => entry is { } found ? Encoding.Latin1.GetString(found.Value.Copy()) : null;
 }

@@ -15,13 +15,16 @@ internal sealed class TwoTables(ClusterEntries plain, AtomicEntries atomic, Atom
 
     public long NowMs => plain.NowMs;
 
-    public bool MayLag => true;
-
-    public bool KeepsDefaultLife => plain.KeepsDefaultLife;
+    public Capabilities Capabilities =>
+        field ??= plain.Capabilities with
+        {
+            WhyUnsupported = (key, need) => CassandraLimits.WhyUnsupported(key, need, _isInKasksTable),
+            MayLag = true,
+            SlowListing = databases,
+            BackdatedWrites = this,
+        };
 
     public bool IsPlainKey(SessionKey key) => _isInKasksTable(key);
-
-    public Limitation? WhyUnsupported(SessionKey key, Need need) => CassandraLimits.WhyUnsupported(key, need, _isInKasksTable);
 
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
         plain.CheckHealthAsync(cancellationToken);
@@ -60,15 +63,8 @@ internal sealed class TwoTables(ClusterEntries plain, AtomicEntries atomic, Atom
         return FitsPlain(put) ? await plain.SetAtAsync(put.Key, put.Value, life, timestamp, cancellationToken) : s_notAtomic;
     }
 
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => this as TFeature ?? FindSlowListing<TFeature>() ?? plain.GetFeature<TFeature>();
-
     private static bool FitsPlain(in Change change) =>
         CassandraLimits.FitsKasksTable(change.Key) && (change.Kind != ChangeKind.Put || change.EntryKind == EntryKind.Bytes);
-
-    /// <summary>Only under its own name. The metrics ask for an <see cref="IKeyListing"/>, and would search the table at each scrape.</summary>
-    private TFeature? FindSlowListing<TFeature>()
-        where TFeature : class => typeof(TFeature) == typeof(ISlowListing) ? databases as TFeature : null;
 
     private bool IsSurelyPlain(in Change change) =>
         FitsPlain(change) && change.Basis.Value is not AtomicValue && patterns.IsSurelyPlain(change.Key);

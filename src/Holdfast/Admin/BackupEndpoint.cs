@@ -21,7 +21,7 @@ internal sealed class BackupEndpoint(IEngine engine)
 
     private async Task HandleAsync(HttpContext context)
     {
-        if (engine.GetFeature<IBackup>() is not { } backup)
+        if (engine.Capabilities.Backup is not { } backup)
         {
             await AdminHttp.RefuseAsync(context, AdminError.NotImplemented($"Only the embedded store is backed up this way. {engine.BackupAdvice}"));
         }

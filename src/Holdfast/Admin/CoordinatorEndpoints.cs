@@ -22,17 +22,17 @@ internal static class CoordinatorEndpoints
 
     public static IReadOnlyList<AdminEndpoint> Create(IEngine engine) =>
     [
-        new("GET", Path, With<ICoordinators>(engine, ShowAsync)),
-        new("POST", DrainPath, With<ICoordinators>(engine, DrainAsync)),
-        new("POST", UndrainPath, With<ICoordinators>(engine, UndrainAsync)),
-        new("POST", ModePath, With<ICoordinators>(engine, SetModeAsync)),
-        new("POST", StopPath, With<IHostStops>(engine, AnswerStopAsync)),
+        new("GET", Path, With(engine, () => engine.Capabilities.Coordinators, ShowAsync)),
+        new("POST", DrainPath, With(engine, () => engine.Capabilities.Coordinators, DrainAsync)),
+        new("POST", UndrainPath, With(engine, () => engine.Capabilities.Coordinators, UndrainAsync)),
+        new("POST", ModePath, With(engine, () => engine.Capabilities.Coordinators, SetModeAsync)),
+        new("POST", StopPath, With(engine, () => engine.Capabilities.HostStops, AnswerStopAsync)),
     ];
 
-    private static RequestDelegate With<TFeature>(IEngine engine, Func<HttpContext, TFeature, Task> act)
+    private static RequestDelegate With<TFeature>(IEngine engine, Func<TFeature?> find, Func<HttpContext, TFeature, Task> act)
         where TFeature : class => context =>
         {
-            if (engine.GetFeature<TFeature>() is { } feature)
+            if (find() is { } feature)
             {
                 return act(context, feature);
             }

@@ -91,7 +91,7 @@ internal static partial class SessionsEndpoints
             );
         }
 
-        if (service.Store.GetFeature<ITruncation>() is not { } truncation)
+        if (service.Store.Capabilities.Truncation is not { } truncation)
         {
             return new(
                 "Conflict",

@@ -132,7 +132,7 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
                 : new(admin ?? UrlOf(options.Admin)) { IsProxy = true };
         }
 
-        var data = SettingOption.Data.IsGiven(parsed) ? EngineChoice.For(options, TimeProvider.System).GetFeature<IDataFolder>() : null;
+        var data = SettingOption.Data.IsGiven(parsed) ? EngineChoice.For(options, TimeProvider.System).Capabilities.DataFolder : null;
         AdminListener named = new(admin)
         {
             Data = data,

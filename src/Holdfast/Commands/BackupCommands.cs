@@ -114,7 +114,7 @@ internal static class BackupCommands
         }
 
         var engine = EngineChoice.For(options, TimeProvider.System);
-        if (engine.GetFeature<IRestore>() is not { } restore)
+        if (engine.Capabilities.Restore is not { } restore)
         {
             return terminal.Fail(
                 $"{ConfigCommand.FileOf(parsed) ?? "this configuration"} keeps sessions in {engine.Name}, so there is no folder to restore into: "

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Engines;
-using Holdfast.Engines.Features;
 using Holdfast.Hosting;
 using Spectre.Console;
 
@@ -101,7 +100,7 @@ internal static class ConfigCommand
         }
 
         var engine = EngineChoice.For(options, TimeProvider.System);
-        return engine.GetFeature<IBackup>() is not null
+        return engine.Capabilities.Backup is not null
             ? configuration.Warnings
             : configuration.Warnings.Append(
                 $"{configuration.SourceOf("backup.path").Place}: backup.path: no backups are made, because sessions are in {engine.Name}: "

@@ -55,7 +55,7 @@ internal static class MoveCheckCommand
 
         var time = TimeProvider.System;
         var engine = EngineChoice.For(options, time);
-        var intake = Intake.Of(options, engine.WhyUnsupported);
+        var intake = Intake.Of(options, engine.Capabilities.WhyUnsupported);
         try
         {
             await using OldStore old = new(

@@ -48,7 +48,7 @@ internal static class SchemaCommand
                 return ExitCode.BadConfiguration;
             }
 
-            return EngineChoice.For(options, TimeProvider.System).GetFeature<ISchema>() is IDowngrade tables
+            return EngineChoice.For(options, TimeProvider.System).Capabilities.Downgrade is { } tables
                 ? Report(terminal, await tables.DowngradeAsync(parsed.GetValue(deletesLive), cancellation))
                 : terminal.Fail("Only Cassandra needs this command. For this engine, see 'Go back' in CHANGELOG.md.", ExitCode.Failure);
         });

@@ -41,7 +41,7 @@ internal static class ServeCommand
 
         var clock = TimeProvider.System;
         var engine = EngineChoice.For(options, clock);
-        SocketThreading.Choose(engine.NeverBlocks, options.Redis.HasListener);
+        SocketThreading.Choose(options.Redis.HasListener);
 
         // Signals are handled from here on. A SIGTERM while the store is being opened must end the service cleanly.
         using var signals = new ProcessSignals();

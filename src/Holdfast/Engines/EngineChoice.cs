@@ -29,6 +29,5 @@ internal static class EngineChoice
     /// For an engine without a schema, this is Cassandra's: operators prepare a cluster before they switch to it.
     /// </summary>
     public static ISchema SchemaFor(HoldfastOptions options, TimeProvider time) =>
-        For(options, time).GetFeature<ISchema>()
-        ?? new CassandraSchema(options, options.Cassandra ?? new CassandraOptions(), time);
+        For(options, time).Capabilities.Schema ?? new CassandraSchema(options, options.Cassandra ?? new CassandraOptions(), time);
 }

@@ -133,7 +133,7 @@ internal sealed class SentinelSessions
     /// <summary>A truncation by an operator, through any instance, takes the sentinels too. That is no loss.</summary>
     private async Task<StoreStatus> JudgeMissAsync(Sentinel sentinel, CancellationToken stopping)
     {
-        if (_store.GetFeature<ITruncation>() is not { } truncation)
+        if (_store.Capabilities.Truncation is not { } truncation)
         {
             return StoreStatus.NotFound;
         }

@@ -28,7 +28,8 @@ internal sealed class Doors
         SelfReport report,
         IMeterFactory meters,
         TimeProvider time,
-        ILogger logger
+        ILogger logger,
+        IOldBus? oldBus = null
     )
     {
         Metrics = new RequestMetrics(meters);
@@ -36,6 +37,7 @@ internal sealed class Doors
         {
             HasLeftPool = () => health.LeftPool is not null,
             NoteServedRead = health.NoteServedRead,
+            OldBus = oldBus,
         };
         (Sessions, Broker) = (service, service.Broker);
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);

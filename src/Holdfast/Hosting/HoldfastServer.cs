@@ -5,7 +5,6 @@ using Holdfast.Access;
 using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Engines;
-using Holdfast.Engines.Features;
 using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Move;
@@ -66,7 +65,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _logQueue = new ConsoleLogWriter(logOutput, time);
         _log = WebHostSetup.CreateLog(options.Service, _logQueue, time);
         _access = AccessControl.Create(options, time);
-        _kestrel = new KestrelConfiguration(options, engine.NeverBlocks, time);
+        _kestrel = new KestrelConfiguration(options, time);
         _app = WebHostSetup.Build(options, _kestrel, _log, _events, () => _logger!);
         _logger = _app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Holdfast");
         _started = time.GetUtcNow();
@@ -117,18 +116,18 @@ internal sealed class HoldfastServer : IAsyncDisposable
 
         var meters = _app.Services.GetRequiredService<IMeterFactory>();
         _store = _engine.Open(_app.Services.GetRequiredService<ILoggerFactory>(), meters);
-        _kestrel.SocketOpened = () => AdminSocket.Note(_kestrel.SocketPath, _engine.GetFeature<IDataFolder>(), _logger);
+        _kestrel.SocketOpened = () => AdminSocket.Note(_kestrel.SocketPath, _engine.Capabilities.DataFolder, _logger);
         _kestrel.SocketOpened();
-        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.GetFeature<ICertificates>());
+        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.Capabilities.Certificates);
         BackgroundLoops loops = new(meters, _time, _logger);
 
         var mover = _mover = new Mover(_options, _store, _time, _logger);
         _health.ReadMove = () => mover.Health;
         _health.Use(_store);
-        _endpoints.Peers = _peers = _engine.IsShared ? WatchPeers(mover.Store, meters) : null;
+        _endpoints.Peers = _peers = _engine.Capabilities.IsShared ? WatchPeers(mover.Store, meters) : null;
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
-        Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger);
-        var hosts = _engine.GetFeature<IHosts>();
+        Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus);
+        var hosts = _engine.Capabilities.Hosts;
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
         SessionCounter sessions = new(doors.Sessions);
         SessionMetrics.Register(meters, sessions);
@@ -203,7 +202,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         {
             _kestrel.BeginDraining();
             _gate.BeginDraining();
-            _engine.GetFeature<IStopPreparation>()?.PrepareToStop(_options.Shutdown.Drain);
+            _engine.Capabilities.StopPreparation?.PrepareToStop(_options.Shutdown.Drain);
             _logger.Draining(_options.Shutdown.Drain.TotalSeconds);
             await Task.Delay(_options.Shutdown.Drain, _time, forceStop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -263,14 +262,14 @@ internal sealed class HoldfastServer : IAsyncDisposable
     }
 
     private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> BackupLoop() =>
-        _engine.GetFeature<IBackup>()?.ScheduleLoop is { } loop ? [("backups", loop)] : [];
+        _engine.Capabilities.Backup?.ScheduleLoop is { } loop ? [("backups", loop)] : [];
 
     /// <summary>The loops that check the store with test entries.</summary>
     private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> StoreChecks(IEntryStore store, IMeterFactory meters)
     {
         // Without hosts, the label 'coordinator' of the canary's metrics has this one value.
         Func<IReadOnlyList<(string, IEntryStore)>> coordinators =
-            _engine.GetFeature<IHosts>() is { } hosts ? hosts.ThroughEach : () => [("embedded", store)];
+            _engine.Capabilities.Hosts is { } hosts ? hosts.ThroughEach : () => [("embedded", store)];
         InternalKeys keys = new(Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
         StoreChecks checks = new(_options.CanaryInterval, coordinators, keys, meters, _time, _logger);
         if (_options.CanaryInterval > TimeSpan.Zero)
@@ -312,7 +311,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _time,
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
-        InstanceGuard instanceGuard = new(Address, _kestrel.HttpAddress?.Port ?? _options.Service.ListenPort, _engine.GetFeature<IDataFolder>()?.Folder);
+        InstanceGuard instanceGuard = new(Address, _kestrel.HttpAddress?.Port ?? _options.Service.ListenPort, _engine.Capabilities.DataFolder?.Folder);
         var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions, mover)).Concat(MoveEndpoints.Create(mover));
         return endpoints.Select(instanceGuard.Protect).Select(guard.Protect);
     }

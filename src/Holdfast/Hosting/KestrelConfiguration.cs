@@ -26,7 +26,6 @@ internal sealed class KestrelConfiguration : IListeners
     private static readonly MinDataRate s_slowest = new(BufferBudget.SlowestBytesPerSecond, BufferBudget.SlowClientGrace);
 
     private readonly HoldfastOptions _options;
-    private readonly bool _runsInline;
     private readonly TimeProvider _time;
     private readonly ConnectionLimits _mainConnections;
     private readonly ConnectionLimits _adminConnections;
@@ -36,11 +35,9 @@ internal sealed class KestrelConfiguration : IListeners
     private ListenOptions? _main;
     private ListenOptions? _admin;
 
-    /// <param name="runsInline">Whether a request is handled on the thread that received it.</param>
-    public KestrelConfiguration(HoldfastOptions options, bool runsInline, TimeProvider time)
+    public KestrelConfiguration(HoldfastOptions options, TimeProvider time)
     {
         _options = options;
-        _runsInline = runsInline;
         _time = time;
         _adminConnections = ConnectionLimits.ForOperators(time);
         _mainConnections = new ConnectionLimits(options.Limits, time, () => Sessions is { } sessions ? (sessions.Limits, sessions.Refusals) : null);
@@ -137,7 +134,7 @@ internal sealed class KestrelConfiguration : IListeners
     }
 
     public void Configure(SocketTransportOptions sockets) =>
-        ListeningSockets.Configure(sockets, _runsInline, endpoint => _bound.TryRemove(endpoint, out var bound) ? bound : Redis.BindSocketFile(endpoint));
+        ListeningSockets.Configure(sockets, runsInline: true, endpoint => _bound.TryRemove(endpoint, out var bound) ? bound : Redis.BindSocketFile(endpoint));
 
     /// <summary>The sockets that Kestrel listens on.</summary>
     public IConnectionListenerFactory CreateSockets(IServiceProvider services)

@@ -7,9 +7,8 @@ using Holdfast.Systems;
 namespace Holdfast.Hosting;
 
 /// <summary>
-/// Selects the threads that handle requests. If the engine never blocks, requests run on the threads that read the sockets. Each
-/// step takes microseconds, so waking another thread would cost more. Otherwise they run on the thread pool.
-/// docs/internals/decisions/threads.md.
+/// Lets requests run on the threads that read the sockets. Each step takes microseconds, so waking another thread would cost more
+/// (docs/internals/decisions/threads.md).
 /// </summary>
 internal static class SocketThreading
 {
@@ -22,24 +21,21 @@ internal static class SocketThreading
     /// Sets options that the runtime reads only once. Call this before the first socket and the first thread of the pool are
     /// created. A later call does not change the threads, and requests are only slower.
     /// </summary>
-    public static void Choose(bool neverBlocks, bool servesRedis)
+    public static void Choose(bool servesRedis)
     {
-        if (neverBlocks)
+        // The requests of one protocol get half of the processors. The other half is for the storage, the garbage collector and the pool.
+        var half = (Environment.ProcessorCount + 1) / 2;
+        while (servesRedis && s_loops.Count < half && Platform.Current.CreateEpoll() is { } epoll)
         {
-            // The requests of one protocol get half of the processors. The other half is for the storage, the garbage collector and the pool.
-            var half = (Environment.ProcessorCount + 1) / 2;
-            while (servesRedis && s_loops.Count < half && Platform.Current.CreateEpoll() is { } epoll)
-            {
-                s_loops.Add(new(epoll));
-            }
-
-            // An HTTP request costs so much more than a command that a second thread pays even on two processors.
-            var threads = Math.Max(half, Math.Min(Environment.ProcessorCount, 2));
-            RunInline(threads);
-            SocketRound.Start(
-                int.TryParse(Environment.GetEnvironmentVariable(ThreadCountVariable), out var chosen) ? chosen : threads
-            );
+            s_loops.Add(new(epoll));
         }
+
+        // An HTTP request costs so much more than a command that a second thread pays even on two processors.
+        var threads = Math.Max(half, Math.Min(Environment.ProcessorCount, 2));
+        RunInline(threads);
+        SocketRound.Start(
+            int.TryParse(Environment.GetEnvironmentVariable(ThreadCountVariable), out var chosen) ? chosen : threads
+        );
     }
 
     /// <summary>Returns a stream that owns the socket of a Redis client. The loops take turns. Without one, .NET's threads read it.</summary>

@@ -1,6 +1,5 @@
 using Holdfast.Configuration;
 using Holdfast.Engines;
-using Holdfast.Engines.Features;
 
 namespace Holdfast.Hosting;
 
@@ -49,7 +48,7 @@ internal static class StartFiles
                 () => _ = proxy.ReadTls()
             )
         );
-        errors.AddRange(engine.GetFeature<IFileCheck>()?.CheckFiles(configuration) ?? []);
+        errors.AddRange(engine.Capabilities.FileCheck?.CheckFiles(configuration) ?? []);
         return errors;
     }
 }

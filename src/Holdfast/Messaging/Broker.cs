@@ -33,19 +33,20 @@ internal sealed class Broker
         IMessageBudget budget,
         IMeterFactory meters,
         TimeProvider time,
-        ILogger logger
+        ILogger logger,
+        IOldBus? oldBus = null
     )
     {
         (_storageWait, _time, _logger, _lossWarning) = (options.StorageWait, time, logger, new(time));
         _budget = budget;
         _metrics = new(meters, () => Subscriptions.Subscribers);
         OwnEntries entries = new(store, time);
-        if (store.GetFeature<IMessageSecret>() is { } shared)
+        if (store.Capabilities.MessageSecret is { } secret)
         {
-            _shared = new(Subscriptions, entries, shared.MessageSecret, time, logger);
+            _shared = new(Subscriptions, entries, secret, time, logger);
         }
 
-        _old = store.GetFeature<IOldBus>();
+        _old = oldBus;
         _sender = _shared is null && _old is null ? null : new(SendNowAsync, NoteLost, _budget);
         Events = new(
             KeyEventClasses.Parse(options.NotifyKeyspaceEvents ?? "")!,

@@ -33,7 +33,7 @@ internal sealed class Expiries(
     private bool _wasClockConfirmed = true;
 
     /// <summary>Null during a move.</summary>
-    private IExpiredEntries? Entries => store.GetFeature<IExpiredEntries>();
+    private IExpiredEntries? Entries => store.Capabilities.ExpiredEntries;
 
     /// <summary>Call this when the event is turned on or off.</summary>
     public void NoteClasses()
@@ -41,7 +41,7 @@ internal sealed class Expiries(
         Entries?.KeepExpired(isOn());
 
         // A warning and no refusal: Spring Session turns the event on at its start, and touches its expired keys itself.
-        var cannotSearch = isOn() && Entries is not null && store.GetFeature<IKeyListing>() is not { CanList: true };
+        var cannotSearch = isOn() && Entries is not null && store.Capabilities.Listing is not { CanList: true };
         if (!Interlocked.Exchange(ref _cannotSearch, cannotSearch) && cannotSearch)
         {
             logger.ExpiredEventsNeedListing();

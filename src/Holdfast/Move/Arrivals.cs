@@ -167,7 +167,7 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
 
     private async Task BackdateAsync(Change put)
     {
-        var writes = store.GetFeature<IBackdatedWrites>()
+        var writes = store.Capabilities.BackdatedWrites
             ?? throw new NotSupportedException("A store without commits of several keys must backdate writes.");
         StoreFailedException.IsOk(await writes.PutAsOfAsync(put, move.BeganMs - ClockMarginMs, CancellationToken.None));
     }

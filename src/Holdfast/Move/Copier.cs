@@ -66,7 +66,7 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
 
     /// <summary>Returns null unless the old store hands out sealed entries, and the new one takes them.</summary>
     private async Task<ISealedImport?> FindImportAsync() =>
-        await old.DescribeAsync() is { IsHoldfast: true, HasOnlyStrings: false } ? store.GetFeature<ISealedImport>() : null;
+        await old.DescribeAsync() is { IsHoldfast: true, HasOnlyStrings: false } ? store.Capabilities.SealedImport : null;
 
     private bool MayCopy(MoveState move) =>
         move.Phase == MovePhase.Copying && (move.Copier == _process || Math.Abs(store.NowMs - move.SavedAtMs) > TakeOverMs);

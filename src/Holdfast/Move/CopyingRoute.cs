@@ -8,7 +8,7 @@ internal sealed class CopyingRoute(Arrivals arrivals, OldStore old, IEntryStore 
 {
     private readonly FullDiskRoute _onFullDisk = new(arrivals, old, store);
 
-    private IKeyListing Listing => store.GetFeature<IKeyListing>()!;
+    private IKeyListing Listing => store.Capabilities.Listing!;
 
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {

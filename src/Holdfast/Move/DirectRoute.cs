@@ -5,7 +5,7 @@ namespace Holdfast.Move;
 /// <summary>Serves from the new store alone: after a move, and without one.</summary>
 internal sealed class DirectRoute(IEntryStore store) : IRoute
 {
-    private IKeyListing Listing => store.GetFeature<IKeyListing>()!;
+    private IKeyListing Listing => store.Capabilities.Listing!;
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         store.ReadAsync(key, cancellationToken);

@@ -5,7 +5,7 @@ using Holdfast.Sessions;
 namespace Holdfast.Move;
 
 /// <summary>What the new store can hold. The check before a move and the copy both ask here.</summary>
-/// <param name="WhyUnsupported">As <see cref="IEntryStore.WhyUnsupported"/>.</param>
+/// <param name="WhyUnsupported">As <see cref="Capabilities.WhyUnsupported"/>.</param>
 internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported, int MostKeyBytes, int MostValueBytes)
 {
     public static Intake Of(HoldfastOptions options, Func<SessionKey, Need, Limitation?> whyUnsupported) =>

@@ -42,7 +42,7 @@ internal sealed class Mover : IAsyncDisposable
             ? new(RedisUrl.Parse(url), options.Move, _intake.MostValueBytes, () => store.NowMs, time)
             : null;
         _moving = new(store, _old);
-        _moving.OldBus = _old is null ? null : new OldBus(_old, _moving.FindRouteAsync, options.Move.Timeout, time, logger);
+        OldBus = _old is null ? null : new OldBus(_old, _moving.FindRouteAsync, options.Move.Timeout, time, logger);
         _record = new(store, Follow);
         _source = _old is null ? null : new(_old, _record, time, logger);
         _copier = _old is null ? null : new(_record, _old, store, _intake, time);
@@ -51,6 +51,9 @@ internal sealed class Mover : IAsyncDisposable
 
     /// <summary>The store for both doors. Its calls wait until <see cref="WatchAsync"/> has had its first look.</summary>
     public IEntryStore Store => _moving;
+
+    /// <summary>Null without <c>move.from</c>.</summary>
+    public OldBus? OldBus { get; }
 
     /// <summary>Whether the move lets this instance serve.</summary>
     public StoreHealth Health =>
@@ -142,7 +145,7 @@ internal sealed class Mover : IAsyncDisposable
         if (move is { Phase: MovePhase.Forwarding })
         {
             await _copier!.RehearseAsync();
-            await SpaceCheck.DemandAsync(_old!, _intake, _store.GetFeature<IFreeSpace>(), _logger);
+            await SpaceCheck.DemandAsync(_old!, _intake, _store.Capabilities.FreeSpace, _logger);
 
             // A copy of the state is written even if it is equal. So a store that cannot see its disk shows that it takes a write.
             await _record.UpdateAsync(state => state is null ? null : state with { }, cancellationToken);
@@ -204,7 +207,7 @@ internal sealed class Mover : IAsyncDisposable
     private async Task<MoveState> BeginAsync(OldStore old, CancellationToken stopping)
     {
         await old.DescribeAsync();
-        for (var database = 0; database < Databases.Count && _store.GetFeature<IKeyListing>() is { } listing; database++)
+        for (var database = 0; database < Databases.Count && _store.Capabilities.Listing is { } listing; database++)
         {
             var (result, keys, _) = await listing.CountAsync(database, stopping);
             if (StoreFailedException.IsOk(result) && keys > 0)

@@ -1,4 +1,3 @@
-using Holdfast.Messaging;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
@@ -23,35 +22,31 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
         }
     }
 
-    /// <summary>Null without <c>move.from</c>.</summary>
-    public IOldBus? OldBus { get; set; }
-
     public long NowMs => store.NowMs;
 
-    public bool KeepsDefaultLife => store.KeepsDefaultLife;
+    public Capabilities Capabilities => _route is DirectRoute ? WithoutMove : DuringMove;
 
-    public bool MayReadUnconfirmed => store.MayReadUnconfirmed;
+    public bool CanList => store.Capabilities.Listing is { CanList: true };
 
-    public bool MayLag => store.MayLag;
+    private Capabilities WithoutMove =>
+        field ??= store.Capabilities with { Listing = store.Capabilities.Listing is null ? null : this };
 
-    public bool CanList => store.GetFeature<IKeyListing>() is { CanList: true };
+    /// <summary>Only the listing follows the route. The other optional operations of the new store would miss the old store's entries.</summary>
+    private Capabilities DuringMove =>
+        field ??= WithoutMove with
+        {
+            WhyUnsupported = WhyUnsupportedDuringMove,
+            SlowListing = null,
+            Truncation = null,
+            ExpiredEntries = null,
+            SealedExport = null,
+            SealedImport = null,
+            BackdatedWrites = null,
+            WriteTimestamps = null,
+            FreeSpace = null,
+        };
 
     public static bool IsOwn(Change change) => Databases.DatabaseOf(change.Key.Utf8.Span) is null;
-
-    /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
-    public Limitation? WhyUnsupported(SessionKey key, Need need)
-    {
-        var route = _route;
-        if (need is Need.Receipts or Need.Fences && route is ForwardingRoute)
-        {
-            return ForwardingRoute.NoReceipts;
-        }
-
-        // A store that cannot list database 0 only searches the others, and that search knows nothing of the old store.
-        var asked = need == Need.WholeDatabase && route is not DirectRoute ? Databases.KeyOf(0, default) : key;
-        return store.WhyUnsupported(asked, need)
-            ?? (route is ForwardingRoute && old!.HasOnlyStrings ? StringEntries.WhyUnsupported(key, need) : null);
-    }
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         _route is DirectRoute || Databases.DatabaseOf(key.Utf8.Span) is null
@@ -82,29 +77,26 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
         RunAsync(route => route.ListAsync(database, cursor, count, cancellationToken), failure => new KeyPage(failure, []));
 
-    /// <summary>The other features of the new store know nothing of the old one, so they are missing while a move lasts.</summary>
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class
-    {
-        var feature = store.GetFeature<TFeature>();
-        if (typeof(TFeature) == typeof(IKeyListing))
-        {
-            return feature is null ? null : this as TFeature;
-        }
-
-        if (typeof(TFeature) == typeof(IOldBus))
-        {
-            return OldBus as TFeature;
-        }
-
-        return _route is DirectRoute || typeof(TFeature) == typeof(IMessageSecret) ? feature : null;
-    }
-
     /// <summary>Waits for the first route.</summary>
     public async Task<IRoute> FindRouteAsync()
     {
         await _hasRoute.Task;
         return _route!;
+    }
+
+    /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
+    private Limitation? WhyUnsupportedDuringMove(SessionKey key, Need need)
+    {
+        var isForwarding = _route is ForwardingRoute;
+        if (need is Need.Receipts or Need.Fences && isForwarding)
+        {
+            return ForwardingRoute.NoReceipts;
+        }
+
+        // A store that cannot list database 0 only searches the others, and that search knows nothing of the old store.
+        var asked = need == Need.WholeDatabase ? Databases.KeyOf(0, default) : key;
+        return store.WhyUnsupported(asked, need)
+            ?? (isForwarding && old!.HasOnlyStrings ? StringEntries.WhyUnsupported(key, need) : null);
     }
 
     private ValueTask<EntryResult> ReadOnRouteAsync(SessionKey key, CancellationToken cancellationToken) =>

@@ -57,19 +57,22 @@ internal sealed class SessionService(
     public OnceAMinute UnlistedWarning { get; } = new(time);
 
     /// <summary>Null for a store that cannot count its keys.</summary>
-    public KeyspaceCounts? Keyspace { get; } = store.GetFeature<IKeyListing>() is { } listing ? new(listing, time) : null;
+    public KeyspaceCounts? Keyspace { get; } = store.Capabilities.Listing is { } listing ? new(listing, time) : null;
 
     public FinalLogouts Logouts { get; } = new(options.FinalLogout, store, meters, time, logger);
 
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
-    public IKeyListing? Listing => store.GetFeature<IKeyListing>() ?? store.GetFeature<ISlowListing>();
+    public IKeyListing? Listing => store.Capabilities.Listing ?? store.Capabilities.SlowListing;
 
     public KeyLocks Locks { get; } = new();
 
     public Watches Watches { get; } = new();
 
     /// <remarks>The start asks for it first, before any request can.</remarks>
-    public Broker Broker => field ??= new(options.Redis, store, new MessageBudget(Limits), meters, time, logger);
+    public Broker Broker => field ??= new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, OldBus);
+
+    /// <summary>Passes messages through the old store of a move. Null without <c>move.from</c>.</summary>
+    public IOldBus? OldBus { private get; init; }
 
     /// <summary>The successful commits of both doors since the start.</summary>
     public long Commits => Interlocked.Read(ref _commits);

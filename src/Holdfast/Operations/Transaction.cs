@@ -116,7 +116,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         {
             // If changes are applied one by one, a further one could meet a key that another client has created meanwhile.
             var staysMissing = SlotOf(key).StaysMissing = service.Store.Supports(Need.MultiKeyCommits);
-            _needsCommit |= staysMissing || service.Store.MayReadUnconfirmed;
+            _needsCommit |= staysMissing || service.Store.Capabilities.MayReadUnconfirmed;
             return false;
         }
 
@@ -150,7 +150,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         }
 
         var existed = await DeleteAsync(key, isRenamed);
-        if (!existed && service.Store.MayLag)
+        if (!existed && service.Store.Capabilities.MayLag)
         {
             Delete(SlotOf(key));
         }

@@ -129,7 +129,7 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
         FakeTimeProvider time = new();
         WrongClock clock = new(time);
         await using PostgresSessionStore store = await Stores.OpenAsync(url, clock);
-        IExpiredEntries expired = store.GetFeature<IExpiredEntries>()!;
+        IExpiredEntries expired = store.Capabilities.ExpiredEntries!;
         await store.Commit(Put(Key("live"), "v", store.NowMs + 3_600_000), Put(Key("over"), "v", store.NowMs + 1_000));
 
         clock.Ahead = TimeSpan.FromHours(2);

@@ -20,13 +20,25 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
 
     public string Name => "Cassandra";
 
-    public bool NeverBlocks => true;
+    public EngineCapabilities Capabilities =>
+        new(_store?.Entries!.Capabilities ?? Configured)
+        {
+            IsShared = true,
+            Schema = Schema,
+            Downgrade = Schema,
+            FileCheck = this,
+            Certificates = this,
+            Hosts = this,
+            HostStops = _store is null ? null : new HostStops(_store, time),
+            Coordinators = _store is null ? null : new CassandraCoordinators(_store, time),
+        };
 
-    public bool IsShared => true;
+    private Capabilities Configured =>
+        new() { WhyUnsupported = (key, need) => CassandraLimits.WhyUnsupported(key, need, IsInKasksTable) };
+
+    private CassandraSchema Schema => new(options, _cassandra, time);
 
     private CassandraSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
-
-    public Limitation? WhyUnsupported(SessionKey key, Need need) => CassandraLimits.WhyUnsupported(key, need, IsInKasksTable);
 
     public string Describe() =>
         $"Cassandra, {_cassandra.Keyspace}.{_cassandra.Table} by way of {string.Join(", ", _cassandra.Hosts)}";
@@ -58,27 +70,6 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
                 failure
             );
         }
-    }
-
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class
-    {
-        if (typeof(TFeature) == typeof(ISchema))
-        {
-            return new CassandraSchema(options, _cassandra, time) as TFeature;
-        }
-
-        if (typeof(TFeature) == typeof(IHostStops))
-        {
-            return new HostStops(Store, time) as TFeature;
-        }
-
-        if (typeof(TFeature) == typeof(ICoordinators))
-        {
-            return new CassandraCoordinators(Store, time) as TFeature;
-        }
-
-        return this as TFeature;
     }
 
     public ValueTask CloseAsync() => Store.DisposeAsync();

@@ -25,8 +25,15 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public string Name => "the embedded store";
 
-    /// <summary>A read that needs the disk goes to the thread pool.</summary>
-    public bool NeverBlocks => true;
+    public EngineCapabilities Capabilities =>
+        new(_store?.Capabilities ?? new())
+        {
+            Backup = this,
+            Restore = this,
+            DataFolder = new DataFolder(options.Path),
+            FileCheck = this,
+            StopPreparation = this,
+        };
 
     public string Target => Path.GetFullPath(options.Path);
 
@@ -88,9 +95,6 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
     }
 
     public void PrepareToStop(TimeSpan drain) => _store?.PrepareToStop(drain);
-
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => this as TFeature ?? new DataFolder(options.Path) as TFeature;
 
     public Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken) =>
         Backups.TryBackUpAsync(directory, report, cancellationToken);

@@ -1,6 +1,6 @@
 namespace Holdfast.Engines.Features;
 
-/// <summary>A feature of an <see cref="ISchema"/> whose tables need work before version 0.3 can read them: <c>holdfast schema downgrade</c>.</summary>
+/// <summary>The engine's tables need work before version 0.3 can read them: <c>holdfast schema downgrade</c>.</summary>
 internal interface IDowngrade
 {
     /// <summary>Removes expired sorted sets. The answer is ready if no sorted set is left.</summary>

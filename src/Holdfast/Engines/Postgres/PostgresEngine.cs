@@ -24,12 +24,21 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
 
     public string Name => "PostgreSQL";
 
-    public bool NeverBlocks => true;
-
-    public bool IsShared => true;
+    public EngineCapabilities Capabilities =>
+        new(_store?.Capabilities ?? Configured)
+        {
+            IsShared = true,
+            Schema = new PostgresSchema(options, time),
+            FileCheck = this,
+            Hosts = this,
+            HostStops = _store is null ? null : new StandbyStops(_store, time),
+        };
 
     public string BackupAdvice =>
         "Use PostgreSQL's own tools: 'pg_dump --format=custom DATABASE' makes a backup, and pg_restore reads it.";
+
+    private Capabilities Configured =>
+        new() { WhyUnsupported = (_, need) => Messages.WhyUnsupported(need, hasSecret: listingKeyFile is not null) };
 
     private PostgresSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
 
@@ -43,20 +52,6 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);
         return _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
     }
-
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class
-    {
-        if (typeof(TFeature) == typeof(ISchema))
-        {
-            return new PostgresSchema(options, time) as TFeature;
-        }
-
-        return typeof(TFeature) == typeof(IHostStops) ? new StandbyStops(Store, time) as TFeature : this as TFeature;
-    }
-
-    public Limitation? WhyUnsupported(SessionKey key, Need need) =>
-        Messages.WhyUnsupported(need, hasSecret: listingKeyFile is not null);
 
     public ValueTask CloseAsync() => Store.DisposeAsync();
 

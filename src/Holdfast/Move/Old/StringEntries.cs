@@ -19,7 +19,7 @@ internal sealed class StringEntries(OldConnection connection, Func<long> nowMs) 
         "Use that after 'holdfast move finish'."
     );
 
-    /// <inheritdoc cref="IEntryStore.WhyUnsupported"/>
+    /// <inheritdoc cref="Capabilities.WhyUnsupported"/>
     public static Limitation? WhyUnsupported(SessionKey key, Need need) =>
         need == Need.SessionCount || (need == Need.Key && HasKey(key)) ? null : s_limitation;
 

@@ -23,7 +23,7 @@ internal static class ExportCommands
     private static async ValueTask<Reply> ExportKeysAsync(Call call)
     {
         var (cursor, database) = (Admit(call), call.Client.Database);
-        if (call.Server.Sessions.Store.GetFeature<IKeyListing>() is not { CanList: true })
+        if (call.Server.Sessions.Store.Capabilities.Listing is not { CanList: true })
         {
             return Page(0, Reply.NullArray, Reply.Integer(await call.Transaction.CountAsync(database)));
         }
@@ -37,7 +37,7 @@ internal static class ExportCommands
     private static async ValueTask<Reply> ExportSealedAsync(Call call)
     {
         var (cursor, service) = (Admit(call), call.Server.Sessions);
-        var export = service.Store.GetFeature<ISealedExport>()
+        var export = service.Store.Capabilities.SealedExport
             ?? throw Errors.NotOffered("this Holdfast has not finished its own move", "Run 'holdfast move finish' there first.");
         var database = call.Client.Database;
         var page = await call.Transaction.Calls.AskAsync(

@@ -26,7 +26,7 @@ internal sealed class SelfReport(
     private static readonly TimeSpan s_createInterval = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
-    private readonly IWriteTimestamps? _timestamps = store.GetFeature<IWriteTimestamps>();
+    private readonly IWriteTimestamps? _timestamps = store.Capabilities.WriteTimestamps;
     private readonly UsualLatency _readLatency = new();
     private long? _began;
     private long? _failedToCreate;

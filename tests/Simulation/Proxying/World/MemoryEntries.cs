@@ -49,9 +49,6 @@ internal sealed class MemoryEntries(TimeProvider time) : IEntryStore
         return new(WriteResult.Ok);
     }
 
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => null;
-
     ValueTask<Snapshot> IEntryStore.ReadManyAsync(
         IReadOnlyList<SessionKey> keys,
         WantsValue wantsValue,

@@ -15,11 +15,7 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
 
     public long NowMs => store.NowMs;
 
-    public bool KeepsDefaultLife => store.KeepsDefaultLife;
-
-    public bool MayReadUnconfirmed => store.MayReadUnconfirmed;
-
-    public bool MayLag => store.MayLag;
+    public Capabilities Capabilities => store.Capabilities;
 
     /// <summary>Whether a call for a client's key fails at once. Probes do not notice that.</summary>
     public bool FailsClients { get; set; }
@@ -53,9 +49,6 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
         CallAsync(InternalKeys.StorageId, () => store.CheckHealthAsync(s_never.Token), StoreHealth.Unhealthy(s_timedOut.Reason!));
 
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => store.GetFeature<TFeature>();
-
     ValueTask<Snapshot> IEntryStore.ReadManyAsync(
         IReadOnlyList<SessionKey> keys,
         WantsValue wantsValue,
@@ -69,8 +62,6 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
             Snapshot.Failed(s_timedOut)
         );
     }
-
-    Limitation? IEntryStore.WhyUnsupported(SessionKey key, Need need) => store.WhyUnsupported(key, need);
 
     private static SessionKey Copy(SessionKey key) => new(key.Utf8.ToArray());
 

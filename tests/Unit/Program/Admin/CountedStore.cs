@@ -13,15 +13,15 @@ internal sealed class CountedStore : IEntryStore, IKeyListing
 
     public long NowMs => 0;
 
+    public Capabilities Capabilities =>
+        IsPlain
+            ? new() { WhyUnsupported = (key, need) => Cassandra.CassandraLimits.WhyUnsupported(key, need, _ => true) }
+            : new() { Listing = this };
+
     /// <summary>A plain one has no features.</summary>
     public bool IsPlain { get; init; }
 
-    public bool KeepsDefaultLife => false;
-
     public bool CanList => false;
-
-    public Limitation? WhyUnsupported(SessionKey key, Need need) =>
-        IsPlain ? Cassandra.CassandraLimits.WhyUnsupported(key, need, _ => true) : null;
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
@@ -31,9 +31,6 @@ internal sealed class CountedStore : IEntryStore, IKeyListing
         CommitCalls++;
         return new(Commits);
     }
-
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => IsPlain ? null : this as TFeature;
 
     public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) => new(Count(database));
 

@@ -39,7 +39,7 @@ public sealed class BoundaryTests
         // StringEntries is the store of an old Holdfast, and has the rules of that.
         ["the program asks a store for its needs, and knows no plain key"] = new(
             file => file != "Move/Old/StringEntries.cs",
-            @"\bIsPlain(Key|Name)?\b|\bPlainEntryStore\b|\bISessionStore\b"
+            @"\bIsPlain(Key|Name)?\b|\bPlainEntryStore\b|\bISessionStore\b|\bGetFeature\b|\bKeepsDefaultLife\b|(?<!Capabilities)\.May(Lag|ReadUnconfirmed)\b"
         ),
 
         // Configuration/ and Commands/ describe the settings and options of each engine.

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Admin;
 using Holdfast.Commands;
+using Holdfast.Engines;
 using Holdfast.Engines.Features;
 using Holdfast.Hosting;
 using Holdfast.Tests.Engines;
@@ -81,6 +82,8 @@ public sealed class BackupProgressTests
     /// <summary>Fails as soon as the client has seen its progress.</summary>
     private sealed class FailingEngine() : TestEngine(() => new MemoryStore(TimeProvider.System)), IBackup
     {
+        public override EngineCapabilities Capabilities => base.Capabilities with { Backup = this };
+
         public TaskCompletionSource Seen { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public Func<CancellationToken, Task>? ScheduleLoop => null;

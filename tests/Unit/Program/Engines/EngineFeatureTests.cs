@@ -107,6 +107,8 @@ public sealed class EngineFeatureTests : IAsyncLifetime
     {
         private const string Host = "primary:5432";
 
+        public override EngineCapabilities Capabilities => base.Capabilities with { Hosts = this, HostStops = this };
+
         public override async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken) =>
             await base.ReadStatusAsync(cancellationToken) with
             {

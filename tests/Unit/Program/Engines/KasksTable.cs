@@ -10,9 +10,8 @@ internal sealed class KasksTable(ISessionStore sessions, TimeProvider time) : IE
 
     public long NowMs => _entries.NowMs;
 
-    public bool KeepsDefaultLife => true;
-
-    public Limitation? WhyUnsupported(SessionKey key, Need need) => CassandraLimits.WhyUnsupported(key, need, _ => true);
+    public Capabilities Capabilities { get; } =
+        new() { WhyUnsupported = (key, need) => CassandraLimits.WhyUnsupported(key, need, _ => true), KeepsDefaultTtl = true };
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         _entries.ReadAsync(key, cancellationToken);
@@ -22,7 +21,4 @@ internal sealed class KasksTable(ISessionStore sessions, TimeProvider time) : IE
 
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
         sessions.CheckHealthAsync(cancellationToken);
-
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => _entries.GetFeature<TFeature>();
 }

@@ -13,7 +13,7 @@ internal class TestEngine(Func<ISessionStore> open) : IEngine
 
     public string Name => "the test store";
 
-    public bool NeverBlocks => false;
+    public virtual EngineCapabilities Capabilities => new(new Capabilities());
 
     protected IEntryStore Store { get; private set; } = null!;
 

@@ -32,9 +32,6 @@ internal sealed class ScriptedStore : ISessionStore, IEntryStore
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
         Entries.CommitAsync(changes, cancellationToken);
 
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => null;
-
     public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

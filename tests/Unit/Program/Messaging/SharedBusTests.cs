@@ -208,9 +208,9 @@ public sealed class SharedBusTests : IAsyncDisposable
         return (broker, store);
     }
 
-    private sealed class SharedStore(IEntryStore store, string secret) : IEntryStore, IMessageSecret
+    private sealed class SharedStore(IEntryStore store, string secret) : IEntryStore
     {
-        public string MessageSecret => secret;
+        public Capabilities Capabilities => new() { MessageSecret = secret };
 
         public long NowMs => store.NowMs;
 
@@ -240,8 +240,5 @@ public sealed class SharedBusTests : IAsyncDisposable
             (var isLost, LosesNextAnswer) = (LosesNextAnswer, false);
             return isLost ? WriteResult.Unavailable("no answer").InDoubt(_ => new(result)) : result;
         }
-
-        public TFeature? GetFeature<TFeature>()
-            where TFeature : class => this as TFeature;
     }
 }

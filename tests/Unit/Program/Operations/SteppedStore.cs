@@ -12,9 +12,7 @@ internal sealed class SteppedStore(IEntryStore store) : IEntryStore
 
     public long NowMs => store.NowMs;
 
-    public Limitation? WhyUnsupported(SessionKey key, Need need) => store.WhyUnsupported(key, need);
-
-    public bool KeepsDefaultLife => store.KeepsDefaultLife;
+    public Capabilities Capabilities => store.Capabilities;
 
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         await Before(++Calls) is { Status: not StoreStatus.Ok } answer
@@ -25,7 +23,4 @@ internal sealed class SteppedStore(IEntryStore store) : IEntryStore
         await Before(++Calls) is { Status: not StoreStatus.Ok } answer
             ? answer
             : await store.CommitAsync(changes, cancellationToken);
-
-    public TFeature? GetFeature<TFeature>()
-        where TFeature : class => store.GetFeature<TFeature>();
 }

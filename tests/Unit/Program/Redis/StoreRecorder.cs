@@ -24,9 +24,11 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
 
     public string Name => _engine.Name;
 
-    public bool NeverBlocks => false;
-
     public long NowMs => _store.NowMs;
+
+    Capabilities IEntryStore.Capabilities => _store.Capabilities;
+
+    EngineCapabilities IEngine.Capabilities => _engine.Capabilities;
 
     /// <summary>The calls since the last time, such as "read a b" and "commit a".</summary>
     public List<string> TakeCalls()
@@ -84,12 +86,6 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
             ? answer
             : await _store.CommitAsync(changes, cancellationToken);
     }
-
-    TFeature? IEntryStore.GetFeature<TFeature>()
-        where TFeature : class => _store.GetFeature<TFeature>();
-
-    TFeature? IEngine.GetFeature<TFeature>()
-        where TFeature : class => _engine.GetFeature<TFeature>();
 
     /// <summary>Returns false for a call that has only Holdfast's own keys.</summary>
     private bool Note(string call, IEnumerable<SessionKey> keys)

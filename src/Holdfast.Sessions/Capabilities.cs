@@ -1,0 +1,55 @@
+namespace Holdfast.Sessions;
+
+/// <summary>Everything in which stores differ. Each store declares its capabilities once, and the program asks nothing else.</summary>
+/// <remarks>By default, a store meets every <see cref="Need"/>, and has no optional operation.</remarks>
+internal record Capabilities
+{
+    public static Capabilities Default { get; } = new();
+
+    /// <summary>
+    /// Returns null if the store meets a need for a key. The key is the default for a need that is not about one key. Every request
+    /// asks, so this must be cheap.
+    /// </summary>
+    public Func<SessionKey, Need, Limitation?> WhyUnsupported { get; init; } = static (_, _) => null;
+
+    /// <summary>True if the store has served while a write without a TTL still got <c>default_ttl</c>. Its clients may rely on that.</summary>
+    public bool KeepsDefaultTtl { get; init; }
+
+    /// <inheritdoc cref="IEntryStore.MayReadUnconfirmed"/>
+    public bool MayReadUnconfirmed { get; init; }
+
+    /// <inheritdoc cref="IEntryStore.MayLag"/>
+    public bool MayLag { get; init; }
+
+    /// <summary>Hexadecimal digits that all instances know, and that the storage does not. Null if messages stay within one process.</summary>
+    /// <remarks>The instances pass their messages in entries. The key of an entry encrypts its value, so these keys contain the secret.</remarks>
+    internal string? MessageSecret { get; init; } // internal, so that the record's ToString leaves it out
+
+    // The optional operations. Each is null if the store lacks it.
+    public IKeyListing? Listing { get; init; }
+
+    public ISlowListing? SlowListing { get; init; }
+
+    public ITruncation? Truncation { get; init; }
+
+    public IExpiredEntries? ExpiredEntries { get; init; }
+
+    public ISealedExport? SealedExport { get; init; }
+
+    public ISealedImport? SealedImport { get; init; }
+
+    public IBackdatedWrites? BackdatedWrites { get; init; }
+
+    public IWriteTimestamps? WriteTimestamps { get; init; }
+
+    public IFreeSpace? FreeSpace { get; init; }
+
+    /// <summary>The adapter behind the public <see cref="IEntryStore.GetFeature"/>. A slow listing is found only by its own type.</summary>
+    public TFeature? FindPublic<TFeature>()
+        where TFeature : class =>
+        typeof(TFeature) == typeof(ISlowListing)
+            ? SlowListing as TFeature
+            : new object?[] { Listing, SealedExport, SealedImport, BackdatedWrites, Truncation }
+                .OfType<TFeature>()
+                .FirstOrDefault();
+}
