@@ -45,12 +45,18 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
         (_state, _hasSaidGoodbye) = (state, Health.HasSaidGoodbye);
         if (Health.Report is { } report && !ReferenceEquals(report, Report))
         {
-            _answer = new(report, time.GetTimestamp(), Health.ReadLatency);
+            _answer = new(report, time.GetTimestamp(), Health.ReadLatency, Health.RoundTrip);
         }
     }
 
     /// <summary>Whether a link leads to the process that was last probed.</summary>
     public bool IsCurrent(Link link) => link.Process == Report?.Process;
+
+    /// <summary>Estimates <see cref="InstanceReport.Uptime"/> of the process behind a link. Null if that takes no <see cref="AgeHeader"/>.</summary>
+    public (TimeSpan Uptime, TimeSpan RoundTrip)? ClockOf(Link link) =>
+        _answer is { Report.Uptime: { } then } answer && answer.Report.Process == link.Process
+            ? (then + time.GetElapsedTime(answer.At), answer.RoundTrip)
+            : null;
 
     /// <summary>The state of the process behind a link. Another server may have taken its address.</summary>
     public InstanceState StateOf(Link link) =>
@@ -152,5 +158,5 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
         }
     }
 
-    private sealed record Answer(InstanceReport Report, long At, TimeSpan ReadLatency);
+    private sealed record Answer(InstanceReport Report, long At, TimeSpan ReadLatency, TimeSpan RoundTrip);
 }

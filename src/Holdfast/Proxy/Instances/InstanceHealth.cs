@@ -38,6 +38,9 @@ internal sealed class InstanceHealth
     /// <summary>Whether the process of the last report has begun an orderly stop.</summary>
     public bool HasSaidGoodbye { get; private set; }
 
+    /// <summary>How long a probe usually takes.</summary>
+    public TimeSpan RoundTrip => _roundTrip.Value;
+
     /// <summary>How long a client's read usually takes: the way to the instance, and from there to the storage.</summary>
     public TimeSpan ReadLatency => _roundTrip.Value + TimeSpan.FromMilliseconds(Report?.ReadMs ?? 0);
 

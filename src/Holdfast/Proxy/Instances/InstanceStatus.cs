@@ -19,12 +19,18 @@ internal sealed record InstanceStatus(
     private const string Unfenced =
         "The proxy repeats a write only if the instance has closed its connection, and cannot stop a first attempt that still reaches the storage.";
 
+    private const string TakesNoAges =
+        "is older than this proxy, so a write that waits or is repeated can undo a later logout. Upgrade all instances before the proxies.";
+
     public int Clients { get; init; }
 
     public static InstanceStatus Of(Instance instance, DateTimeOffset now)
     {
         var (address, report) = (instance.Address.ToString(), instance.Report);
-        var warning = instance.State.TakesCommands() && FindLimits(report!) is { } limits ? $"{address} {limits}" : null;
+        string?[] found = instance.State.TakesCommands()
+            ? [FindLimits(report!), report!.Uptime is null ? TakesNoAges : null]
+            : [];
+        var warning = found.OfType<string>().ToList() is [_, ..] limits ? $"{address} {string.Join(" It ", limits)}" : null;
         return new(address, instance.State.ToName(), now, Explain(instance.State, instance.Health), report?.Version, warning);
     }
 

@@ -21,9 +21,6 @@ internal sealed class Attempts(InstancePool pool)
     /// <summary>The error of an instance for the first command, if waiting would not help.</summary>
     public string? Hopeless { get; private set; }
 
-    /// <summary>Whether the commands that are left get errors.</summary>
-    public bool HasGivenUp { get; set; }
-
     /// <summary>Returns null if the commands must wait, or fail.</summary>
     /// <param name="isLate">True once their time to wait is over. They then go only to an instance that can serve.</param>
     /// <param name="needsFence">True to prefer an instance that can stop the writes of the lost link.</param>
@@ -95,7 +92,7 @@ internal sealed class Attempts(InstancePool pool)
     public void EndBurst()
     {
         _tried.Clear();
-        (Suspect, HasFailed, HasGivenUp) = (null, false, false);
+        (Suspect, HasFailed) = (null, false);
     }
 
     private Instance? Choose(bool isLate) =>

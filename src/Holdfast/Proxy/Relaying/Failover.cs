@@ -2,8 +2,19 @@ using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
 
 namespace Holdfast.Proxy.Relaying;
+
+/// <summary>How the search for a link has ended.</summary>
+internal enum Preparation
+{
+    Ready,
+    Failed,
+
+    /// <summary>The instance has refused the client's login on a new link.</summary>
+    LoginRefused,
+}
 
 /// <summary>Gives one client a link that is fit for its next commands, and takes the consequences when that link is lost.</summary>
 internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposable
@@ -25,9 +36,6 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
 
     public Fencing Fencing { get; } = new();
 
-    /// <summary>Whether the instance has refused the client's login on a new link.</summary>
-    public bool HasLostLogin { get; private set; }
-
     /// <summary>Whether the fence of a lost link must be raised before this command is sent, or gets its error.</summary>
     public bool MustFenceBefore(Request request) => Fencing.IsDue && (request.MayWrite || request.Error is not null);
 
@@ -46,7 +54,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
             Release(isReusable: false);
         }
 
-        if (Link is null && context.State.IsInitial && !context.Attempts.HasFailed && _services.Pool.Choose() is { } chosen)
+        if (Link is null && context.Client.IsInitial && !context.Attempts.HasFailed && _services.Pool.Choose() is { } chosen)
         {
             (_instance, Link) = (chosen, chosen.TryTake(asksSocket));
         }
@@ -54,51 +62,44 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         return Link is not null && !MustFenceBefore(context.Burst.First);
     }
 
-    /// <summary>Waits for an instance, and prepares a link to it. Returns false if the first command gets an error instead.</summary>
-    public async Task<bool> TryPrepareLinkAsync()
+    /// <summary>Waits for an instance, and prepares a link to it.</summary>
+    public async Task<Preparation> PrepareLinkAsync()
     {
-        var attempts = context.Attempts;
-        while (!attempts.HasGivenUp && !HasLostLogin)
+        var (attempts, result) = (context.Attempts, Preparation.Failed);
+        while (result == Preparation.Failed && context.State == RelayState.Routing)
         {
             if ((Link is null ? attempts.ChooseNext(context.IsLate, Fencing.IsDue) : Instance) is { } instance)
             {
-                if (await TryPrepareAsync(instance))
-                {
-                    return true;
-                }
+                result = await PrepareAsync(instance);
             }
             else if (attempts.Hopeless is not null)
             {
                 break;
             }
-            else if (context.IsLate || context.HasClosed())
+            else if (!await TryPauseAsync())
             {
-                attempts.HasGivenUp = true;
-            }
-            else
-            {
-                context.Order.HoldPlace();
-                await watch.PauseAsync(Task.Delay(s_pause, _services.Time));
-                attempts.StartOver();
-
-                // A client that has given up must not write later.
-                attempts.HasGivenUp = context.HasClosed();
+                context.Become(RelayState.GivingUp);
             }
         }
 
-        Release(isReusable: false);
-        return false;
+        if (result != Preparation.Ready)
+        {
+            Release(isReusable: false);
+        }
+
+        return result;
     }
 
     /// <summary>Decides about the commands of a link that has ended.</summary>
-    /// <param name="unanswered">The number of commands that it has got, and not answered.</param>
+    /// <param name="mayHaveRun">The number of unanswered commands that may have taken effect.</param>
     /// <param name="goodbye">Null if the instance has sent none.</param>
-    public void Lose(int unanswered, Goodbye? goodbye)
+    public void Lose(int mayHaveRun, Goodbye? goodbye)
     {
-        var (link, instance) = (Link!, Instance);
-        var inDoubt = context.Burst.Pending[..Math.Min(goodbye?.InDoubt ?? unanswered, unanswered)];
+        Invariant.Check(Link is not null);
+        var (link, instance) = (Link, Instance);
+        var inDoubt = context.Burst.Pending[..mayHaveRun];
         var repeatsWrites = true;
-        if (RepeatRule.StrictestOf(inDoubt, context.State.Queued) != Repeat.Freely)
+        if (RepeatRule.StrictestOf(inDoubt, context.Client.Queued) != Repeat.Freely)
         {
             repeatsWrites = Fencing.TryNoteLost(link, RelayContext.HasFence(link, instance));
         }
@@ -108,7 +109,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
             request.IsInDoubt = true;
         }
 
-        RepeatRule.Apply(context.Burst.Pending, context.State.Queued, repeatsWrites);
+        RepeatRule.Apply(context.Burst.Pending, context.Client.Queued, repeatsWrites);
         if (goodbye?.Reason == GoodbyeReason.Late)
         {
             Fencing.NoteLate(goodbye.Timestamp);
@@ -135,7 +136,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         }
 
         // RESET of 0.3.0 keeps the name of the library, so such a link is closed.
-        var hasTraces = context.State.HasLeftTraces;
+        var hasTraces = context.Client.HasLeftTraces;
         isReusable &= (!hasTraces || link.Process.Length > 0) && !Fencing.HasLeftTraces && link.OnMessage is null;
         if (isReusable && hasTraces)
         {
@@ -144,7 +145,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
 
         Link = null;
         Fencing.NoteLeft(Instance);
-        context.State.LoseLink();
+        context.Client.LoseLink();
         Instance.Release(link, isReusable);
     }
 
@@ -153,7 +154,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
     {
         if (Fencing.Abandon() is { } name)
         {
-            _services.Abandoned.Add(name, context.State.Handshake, context.Order.HandOverPlace());
+            _services.Abandoned.Add(name, context.Client.Handshake, context.Order.HandOverPlace());
         }
 
         Fencing.EndBurst();
@@ -168,7 +169,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
     /// <summary>A transaction stays while its instance can serve, because it would lose its watches. A subscriber would lose messages.</summary>
     private bool IsStillChosen(InstanceState state)
     {
-        if (state <= _services.Pool.Best || (state.CanServe() && (context.State.IsInTransaction || context.State.IsSubscribed)))
+        if (state <= _services.Pool.Best || (state.CanServe() && (context.Client.IsInTransaction || context.Client.IsSubscribed)))
         {
             _behindSince = null;
             return true;
@@ -176,28 +177,42 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
 
         // After an outage, the instances return one by one, and the messages that have waited are sent just then.
         return state == InstanceState.NoStorage
-            && context.State.IsSubscribed
+            && context.Client.IsSubscribed
             && _services.Time.GetElapsedTime(_behindSince ??= _services.Time.GetTimestamp()) < s_subscriberGrace;
     }
 
-    private async Task<bool> TryPrepareAsync(Instance instance)
+    /// <summary>Returns false if the time is over, or the client has left. Its writes must then not be sent any more.</summary>
+    private async Task<bool> TryPauseAsync()
+    {
+        if (context.IsLate || context.HasClosed())
+        {
+            return false;
+        }
+
+        context.Order.HoldPlace();
+        await watch.PauseAsync(Task.Delay(s_pause, _services.Time));
+        context.Attempts.StartOver();
+        return !context.HasClosed();
+    }
+
+    private async Task<Preparation> PrepareAsync(Instance instance)
     {
         using CancellationTokenSource abandoned = new();
         watch.BeginPreparing(instance, abandoned, raisesFence: MustFenceBefore(context.Burst.First));
-        var (mayRepeat, wait) = (true, TimeSpan.Zero);
+        var (isLoggedIn, mayRepeat, wait) = (true, true, TimeSpan.Zero);
         try
         {
             if (Link is null)
             {
                 (_instance, Link) = (instance, await instance.TakeAsync(abandoned.Token));
-                var state = context.State;
+                var state = context.Client;
                 if (state.IsSubscribed)
                 {
                     context.Listen(Link);
                     _services.Metrics.CountResubscription();
                 }
 
-                HasLostLogin = !await Link.TryRestoreAsync(
+                isLoggedIn = await Link.TryRestoreAsync(
                     state.Handshake,
                     state.Queued,
                     _services.Scripts,
@@ -206,11 +221,11 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
                 );
             }
 
-            if (!HasLostLogin && MustFenceBefore(context.Burst.First))
+            if (isLoggedIn && MustFenceBefore(context.Burst.First))
             {
                 if (!instance.CanFence && Fencing.Abandon() is { } name)
                 {
-                    _services.Abandoned.Add(name, context.State.Handshake, place: null);
+                    _services.Abandoned.Add(name, context.Client.Handshake, place: null);
                 }
 
                 (mayRepeat, wait) = await Fencing.RaiseLostAsync(Link, instance, abandoned.Token);
@@ -218,12 +233,11 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         }
         catch (Exception failed) when (failed is IOException or OperationCanceledException)
         {
-            watch.End();
-            NoteFailure(instance, Link?.Goodbye);
-            return false;
+            NoteFailure(instance, Link?.Goodbye, watch.End());
+            return Preparation.Failed;
         }
 
-        var wasAbandoned = watch.End() != Remedy.Wait;
+        var remedy = watch.End();
         if (wait > TimeSpan.Zero)
         {
             // This wait is the proxy's own, so it must not count as a hang of the instance.
@@ -232,18 +246,20 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
 
         if (!mayRepeat)
         {
-            RepeatRule.Apply(context.Burst.Pending, context.State.Queued, repeatsWrites: false);
+            RepeatRule.Apply(context.Burst.Pending, context.Client.Queued, repeatsWrites: false);
         }
 
-        if (wasAbandoned)
+        if (remedy != Remedy.Wait)
         {
-            NoteFailure(instance, goodbye: null);
+            NoteFailure(instance, goodbye: null, remedy);
         }
 
-        return !wasAbandoned && !HasLostLogin;
+        return !isLoggedIn ? Preparation.LoginRefused
+            : remedy == Remedy.Wait ? Preparation.Ready
+            : Preparation.Failed;
     }
 
-    private void NoteFailure(Instance instance, Goodbye? goodbye)
+    private void NoteFailure(Instance instance, Goodbye? goodbye, Remedy remedy = Remedy.Wait)
     {
         if (goodbye is null or { Reason: GoodbyeReason.Closing })
         {
@@ -251,7 +267,11 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         }
 
         context.Attempts.NoteFailure(instance, goodbye);
-        context.Attempts.HasGivenUp |= goodbye?.Reason == GoodbyeReason.Late && context.IsOverdue;
+        if (remedy == Remedy.GiveUp || (goodbye?.Reason == GoodbyeReason.Late && context.IsOverdue))
+        {
+            context.Become(RelayState.GivingUp);
+        }
+
         Release(isReusable: false);
     }
 }

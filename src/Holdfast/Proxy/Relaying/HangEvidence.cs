@@ -14,16 +14,16 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     /// <summary>A command reads, commits, and may queue for both.</summary>
     private const int RoundTripsPerCommand = 4;
 
-    private readonly Request[] _commands = [.. underWay, .. context.State.Queued ?? []];
+    private readonly Request[] _commands = [.. underWay, .. context.Client.Queued ?? []];
 
     private readonly Repeat _repeat =
-        link is not null ? RepeatRule.IfLost(underWay, context.State.Queued, RelayContext.HasFence(link, instance))
+        link is not null ? RepeatRule.IfLost(underWay, context.Client.Queued, RelayContext.HasFence(link, instance))
         : raisesFence ? Repeat.BehindFence
         : Repeat.Freely;
 
     /// <summary>Only an instance that can stop this attempt may take over. Otherwise the attempt could later undo a logout.</summary>
     private readonly bool _needsFence =
-        instance.CanFence && (raisesFence || RepeatRule.StrictestOf(underWay, context.State.Queued) != Repeat.Freely);
+        instance.CanFence && (raisesFence || RepeatRule.StrictestOf(underWay, context.Client.Queued) != Repeat.Freely);
 
     private TimeSpan? _failsAloneSince;
     private TimeSpan? _silentAloneSince;
@@ -46,7 +46,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
             FailedAlone = waited - _failsAloneSince,
             SilentAlone = waited - _silentAloneSince,
             HasUntried = untried is not null,
-            CanHedge = link is not null && _repeat == Repeat.Freely && context.State is { Queued: null, IsSubscribed: false },
+            CanHedge = link is not null && _repeat == Repeat.Freely && context.Client is { Queued: null, IsSubscribed: false },
             IsOverdue = context.IsOverdue,
             HasFailed = context.Attempts.HasFailed,
             MayTakeLong = link is not null && Array.Exists(_commands, IsAboutAllKeys),
@@ -77,5 +77,5 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     private Handshake ExpectedLogin() =>
         underWay
             .Where(request => request.MayLogIn)
-            .Aggregate(context.State.Handshake, (login, request) => login.After(request, "+OK"u8));
+            .Aggregate(context.Client.Handshake, (login, request) => login.After(request, "+OK"u8));
 }

@@ -1,6 +1,7 @@
 using Holdfast.Operations;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
+using Holdfast.Sessions;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -13,16 +14,14 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     private const int TicksPerPush = 20;
 
     private readonly Lock _lock = new();
-    private bool _isWaiting;
-    private Instance? _instance;
-    private Link? _link;
-    private int _commands;
-    private CancellationTokenSource? _preparing;
-    private bool _raisesFence;
+
+    /// <summary>Null unless the relay waits.</summary>
+    private Wait? _wait;
     private HangEvidence? _evidence;
+
+    /// <summary>How the watch has ended the wait. It is <see cref="Remedy.Hedge"/> only when the hedge has won.</summary>
     private Remedy _remedy;
     private Hedge? _hedge;
-    private Hedge? _winner;
 
     /// <summary>The ticks of this wait, and those of all waits of the burst.</summary>
     private (int Wait, int Burst) _ticks;
@@ -35,27 +34,16 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
 
     /// <summary>Begins the wait for a link. The watch may abort it.</summary>
     /// <param name="commands">So many of the pending commands are under way.</param>
-    public void Begin(Instance instance, Link link, int commands)
-    {
-        lock (_lock)
-        {
-            (_isWaiting, _instance, _link, _commands, _ticks.Wait) = (true, instance, link, commands, 0);
-        }
-    }
+    public void Begin(Instance instance, Link link, int commands) => Begin(new(instance, link, commands));
 
     /// <summary>Begins the wait for a new link, or for a fence. The watch may cancel it.</summary>
-    public void BeginPreparing(Instance? instance, CancellationTokenSource? abandoned, bool raisesFence)
-    {
-        lock (_lock)
-        {
-            (_isWaiting, _instance, _preparing, _raisesFence, _ticks.Wait) = (true, instance, abandoned, raisesFence, 0);
-        }
-    }
+    public void BeginPreparing(Instance instance, CancellationTokenSource abandoned, bool raisesFence) =>
+        Begin(new(instance, Preparing: abandoned, RaisesFence: raisesFence));
 
     /// <summary>Waits for something that ends by itself, and ignores how it ends.</summary>
     public async Task PauseAsync(Task pause)
     {
-        BeginPreparing(instance: null, abandoned: null, raisesFence: false);
+        Begin(new(Instance: null));
         await pause.ConfigureAwait(Continuations.Quietly);
         End();
     }
@@ -69,38 +57,19 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     {
         Hedge? loser;
         Remedy remedy;
-        Instance? instance;
         lock (_lock)
         {
-            (remedy, winner, loser, instance) = (
-                _remedy,
-                _winner,
-                _winner is null ? _hedge : null,
-                _link is null ? null : _instance
-            );
-            (_isWaiting, _instance, _link, _preparing, _remedy, _hedge, _winner) = (
-                false,
-                null,
-                null,
-                null,
-                Remedy.Wait,
-                null,
-                null
-            );
-            (_commands, _raisesFence, _evidence) = (0, false, null);
+            (remedy, winner, loser) = (_remedy, _remedy == Remedy.Hedge ? _hedge : null, _remedy == Remedy.Hedge ? null : _hedge);
+            if (remedy is not (Remedy.Wait or Remedy.GiveUp) && _wait is { Link: not null, Instance: var slow })
+            {
+                context.Attempts.Suspect = slow;
+            }
+
+            (_wait, _evidence, _remedy, _hedge) = (null, null, Remedy.Wait, null);
             _ticks.Wait = winner is null ? _ticks.Wait : 0;
         }
 
         loser?.Dispose();
-        if (remedy == Remedy.GiveUp)
-        {
-            context.Attempts.HasGivenUp = true;
-        }
-        else if (remedy != Remedy.Wait)
-        {
-            context.Attempts.Suspect = instance ?? context.Attempts.Suspect;
-        }
-
         return remedy;
     }
 
@@ -113,7 +82,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     /// <summary>Returns whether the client has waited for longer than a command should.</summary>
     public bool Tick()
     {
-        if (!Volatile.Read(ref _isWaiting))
+        if (context.State == RelayState.Idle)
         {
             return false;
         }
@@ -122,22 +91,22 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
         bool isHeldUp;
         lock (_lock)
         {
-            if (!_isWaiting)
+            if (_wait is not { } wait)
             {
                 return false;
             }
 
             _ticks = (_ticks.Wait + 1, _ticks.Burst + 1);
             isHeldUp = _ticks.Burst * TickInterval > Hang.Threshold;
-            if (_ticks.Burst % TicksPerPush == 0 && context.State.Handshake.SkipsPushes && !context.Burst.UsesSubscriptions)
+            if (_ticks.Burst % TicksPerPush == 0 && context.Client.Handshake.SkipsPushes && !context.Burst.UsesSubscriptions)
             {
                 context.Output.Push();
             }
 
-            if (_instance is not null && _remedy == Remedy.Wait && Waited > TimeSpan.Zero)
+            if (wait.Instance is not null && _remedy == Remedy.Wait && Waited > TimeSpan.Zero)
             {
                 context.Order.HoldPlace();
-                remedy = WasQuick ? null : ChooseRemedy(_instance);
+                remedy = WasQuick ? null : ChooseRemedy(wait);
             }
         }
 
@@ -145,9 +114,18 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
         return isHeldUp;
     }
 
-    private Action? ChooseRemedy(Instance instance)
+    private void Begin(Wait wait)
     {
-        _evidence ??= new(context, instance, _link, context.Burst.Pending[.._commands].ToArray(), _raisesFence);
+        lock (_lock)
+        {
+            Invariant.Check(_wait is null && context.State == (wait.Link is null ? RelayState.Routing : RelayState.Awaiting));
+            (_wait, _ticks.Wait) = (wait, 0);
+        }
+    }
+
+    private Action? ChooseRemedy(Wait wait)
+    {
+        _evidence ??= new(context, wait.Instance!, wait.Link, context.Burst.Pending[..wait.Commands].ToArray(), wait.RaisesFence);
         var (hang, target) = _evidence.Read(Waited);
         var remedy = hang.Decide();
         if (remedy == Remedy.Hedge)
@@ -161,8 +139,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
         }
 
         _remedy = remedy;
-        var preparing = _preparing;
-        return _link is { } link ? link.Abort : () => Cancel(preparing!);
+        return wait.Link is { } link ? link.Abort : () => Cancel(wait.Preparing!);
     }
 
     /// <summary>The relay may have ended its wait meanwhile.</summary>
@@ -181,7 +158,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     private Action CreateHedge(Instance other)
     {
         var (services, first, earlier) = (context.Services, context.Burst.First, _hedge);
-        var hedge = _hedge = new Hedge(other, context.State.Handshake, new Request(first.Arguments.Copy()));
+        var hedge = _hedge = new Hedge(other, context.Client.Handshake, new Request(first.Arguments.Copy()));
         return () =>
         {
             earlier?.Dispose();
@@ -195,11 +172,21 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
         Link? slow;
         lock (_lock)
         {
-            slow = hedge == _hedge && _remedy == Remedy.Wait ? _link : null;
-            (_winner, _remedy) = slow is null ? (_winner, _remedy) : (hedge, Remedy.Hedge);
+            slow = hedge == _hedge && _remedy == Remedy.Wait ? _wait?.Link : null;
+            _remedy = slow is null ? _remedy : Remedy.Hedge;
         }
 
         slow?.Abort();
         return slow is not null;
     }
+
+    /// <param name="Instance">Null for a pause of the proxy's own.</param>
+    /// <param name="Link">Null while the relay prepares a link.</param>
+    private readonly record struct Wait(
+        Instance? Instance,
+        Link? Link = null,
+        int Commands = 0,
+        CancellationTokenSource? Preparing = null,
+        bool RaisesFence = false
+    );
 }

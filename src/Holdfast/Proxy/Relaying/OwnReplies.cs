@@ -13,10 +13,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
     private static readonly Arguments s_discard = Arguments.Of("DISCARD");
     private static readonly byte[] s_ok = "+OK\r\n"u8.ToArray();
 
-    private ClientState State => context.State;
-
-    /// <summary>Whether the connection closes after the replies so far.</summary>
-    public bool HasQuit { get; set; }
+    private ClientState Client => context.Client;
 
     /// <summary>Whether no instance may get the command. A client could otherwise change the fence or the window of its link.</summary>
     public static bool IsForProxy(Request request) =>
@@ -25,7 +22,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
     /// <summary>Whether the proxy answers a command, or may do so once those before it have their replies.</summary>
     public bool MayAnswer(Request request) =>
         request.Error is not null
-        || (request.Name == "EXEC" && State.IsTransactionLost)
+        || (request.Name == "EXEC" && Client.IsTransactionLost)
         || IsForProxy(request)
         || LacksDatabase(request);
 
@@ -35,7 +32,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
         if (request.Name == "QUIT")
         {
             Write(Reply.Ok);
-            HasQuit = true;
+            context.Become(RelayState.Closing);
         }
         else if (IsForProxy(request))
         {
@@ -51,10 +48,10 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
         {
             CountAndFail(request, error);
         }
-        else if (request.Name == "EXEC" && State is { IsTransactionLost: true, Queued: not null })
+        else if (request.Name == "EXEC" && Client is { IsTransactionLost: true, Queued: not null })
         {
             context.Services.Metrics.CountLostTransaction();
-            Write(State.LostExec);
+            Write(Client.LostExec);
             EndTransaction();
         }
         else
@@ -71,18 +68,18 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
         // At an instance these never fail in an outage, and a pipeline relies on that.
         var needsNoInstance = request.Name switch
         {
-            "MULTI" or "UNWATCH" => State.Queued is null,
-            "DISCARD" => State.Queued is not null,
-            "SELECT" => State.Queued is null && Integers.Parse(request.Arguments[1].Span) is >= 0 and < Databases.Count,
+            "MULTI" or "UNWATCH" => Client.Queued is null,
+            "DISCARD" => Client.Queued is not null,
+            "SELECT" => Client.Queued is null && Integers.Parse(request.Arguments[1].Span) is >= 0 and < Databases.Count,
             _ => false,
         };
         if (request.IsOfProxy)
         {
-            HasQuit = true; // its library subscribes again, and so learns of the gap
+            context.Become(RelayState.Closing); // its library subscribes again, and so learns of the gap
         }
-        else if (needsNoInstance && !failover.HasLostLogin)
+        else if (needsNoInstance)
         {
-            State.TryNote(request, s_ok);
+            Client.TryNote(request, s_ok);
             Write(Reply.Ok);
         }
         else
@@ -99,12 +96,12 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
             context.Services.Refusals.Report(refusal, client());
         }
 
-        State.Spoil();
+        Client.Spoil();
         Write(Reply.Error(error.Message));
     }
 
     /// <summary>A new link knows nothing of a SELECT that was refused earlier.</summary>
-    private bool LacksDatabase(Request request) => RefusedSelect.Blocks(request.Command, State.Handshake.Database);
+    private bool LacksDatabase(Request request) => RefusedSelect.Blocks(request.Command, Client.Handshake.Database);
 
     private void CountAndFail(Request request, string error)
     {
@@ -115,32 +112,34 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
     private void Fail(Request request, string error)
     {
         Write(Reply.Error(error));
-        if (request.Name == "EXEC" && State.Queued is { } queued)
+        if (request.Name == "EXEC" && Client.Queued is { } queued)
         {
             // Nobody knows which database or login the connection has now.
-            HasQuit |= error == ProxyErrors.InDoubt && queued.Any(ClientState.MayChangeConnection);
+            context.CloseIf(error == ProxyErrors.InDoubt && queued.Any(ClientState.MayChangeConnection));
             EndTransaction();
         }
-        else if (request.Name == "SELECT" && State.Queued is null)
+        else if (request.Name == "SELECT" && Client.Queued is null)
         {
-            State.TryNote(request, Encoding.Latin1.GetBytes($"-{error}"));
+            Client.TryNote(request, Encoding.Latin1.GetBytes($"-{error}"));
         }
-        else if (request.Name == "WATCH" && State.Queued is null)
+        else if (request.Name == "WATCH" && Client.Queued is null)
         {
-            State.FailWatch();
+            Client.FailWatch();
         }
         else
         {
-            HasQuit |= State.Queued is null && UnreadErrors.MustClose(request.Arguments, Encoding.Latin1.GetBytes($"-{error}"));
-            State.Spoil();
+            context.CloseIf(
+                Client.Queued is null && UnreadErrors.MustClose(request.Arguments, Encoding.Latin1.GetBytes($"-{error}"))
+            );
+            Client.Spoil();
         }
     }
 
     private void EndTransaction()
     {
         failover.Link?.AddOwn(s_discard);
-        State.EndTransaction();
+        Client.EndTransaction();
     }
 
-    private void Write(in Reply reply) => context.Output.Add(reply, State.Handshake.IsResp3);
+    private void Write(in Reply reply) => context.Output.Add(reply, Client.Handshake.IsResp3);
 }

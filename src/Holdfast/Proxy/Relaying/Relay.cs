@@ -4,6 +4,7 @@ using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -25,6 +26,7 @@ internal sealed class Relay : IDisposable
     private readonly HangWatch _watch;
     private readonly Failover _failover;
     private readonly OwnReplies _own;
+    private readonly WriteAges _ages = new();
 
     /// <summary>The commands that the link has got, and not answered.</summary>
     private int _underWay;
@@ -43,12 +45,14 @@ internal sealed class Relay : IDisposable
     /// <summary>The commands that the next run answers.</summary>
     public Burst Burst => _burst;
 
-    /// <inheritdoc cref="OwnReplies.HasQuit"/>
-    public bool HasQuit => _own.HasQuit;
+    /// <inheritdoc cref="RelayState.Closing"/>
+    public bool HasQuit => _context.State == RelayState.Closing;
 
-    public bool HasToken => _context.State.Handshake.Token is not null;
+    public bool HasToken => _context.Client.Handshake.Token is not null;
 
-    public bool IsSubscribed => _context.State.IsSubscribed;
+    public bool IsSubscribed => _context.Client.IsSubscribed;
+
+    private TimeSpan Now => _context.Services.Time.GetElapsedTime(0);
 
     /// <inheritdoc cref="HangWatch.Tick"/>
     public bool Tick() => _watch.Tick();
@@ -62,40 +66,22 @@ internal sealed class Relay : IDisposable
     public async ValueTask RunAsync()
     {
         _context.Services.Metrics.CountCommands(_burst.Pending.Length);
+        _context.Become(RelayState.Routing);
         while (!_burst.IsEmpty && !HasQuit)
         {
-            if (_underWay == 0)
+            Invariant.Check((_context.State == RelayState.Awaiting) == (_underWay > 0));
+            if (_context.State == RelayState.Awaiting)
             {
-                if (!OwnReplies.IsForProxy(_burst.First) && !(IsReady() || await TryGetReadyAsync()))
-                {
-                    GiveUp();
-                }
-                else if (_own.TryAnswer(_burst.First))
-                {
-                    Advance();
-                }
-                else
-                {
-                    AddToLink(_failover.Link!);
-                }
-            }
-            else if (_failover.Link!.TryRead(out var reply))
-            {
-                Accept(reply);
-                await (_context.Output.IsLarge ? _context.Output.SendAsync() : default);
-            }
-            else if (_failover.Link.Problem is not null)
-            {
-                Lose(_failover.Link.Goodbye);
+                _watch.Begin(_failover.Instance, _failover.Link!, _underWay);
+                await _failover.Link!.ExchangeAsync();
+                EndWait();
             }
             else
             {
-                await (_context.Output.IsLarge ? _context.Output.SendAsync() : default); // messages
-                _watch.Begin(_failover.Instance, _failover.Link, _underWay);
-                await _failover.Link.ExchangeAsync();
-                _watch.End(out var winner);
-                Adopt(winner);
+                Route(OwnReplies.IsForProxy(_burst.First) || IsReady() ? Preparation.Ready : await GetReadyAsync());
             }
+
+            await (_context.Output.IsLarge ? _context.Output.SendAsync() : default);
         }
 
         EndBurst();
@@ -114,11 +100,11 @@ internal sealed class Relay : IDisposable
             await _context.Output.SendAsync();
             if (hasStrayReply || _failover.Link?.Goodbye is { Reason: GoodbyeReason.Dropped })
             {
-                _own.HasQuit = true;
+                _context.Become(RelayState.Closing);
             }
-            else if (!_failover.IsFit(asksSocket: false) && _context.State.Queued is not null)
+            else if (!_failover.IsFit(asksSocket: false) && _context.Client.Queued is not null)
             {
-                _own.HasQuit = true; // the instance would queue the command below
+                _context.Become(RelayState.Closing); // the instance would queue the command below
             }
             else if (!_failover.IsFit(asksSocket: false))
             {
@@ -145,18 +131,17 @@ internal sealed class Relay : IDisposable
         _context.Dispose();
     }
 
-    private bool IsReady() => !_context.Attempts.HasGivenUp && !MustFollow() && _failover.TryKeepLink();
+    private bool IsReady() => _context.State == RelayState.Routing && !MustFollow() && _failover.TryKeepLink();
 
-    private bool MustFollow() => _context.Order.IsBehind && !_context.IsLate;
+    private bool MustFollow() => _context.State == RelayState.Routing && _context.Order.IsBehind && !_context.IsLate;
 
-    /// <summary>Returns false if the first command gets an error.</summary>
-    private async Task<bool> TryGetReadyAsync()
+    private async Task<Preparation> GetReadyAsync()
     {
+        Preparation result;
         do
         {
             while (MustFollow())
             {
-                // Otherwise only in an outage, or a hot key would stay a queue for ever.
                 if (!_context.Services.Pool.Best.CanServe())
                 {
                     _context.Order.HoldPlace();
@@ -164,34 +149,88 @@ internal sealed class Relay : IDisposable
 
                 using CancellationTokenSource timeout = new(_context.TimeLeft.Duration(), _context.Services.Time);
                 await _watch.PauseAsync(_context.Order.FollowAsync(timeout.Token));
-                _context.Attempts.HasGivenUp |= _context.HasClosed() && !_context.Services.Pool.Best.CanServe();
+                if (_context.HasClosed() && !_context.Services.Pool.Best.CanServe())
+                {
+                    _context.Become(RelayState.GivingUp);
+                }
             }
 
-            if ((_context.Attempts.HasGivenUp || !_failover.TryKeepLink()) && !await _failover.TryPrepareLinkAsync())
-            {
-                return false;
-            }
-        } while (MustFollow());
+            result = IsReady() ? Preparation.Ready : await _failover.PrepareLinkAsync();
+        } while (result == Preparation.Ready && MustFollow());
 
-        return true;
+        return result;
     }
 
-    /// <summary>Adds as many commands as may go together.</summary>
-    private void AddToLink(Link link)
+    /// <summary>Answers the first command, or gives it to the link.</summary>
+    private void Route(Preparation preparation)
     {
-        var pending = _burst.Pending;
-        if (_burst.Repeat != Repeat.Freely && !_failover.Fencing.IsDue)
+        if (preparation == Preparation.LoginRefused)
         {
-            _failover.Fencing.AddWindow(link, _failover.Instance, pending.Length);
+            // The client's library connects again, and shows the error of its login.
+            _own.Refuse(Errors.NotLoggedIn());
+            _context.Become(RelayState.Closing);
         }
-
-        foreach (var request in pending)
+        else if (preparation == Preparation.Failed)
         {
-            if (_underWay > 0 && MustWaitForReplies(request, pending[.._underWay], link))
+            _own.GiveUp(_burst.First, _context.Attempts.Hopeless ?? ProxyErrors.Unavailable);
+            Advance();
+        }
+        else if (_own.TryAnswer(_burst.First))
+        {
+            Advance();
+        }
+        else
+        {
+            BeginAttempt(_failover.Link!);
+            TakeReplies(); // the link of a subscriber may hold messages, or a goodbye
+        }
+    }
+
+    /// <summary>Gives the link as many commands as may go together.</summary>
+    private void BeginAttempt(Link link)
+    {
+        Invariant.Check(!_failover.MustFenceBefore(_burst.First));
+        _context.Become(RelayState.Awaiting);
+        var pending = _burst.Pending;
+        var bytes = 0L;
+        for (_underWay = 1; _underWay < pending.Length; _underWay++)
+        {
+            var last = pending[_underWay - 1];
+            bytes += _context.Services.Scripts.Expand(last, link)?.Size ?? last.Bytes.Length;
+            if (bytes > MaxPipelineBytes || MustWaitForReplies(pending[_underWay], pending[.._underWay]))
             {
                 break;
             }
+        }
 
+        foreach (var request in pending[.._underWay])
+        {
+            if (request.WasSent)
+            {
+                _context.Services.Metrics.CountRepeat(request.MayWrite);
+            }
+
+            request.WasSent = true;
+        }
+
+        AddToLink(link);
+    }
+
+    private void AddToLink(Link link)
+    {
+        if (_burst.Repeat != Repeat.Freely && !_failover.Fencing.IsDue)
+        {
+            _failover.Fencing.AddWindow(link, _failover.Instance, _burst.Pending.Length);
+            if (_failover.Instance.ClockOf(link) is { } clock)
+            {
+                Span<byte> header = stackalloc byte[AgeHeader.Size];
+                _ages.Next(_underWay, _context.Services.Time.GetElapsedTime(_burst.ArrivedAt), clock, Now).Write(header);
+                link.Add(header);
+            }
+        }
+
+        foreach (var request in _burst.Pending[.._underWay])
+        {
             if (_context.Services.Scripts.Expand(request, link) is { } expanded)
             {
                 link.Add(expanded);
@@ -200,14 +239,6 @@ internal sealed class Relay : IDisposable
             {
                 link.Add(request.Bytes.Span);
             }
-
-            if (request.WasSent)
-            {
-                _context.Services.Metrics.CountRepeat(request.MayWrite);
-            }
-
-            request.WasSent = true;
-            _underWay++;
         }
     }
 
@@ -215,32 +246,73 @@ internal sealed class Relay : IDisposable
     /// SCRIPT can change what the proxy knows of scripts. EXEC must not run a command that the proxy refuses for its size. The waits of
     /// several wrong passwords would add up to a hang.
     /// </summary>
-    private bool MustWaitForReplies(Request request, ReadOnlySpan<Request> underWay, Link link) =>
+    private bool MustWaitForReplies(Request request, ReadOnlySpan<Request> underWay) =>
         _own.MayAnswer(request)
         || _failover.MustFenceBefore(request)
         || underWay[^1].Name == "SCRIPT"
         || (request.MayLogIn && underWay.ToArray().Any(earlier => earlier.MayLogIn))
-        || (request.Name == "EXEC" && _context.State.MayLackRoomFor(underWay))
-        || link.UnsentBytes > MaxPipelineBytes;
+        || (request.Name == "EXEC" && _context.Client.MayLackRoomFor(underWay));
 
-    private void Accept(ReadOnlyMemory<byte> reply)
+    /// <summary>Takes what the link has received, or the reply of a hedge that was quicker.</summary>
+    private void EndWait()
     {
-        var (request, services) = (_burst.First, _context.Services);
-        if (_failover.Link!.Process.Length == 0 && ProxyErrors.IsOldOutage(reply.Span))
+        var remedy = _watch.End(out var winner);
+        if (winner is not null)
         {
-            _failover.Link.Abort(); // it goes on with the commands behind this one
-            Lose(new(GoodbyeReason.Outage, InDoubt: _underWay));
+            // All commands under way were reads.
+            _context.Attempts.NoteTried(_failover.Instance);
+            _failover.Adopt(winner.Instance, winner.Link!);
+            _underWay = 1;
+            Accept(winner.Reply);
             return;
         }
 
-        _own.HasQuit |= _context.State.Queued is null && UnreadErrors.MustClose(request.Arguments, reply.Span);
+        TakeReplies();
+        if (_context.State == RelayState.Awaiting && (_failover.Link!.Problem is not null || remedy == Remedy.GiveUp))
+        {
+            Lose(_failover.Link.Goodbye);
+        }
+
+        if (remedy == Remedy.GiveUp)
+        {
+            _context.Become(RelayState.GivingUp);
+        }
+    }
+
+    private void TakeReplies()
+    {
+        var link = _failover.Link!;
+        while (_context.State == RelayState.Awaiting && link.TryRead(out var reply))
+        {
+            if (AgeHeader.AsksForResend(reply.Span, link.Name))
+            {
+                _ages.NoteMissedDeadline();
+                AddToLink(link);
+            }
+            else if (link.Process.Length == 0 && ProxyErrors.IsOldOutage(reply.Span))
+            {
+                link.Abort(); // it goes on with the commands behind this one
+                Lose(new(GoodbyeReason.Outage, InDoubt: _underWay));
+            }
+            else
+            {
+                Accept(reply);
+            }
+        }
+    }
+
+    private void Accept(ReadOnlyMemory<byte> reply)
+    {
+        Invariant.Check(_failover.Link is not null && _burst.First.Error is null);
+        var (request, services) = (_burst.First, _context.Services);
+        _context.CloseIf(_context.Client.Queued is null && UnreadErrors.MustClose(request.Arguments, reply.Span));
         services.Scripts.Note(request, reply.Span, _failover.Link);
-        var queued = _context.State.Queued;
+        var queued = _context.Client.Queued;
         if (request.IsOfProxy)
         {
-            _own.HasQuit |= reply.Span[0] == '-';
+            _context.CloseIf(reply.Span[0] == '-');
         }
-        else if (_context.State.TryNote(request, reply))
+        else if (_context.Client.TryNote(request, reply))
         {
             _context.Output.Add(request, reply, queued);
         }
@@ -249,53 +321,46 @@ internal sealed class Relay : IDisposable
             RefuseForMemory();
         }
 
-        if (_context.State.IsSubscribed)
+        if (_context.Client.IsSubscribed)
         {
             _context.Listen(_failover.Link);
         }
 
-        _underWay--;
+        Settle(1, mayHaveRun: 1);
         Advance();
     }
 
     private void Lose(Goodbye? goodbye)
     {
         var hadNoRoom = _failover.Link!.HadNoRoom;
-        _own.HasQuit |= goodbye?.Reason == GoodbyeReason.Dropped;
-        _failover.Lose(_underWay, goodbye);
-        _underWay = 0;
+        _context.CloseIf(goodbye?.Reason == GoodbyeReason.Dropped);
+        var inDoubt = Math.Min(goodbye?.InDoubt ?? _underWay, _underWay);
+        Settle(_underWay, inDoubt);
+        _failover.Lose(inDoubt, goodbye);
         if (hadNoRoom && _burst.First.Error is null)
         {
             _burst.First.Error = Errors.Of(OperationException.Busy(_context.Services.Limits.BufferedBytes)).Message;
         }
     }
 
-    /// <summary>Goes on with the link of a hedge that has answered first. All commands under way were reads.</summary>
-    private void Adopt(Hedge? winner)
+    /// <summary>Notes that the first commands are no longer under way.</summary>
+    /// <param name="mayHaveRun">The number of them that may have taken effect.</param>
+    private void Settle(int commands, int mayHaveRun)
     {
-        if (winner is not null)
+        foreach (var request in _burst.Pending[..mayHaveRun])
         {
-            _context.Attempts.NoteTried(_failover.Instance);
-            _failover.Adopt(winner.Instance, winner.Link!);
-            _underWay = 1;
-            Accept(winner.Reply);
-        }
-    }
-
-    private void GiveUp()
-    {
-        if (_failover.HasLostLogin)
-        {
-            // The client's library connects again, and shows the error of its login.
-            _own.Refuse(Errors.NotLoggedIn());
-            _own.HasQuit = true;
-        }
-        else
-        {
-            _own.GiveUp(_burst.First, _context.Attempts.Hopeless ?? ProxyErrors.Unavailable);
+            if (request.MayDelete)
+            {
+                _ages.NoteDelete(Now);
+            }
         }
 
-        Advance();
+        _underWay -= commands;
+        if (_underWay == 0)
+        {
+            _ages.EndAttempt();
+            _context.Become(RelayState.Routing);
+        }
     }
 
     private void RefuseForMemory() => _own.Refuse(Errors.Of(OperationException.Busy(_context.Services.Limits.BufferedBytes)));
@@ -324,5 +389,6 @@ internal sealed class Relay : IDisposable
         _context.Order.Dispose();
         _context.Attempts.EndBurst();
         _burst.Clear();
+        _context.Become(RelayState.Idle);
     }
 }

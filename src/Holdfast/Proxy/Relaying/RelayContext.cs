@@ -1,5 +1,6 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
+using Holdfast.Sessions;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -9,14 +10,18 @@ internal sealed class RelayContext : IDisposable
     /// <summary>An instance answers within this time after its own wait is over. Its answer leaves less in doubt than the proxy's.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
 
+    private volatile RelayState _state;
+
     /// <param name="hasClosed">Whether the client has closed its side of the connection.</param>
     public RelayContext(ProxyServices services, ClientOutput output, Func<bool> hasClosed)
     {
         (Services, Output, HasClosed) = (services, output, hasClosed);
-        State = new(services.Limits.Buffers);
+        Client = new(services.Limits.Buffers);
         Attempts = new(services.Pool);
-        Order = new(services.Writes, Burst, State);
+        Order = new(services.Writes, Burst, Client);
     }
+
+    public RelayState State => _state;
 
     public ProxyServices Services { get; }
 
@@ -26,7 +31,7 @@ internal sealed class RelayContext : IDisposable
 
     public Burst Burst { get; } = new();
 
-    public ClientState State { get; }
+    public ClientState Client { get; }
 
     public Attempts Attempts { get; }
 
@@ -43,12 +48,30 @@ internal sealed class RelayContext : IDisposable
     public static bool HasFence(Link link, Instance instance) =>
         link.Process.Length > 0 && (!instance.IsCurrent(link) || instance.Report!.HasFences);
 
+    /// <summary>Changes the state, unless the connection is closing.</summary>
+    public void Become(RelayState next)
+    {
+        if (_state != RelayState.Closing)
+        {
+            Invariant.Check(_state.MayBecome(next));
+            _state = next;
+        }
+    }
+
+    public void CloseIf(bool mustClose)
+    {
+        if (mustClose)
+        {
+            Become(RelayState.Closing);
+        }
+    }
+
     /// <summary>Lets the messages of a link go to the client.</summary>
-    public void Listen(Link link) => link.OnMessage ??= push => Output.AddMessage(push.Span, State.Handshake.IsResp3);
+    public void Listen(Link link) => link.OnMessage ??= push => Output.AddMessage(push.Span, Client.Handshake.IsResp3);
 
     public void Dispose()
     {
         Order.Dispose();
-        State.Dispose();
+        Client.Dispose();
     }
 }

@@ -41,7 +41,7 @@ internal static class RepeatRule
                 continue;
             }
 
-            var isRenewal = repeat == Repeat.BehindFence && IsRenewal(request);
+            var isRenewal = repeat == Repeat.BehindFence && request.Operation.HasFlag(Operation.Renew);
             var dependsOnKey = repeat == Repeat.Freely || isRenewal;
             var isOvertaken =
                 edits.Touch(request)
@@ -106,9 +106,6 @@ internal static class RepeatRule
         List<Request> queue = [.. start == 0 ? queued ?? [] : [], .. before[start..]];
         return queue.FindAll(request => request.MayWrite);
     }
-
-    private static bool IsRenewal(Request request) =>
-        (request.Command!.OperationOf?.Invoke(request.Arguments) ?? request.Command.Operation).HasFlag(Operation.Renew);
 
     private static bool ShowsTtl(Request request) => request.Name == "EXEC" || request.Command?.Has(Traits.ShowsTtl) is true;
 

@@ -1,3 +1,4 @@
+using Holdfast.Operations;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 
@@ -34,6 +35,12 @@ internal sealed class Request
     public bool IsOfProxy { get; init; }
 
     public bool MayWrite => Repeat != Repeat.Freely;
+
+    /// <summary>A write that cannot be repeated counts too, because it may be a script or a transaction.</summary>
+    public bool MayDelete => Repeat == Repeat.Never || (MayWrite && (Operation & (Operation.Delete | Operation.Flush)) != 0);
+
+    /// <summary>Only for a known command with the right number of arguments.</summary>
+    public Operation Operation => Command!.OperationOf?.Invoke(Arguments) ?? Command.Operation;
 
     public bool MayLogIn => Name is "AUTH" or "HELLO";
 

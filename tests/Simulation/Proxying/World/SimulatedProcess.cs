@@ -14,6 +14,9 @@ internal sealed class SimulatedProcess : SynchronizationContext
 
     public TimeProvider Time { get; }
 
+    /// <summary>How far its monotonic clock is ahead of the scheduler's.</summary>
+    public TimeSpan ClockOffset { get; set; }
+
     public Action? OnKill { get; set; }
 
     public bool IsFrozen { get; private set; }
@@ -109,7 +112,8 @@ internal sealed class SimulatedProcess : SynchronizationContext
     {
         public override long TimestampFrequency => time.TimestampFrequency;
 
-        public override long GetTimestamp() => time.GetTimestamp();
+        public override long GetTimestamp() =>
+            time.GetTimestamp() + (long)(process.ClockOffset.TotalSeconds * TimestampFrequency);
 
         public override DateTimeOffset GetUtcNow() => time.GetUtcNow();
 

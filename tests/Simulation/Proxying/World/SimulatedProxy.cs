@@ -17,6 +17,7 @@ internal sealed class SimulatedProxy : INetwork
     public SimulatedProxy(ProxySite site, HoldfastOptions options)
     {
         (_site, _loopback, Process) = (site, site.CreateCable(), site.CreateProcess());
+        Process.ClockOffset = TimeSpan.FromDays(1) + (1000 * site.Now); // no two machines have started together
         Services = new(options, this, site.CreateMeters(), Process.Time, site.LoggerOf("proxy"));
         Process.Start(() => Services.Pool.RunAsync(default));
         Process.Start(() => Services.WatchAsync(default));
@@ -67,7 +68,16 @@ internal sealed class SimulatedProxy : INetwork
         var instance = _site.Instances.Single(one => one.Address.Equals(address.EndPoint.Address));
         var (near, far) = SimulatedStream.Connect(instance.Network);
         LastLink = near;
-        near.Rewrite = instance.IsOldRelease ? HideProxy : near.Rewrite;
+        if (instance.IsOldRelease)
+        {
+            // The instance then refuses the greeting with the words of 0.3.0, and takes the link for a client.
+            near.Rewrite = Replace("PROXY", "OTHER");
+        }
+        else if (instance.TakesNoAges)
+        {
+            (near.Rewrite, far.Rewrite) = (Replace("AGE", "XXX"), Replace("uptime", "xxxxxx"));
+        }
+
         TaskCompletionSource<bool> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         instance.Network.Send(() =>
         {
@@ -88,7 +98,6 @@ internal sealed class SimulatedProxy : INetwork
         return await answer.Task ? new(near, () => near.HasInput, name) : throw new IOException("Connection refused");
     }
 
-    /// <summary>The instance then refuses the greeting with the words of 0.3.0, and takes the link for a client.</summary>
-    private static byte[] HideProxy(byte[] bytes) =>
-        Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(bytes).Replace("PROXY", "OTHER", StringComparison.Ordinal));
+    private static Func<byte[], byte[]> Replace(string word, string other) =>
+        bytes => Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(bytes).Replace(word, other, StringComparison.Ordinal));
 }
