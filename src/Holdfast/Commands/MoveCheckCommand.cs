@@ -4,6 +4,7 @@ using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Move;
 using Holdfast.Move.Old;
+using Holdfast.MoveChecks;
 using Spectre.Console;
 using static System.FormattableString;
 
@@ -55,7 +56,7 @@ internal static class MoveCheckCommand
 
         var time = TimeProvider.System;
         var engine = EngineChoice.For(options, time);
-        var intake = Intake.Of(options, engine.Capabilities.WhyUnsupported);
+        var intake = Intake.Of(options.Limits, options.Redis, engine.Capabilities.WhyUnsupported);
         try
         {
             await using OldStore old = new(
@@ -65,7 +66,7 @@ internal static class MoveCheckCommand
                 () => time.GetUtcNow().ToUnixTimeMilliseconds(),
                 time
             );
-            var report = await new MoveCheck(old, intake, options, AccessControl.Create(options, time), time).RunAsync();
+            var report = await new MoveCheck(old, intake, options, AccessControl.Create(options.Access, time), time).RunAsync();
             Write(terminal.Output, report, engine.Name);
             WriteConfiguration(terminal.Output, ProposedSetting.AddTo(configuration, report.Settings));
             return report.Problems.Count == 0 ? ExitCode.Success : ExitCode.Failure;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
 using Holdfast.Proxy;
+using Holdfast.Proxying;
 using Spectre.Console;
 
 namespace Holdfast.Commands;
@@ -62,7 +63,7 @@ internal static class ProxyCommand
     {
         var addresses = string.Join(" and ", server.Addresses.Select(address => address.OriginalString));
         console.MarkupLineInterpolated(
-            $"[green]Holdfast {BuildInfo.Version.Split('+')[0]}[/] is a proxy for Redis clients on [bold]{addresses}[/]"
+            $"[green]Holdfast {ReleaseInfo.Version}[/] is a proxy for Redis clients on [bold]{addresses}[/]"
         );
         console.MarkupLineInterpolated($"  instances      {string.Join(", ", options.Proxy.To)}");
         if (server.SentinelAddress is { } sentinel)

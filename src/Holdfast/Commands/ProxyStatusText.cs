@@ -1,4 +1,5 @@
 using Holdfast.Proxy;
+using Holdfast.Proxying;
 using Spectre.Console;
 using static System.FormattableString;
 

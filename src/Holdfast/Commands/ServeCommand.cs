@@ -85,7 +85,7 @@ internal static class ServeCommand
         var configuration = file ?? "built-in ('holdfast config show' prints it)";
         var sessions = options.Service.ServesHttp ? $"{Trimmed(server.Address)}{options.Service.BaseUri}" : server.Address.OriginalString;
 
-        console.MarkupLineInterpolated($"[green]Holdfast {BuildInfo.Version.Split('+')[0]}[/] serves sessions on [bold]{sessions}[/]");
+        console.MarkupLineInterpolated($"[green]Holdfast {ReleaseInfo.Version}[/] serves sessions on [bold]{sessions}[/]");
         console.MarkupLineInterpolated($"  data           {engine.Describe()}");
         console.MarkupLineInterpolated($"  configuration  {configuration}");
         if (server.AdminAddress is { } admin)

@@ -3,6 +3,7 @@ using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Proxy;
+using Holdfast.Proxying;
 using Spectre.Console;
 using static System.FormattableString;
 

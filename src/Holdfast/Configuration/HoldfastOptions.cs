@@ -2,7 +2,6 @@ using System.Text.Json.Serialization;
 using Holdfast.Cql;
 using Holdfast.Embedded;
 using Holdfast.Postgres;
-using Holdfast.Sessions;
 using OpenTelemetry.Exporter;
 
 namespace Holdfast.Configuration;
@@ -46,45 +45,12 @@ internal sealed class HoldfastOptions
     /// <summary>The secrets that come from a file, by the path of their own setting.</summary>
     public Dictionary<string, SecretFile> Secrets { get; } = [];
 
+    public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout);
+
+    public AccessOptions Access => new(AccessFile, Redis.Password, NeedsCertificate: Service.TlsClientCaPath is not null);
+
     /// <summary>Returns what reads the current value of a password; null unless it comes from a file.</summary>
     public Func<string>? ReaderOf(string setting) => Secrets.TryGetValue(setting, out var file) && file.Last.Length > 0 ? file.Read : null;
-}
-
-internal sealed class ServiceOptions
-{
-    private string? _baseUri;
-
-    public string ServiceName = "kask";
-
-    /// <summary>Starts and ends with a slash.</summary>
-    public string BaseUri
-    {
-        get => _baseUri ?? "/sessions/v1/";
-        set => _baseUri = value;
-    }
-
-    /// <summary>Whether Kask's default path <c>/v1/</c> works too: true until <see cref="BaseUri"/> is set.</summary>
-    public bool AcceptsKaskPath => _baseUri is null;
-    public string ListenAddress = "localhost";
-
-    /// <summary>It also names the instance for commands, even without <see cref="ServesHttp"/>.</summary>
-    public int ListenPort = 8080;
-    public bool ServesHttp = true;
-
-    /// <summary>
-    /// Whether a request is answered 403 if its <c>Host</c> does not name this machine. Not a setting: true while the service listens on
-    /// loopback without a configuration file.
-    /// </summary>
-    public bool OnlyLoopbackHosts;
-
-    /// <summary>Whether the log is text instead of JSON. Not a setting: true on a terminal without a configuration file.</summary>
-    public bool IsLogText;
-    public SessionTtl DefaultTtl = new(86_400);
-    public LogLevel LogLevel = LogLevel.Information;
-    public string? OpenApiSpec;
-    public string? TlsCertificatePath;
-    public string? TlsKeyPath;
-    public string? TlsClientCaPath;
 }
 
 internal enum StorageEngine
@@ -99,18 +65,6 @@ internal sealed class StorageOptions
     public StorageEngine Engine = StorageEngine.Embedded;
     public EmbeddedStoreOptions Embedded { get; } = new();
     public PostgresStoreOptions Postgres { get; } = new();
-}
-
-internal sealed class LimitsOptions
-{
-    public int MaxValueBytes = 1024 * 1024;
-    public int MaxKeyBytes = 1024;
-
-    /// <summary>400 days, the longest life of a cookie in a browser.</summary>
-    public SessionTtl MaxTtl = new(400 * 24 * 60 * 60);
-    public long MaxBufferedBytes = 192 * 1024 * 1024;
-    public int MaxConnections = 16_384;
-    public int MaxConnectionsPerClient = 8_192;
 }
 
 internal sealed class ShutdownOptions
@@ -153,49 +107,6 @@ internal sealed class AdminOptions
     /// <summary>Not a setting: the folder that remembers whether the instance is in use. The working directory by default.</summary>
     public string StateFolder = "";
     public bool Only;
-}
-
-internal sealed class RedisOptions
-{
-    public const int UsualPort = 6379;
-
-    public string ListenAddress = "127.0.0.1";
-
-    /// <summary>Null for no port.</summary>
-    public int? ListenPort;
-
-    /// <summary>Null for none. It holds for HTTP too.</summary>
-    public string? Password;
-
-    /// <summary>The path of a Unix socket; null for none.</summary>
-    public string? Socket;
-    public UnixFileMode SocketMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
-
-    /// <summary>A name or a number; null for the group of the process.</summary>
-    public string? SocketGroup;
-
-    /// <summary>Null to answer no Sentinel clients.</summary>
-    public int? SentinelPort;
-    public string SentinelName = "mymaster";
-
-    /// <summary><c>HOST:PORT</c>; null for the address at which each client has reached the Sentinel port.</summary>
-    public string? SentinelAnnounce;
-
-    public bool HasListener => ListenPort is not null || Socket is not null;
-
-    /// <summary>The life of a string that is written without a time. Null to let the store decide.</summary>
-    public SessionTtl? DefaultTtl;
-
-    public TimeSpan StorageWait = TimeSpan.FromSeconds(30);
-
-    /// <summary>The letters of <c>notify-keyspace-events</c>; null for none.</summary>
-    public string? NotifyKeyspaceEvents;
-
-    /// <summary>Not a setting: <c>limits.max_value_bytes</c> if that is set.</summary>
-    public int MaxValueBytes = 8 * 1024 * 1024;
-
-    /// <summary>Not a setting: <c>limits.max_ttl</c> if that is set.</summary>
-    public SessionTtl MaxTtl = SessionTtl.Never;
 }
 
 internal sealed class CassandraOptions

@@ -165,6 +165,7 @@ internal static class OpenFileLimit
 
     /// <summary>How the names of the assemblies begin that handle requests.</summary>
     private static readonly string[] s_handling = ["Holdfast", "Microsoft.AspNetCore.Http", "Microsoft.AspNetCore.Server.Kestrel.Core"];
+    private static readonly string[] s_parts = ["Holdfast.Core", "Holdfast.Resp", "Holdfast.Server", "Holdfast.Move", "Holdfast.Proxy"];
 
     /// <summary>Lowers <c>limits.max_connections</c> if the limit of open files (<c>ulimit -n</c>) is too low for it, and logs that.</summary>
     public static void Apply(LimitsOptions limits, ILogger logger, int filesPerConnection = 1)
@@ -190,6 +191,12 @@ internal static class OpenFileLimit
         if (!RuntimeFeature.IsDynamicCodeSupported)
         {
             return;
+        }
+
+        // First the parts of the program, so that the references of each part are found below.
+        foreach (var part in s_parts)
+        {
+            Assembly.Load(part);
         }
 
         var handling = AppDomain.CurrentDomain.GetAssemblies().Where(

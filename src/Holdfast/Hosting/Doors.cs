@@ -33,7 +33,7 @@ internal sealed class Doors
     )
     {
         Metrics = new RequestMetrics(meters);
-        SessionService service = new(options, store, meters, time, logger)
+        SessionService service = new(options.Sessions, store, meters, time, logger)
         {
             HasLeftPool = () => health.LeftPool is not null,
             NoteServedRead = health.NoteServedRead,

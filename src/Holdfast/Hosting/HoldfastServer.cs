@@ -64,7 +64,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _events = new RecentEvents(time);
         _logQueue = new ConsoleLogWriter(logOutput, time);
         _log = WebHostSetup.CreateLog(options.Service, _logQueue, time);
-        _access = AccessControl.Create(options, time);
+        _access = AccessControl.Create(options.Access, time);
         _kestrel = new KestrelConfiguration(options, time);
         _app = WebHostSetup.Build(options, _kestrel, _log, _events, () => _logger!);
         _logger = _app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Holdfast");
@@ -121,7 +121,9 @@ internal sealed class HoldfastServer : IAsyncDisposable
         ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.Capabilities.Certificates);
         BackgroundLoops loops = new(meters, _time, _logger);
 
-        var mover = _mover = new Mover(_options, _store, _time, _logger);
+        _options.Move.ReadPassword = _options.ReaderOf("move.password");
+        _options.Move.ReadSentinelPassword = _options.ReaderOf("move.sentinel_password");
+        var mover = _mover = new Mover(_options.Move, Intake.Of(_options.Limits, _options.Redis, _store.WhyUnsupported), _store, _time, _logger);
         _health.ReadMove = () => mover.Health;
         _health.Use(_store);
         _endpoints.Peers = _peers = _engine.Capabilities.IsShared ? WatchPeers(mover.Store, meters) : null;
@@ -131,7 +133,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
         SessionCounter sessions = new(doors.Sessions);
         SessionMetrics.Register(meters, sessions);
-        HttpRouter router = new(_options, doors.Http, Operators(sessions), Actions(history, doors, sessions, mover), _kestrel.IsAdmin, _logger);
+        HttpRouter router = new(
+            _options.Service, _options.Admin.Only, doors.Http, Operators(sessions), Actions(history, doors, sessions, mover), _kestrel.IsAdmin, _logger);
         _kestrel.Sessions = doors.Sessions;
         _kestrel.ServeRedis(doors.Redis);
         _kestrel.Redis.OpenSentinel(_health.WantsClientsAsync, doors.Sessions.Refusals, _logger);
@@ -186,7 +189,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _access?.Reload(_logger);
         if (ReadConfiguration is not null)
         {
-            AccessControl.ReloadPassword(_access, ReadConfiguration(), _logger);
+            var configuration = ReadConfiguration();
+            AccessControl.ReloadPassword(_access, configuration.Options.Redis.Password, [.. configuration.Errors.Select(error => $"{error}")], _logger);
         }
     }
 

@@ -1,3 +1,4 @@
+using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Http;

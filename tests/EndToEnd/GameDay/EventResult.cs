@@ -1,5 +1,5 @@
 using Holdfast.Acceptance.GameDay.Users;
-using Holdfast.Proxy;
+using Holdfast.Proxying;
 
 namespace Holdfast.Acceptance.GameDay;
 

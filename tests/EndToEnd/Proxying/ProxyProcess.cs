@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using Holdfast.Proxy;
+using Holdfast.Proxying;
 using Xunit;
 
 namespace Holdfast.Acceptance.Proxying;

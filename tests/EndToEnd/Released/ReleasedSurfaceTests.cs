@@ -50,6 +50,11 @@ public sealed class ReleasedSurfaceTests : IDisposable
             "Holdfast.Postgres",
             "Holdfast.Cql",
             "Holdfast.Cassandra",
+            "Holdfast.Core",
+            "Holdfast.Resp",
+            "Holdfast.Server",
+            "Holdfast.Move",
+            "Holdfast.Proxy",
         ];
 
         ReleasedList.AssertKept("members.txt", assemblies.Select(Assembly.Load).SelectMany(PublicMembers.Of));

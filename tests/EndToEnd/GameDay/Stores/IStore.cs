@@ -1,4 +1,4 @@
-using Holdfast.Proxy;
+using Holdfast.Proxying;
 
 namespace Holdfast.Acceptance.GameDay.Stores;
 

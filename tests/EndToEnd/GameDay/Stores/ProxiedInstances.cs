@@ -1,5 +1,5 @@
 using Holdfast.Acceptance.Proxying;
-using Holdfast.Proxy;
+using Holdfast.Proxying;
 
 namespace Holdfast.Acceptance.GameDay.Stores;
 

@@ -88,7 +88,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         Doors doors = new(
             Options,
             route,
-            AccessControl.Create(Options, process.Time),
+            AccessControl.Create(Options.Access, process.Time),
             health,
             report,
             meters,

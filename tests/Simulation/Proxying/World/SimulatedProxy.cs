@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Configuration;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Links;
+using Holdfast.Redis.Commands;
 using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
@@ -18,7 +19,16 @@ internal sealed class SimulatedProxy : INetwork
     {
         (_site, _loopback, Process) = (site, site.CreateCable(), site.CreateProcess());
         Process.ClockOffset = TimeSpan.FromDays(1) + (1000 * site.Now); // no two machines have started together
-        Services = new(options, this, site.CreateMeters(), Process.Time, site.LoggerOf("proxy"));
+        Services = new(
+            options.Proxy,
+            options.Redis,
+            options.Limits,
+            CommandTable.Find,
+            this,
+            site.CreateMeters(),
+            Process.Time,
+            site.LoggerOf("proxy")
+        );
         Process.Start(() => Services.Pool.RunAsync(default));
         Process.Start(() => Services.WatchAsync(default));
         Process.Start(() => Services.Abandoned.RunAsync(default));

@@ -21,7 +21,7 @@ public sealed class SessionCounterTests : IDisposable
 
     public SessionCounterTests()
     {
-        _service = new(TestServer.Options(), _store, _meters, _time, NullLogger.Instance);
+        _service = new(TestServer.Options().Sessions, _store, _meters, _time, NullLogger.Instance);
         _counter = new(_service);
         SessionMetrics.Register(_meters, _counter);
     }

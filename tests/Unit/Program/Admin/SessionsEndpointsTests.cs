@@ -50,7 +50,7 @@ public sealed class SessionsEndpointsTests
     {
         using MeasuredMeters meters = new();
         return await SessionsEndpoints.EndAllAsync(
-            new(TestServer.Options(), store, meters, TimeProvider.System, _log),
+            new(TestServer.Options().Sessions, store, meters, TimeProvider.System, _log),
             new(database)
         );
     }

@@ -17,7 +17,16 @@ public sealed class LayoutTests
         ["Holdfast.Cql"] = ["Holdfast.Systems"],
         ["Holdfast.Cassandra"] = ["Holdfast.Sessions", "Holdfast.Cql"],
         ["Holdfast.Aspire"] = [],
-        ["Holdfast"] = ["Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql", "Holdfast.Cassandra"],
+        ["Holdfast.Core"] = ["Holdfast.Sessions", "Holdfast.Systems"],
+        ["Holdfast.Resp"] = ["Holdfast.Core"],
+        ["Holdfast.Server"] = ["Holdfast.Core", "Holdfast.Resp"],
+        ["Holdfast.Move"] = ["Holdfast.Core", "Holdfast.Resp"],
+        ["Holdfast.Proxy"] = ["Holdfast.Core", "Holdfast.Resp"],
+        ["Holdfast"] =
+        [
+            "Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql", "Holdfast.Cassandra",
+            "Holdfast.Core", "Holdfast.Resp", "Holdfast.Server", "Holdfast.Move", "Holdfast.Proxy",
+        ],
     };
 
     [Fact]

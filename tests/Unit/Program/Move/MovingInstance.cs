@@ -20,7 +20,13 @@ internal sealed class MovingInstance : IAsyncDisposable
         HoldfastOptions options = new();
         options.Move.From = old is null ? null : $"redis://{old.Server.RedisAddress!.Authority}";
         options.Move.Timeout = TimeSpan.FromMinutes(5);
-        Mover = new(options, store, TimeProvider.System, NullLogger.Instance);
+        Mover = new(
+            options.Move,
+            Intake.Of(options.Limits, options.Redis, store.WhyUnsupported),
+            store,
+            TimeProvider.System,
+            NullLogger.Instance
+        );
         _loops.Add(Mover.WatchAsync(_stopping.Token));
     }
 

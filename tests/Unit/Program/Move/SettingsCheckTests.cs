@@ -2,6 +2,7 @@ using Holdfast.Access;
 using Holdfast.Messaging;
 using Holdfast.Move;
 using Holdfast.Move.Old;
+using Holdfast.MoveChecks;
 using Holdfast.Tests.Access;
 using Holdfast.Tests.Configuration;
 using Xunit;
@@ -150,8 +151,10 @@ public sealed class SettingsCheckTests
     {
         var given = Reading.Load($"move.from: '{url}'\n{yaml}");
         CheckReport report = new("old");
-        var intake = Intake.Of(given.Options, (_, _) => canList ? null : new("no list", "None."));
-        new SettingsCheck(given.Options, AccessControl.Create(given.Options, TimeProvider.System), intake, report).Run(habits);
+        var intake = Intake.Of(given.Options.Limits, given.Options.Redis, (_, _) => canList ? null : new("no list", "None."));
+        new SettingsCheck(given.Options, AccessControl.Create(given.Options.Access, TimeProvider.System), intake, report).Run(
+            habits
+        );
         return (report, string.Join('\n', ProposedSetting.AddTo(given, report.Settings)));
     }
 }

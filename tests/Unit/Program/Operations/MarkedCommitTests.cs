@@ -209,6 +209,6 @@ public sealed class MarkedCommitTests : IAsyncDisposable
     {
         HoldfastOptions options = new() { FinalLogout = { Time = TimeSpan.FromSeconds(60), Prefixes = [prefix] } };
         SteppedStore store = new(isPlain ? new PlainEntryStore(_table, _time) : _embedded ??= _folder.Open(_time));
-        return (new SessionService(options, store, _meters, _time, NullLogger.Instance), store);
+        return (new SessionService(options.Sessions, store, _meters, _time, NullLogger.Instance), store);
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Holdfast.Configuration;
 using Holdfast.Cql.Tests.Transport;
 using Holdfast.Proxy;
+using Holdfast.Proxying;
 using Holdfast.Tests.Configuration;
 using Holdfast.Tests.Http;
 using Holdfast.Tests.Redis;

@@ -51,7 +51,10 @@ public sealed class RepeatRuleTests
     {
         Request[] requests =
         [
-            .. pipeline.Split(", ").Select(command => new Request(Arguments.Of(command.Split(' '))) { IsInDoubt = true }),
+            .. pipeline
+                .Split(", ")
+                .Select(command => Arguments.Of(command.Split(' ')))
+                .Select(arguments => new Request(CommandTable.Find(arguments[0].Span), arguments) { IsInDoubt = true }),
         ];
         RepeatRule.Apply(requests, queued: null, repeatsWrites);
         return string.Concat(

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Proxy.Links;
+using Holdfast.Redis.Protocol;
 using Xunit;
 
 namespace Holdfast.Tests.Proxy;

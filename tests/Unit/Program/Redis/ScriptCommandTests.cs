@@ -1,5 +1,6 @@
 using Holdfast.Scripting;
 using Holdfast.Tests.Access;
+using Holdfast.Values;
 using Xunit;
 
 namespace Holdfast.Tests.Redis;
@@ -15,7 +16,7 @@ public sealed class ScriptCommandTests
     {
         await using var server = await EmbeddedServer.StartAsync();
         await using var client = await server.ConnectAsync();
-        var digest = Script.DigestOf(System.Text.Encoding.ASCII.GetBytes(Unlock));
+        var digest = ScriptDigest.Of(System.Text.Encoding.ASCII.GetBytes(Unlock));
         await client.AskAsync("SET", "lock", "mine");
 
         Assert.StartsWith("-NOSCRIPT", await client.AskAsync("EVALSHA", digest, "1", "lock", "mine"), StringComparison.Ordinal);

@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Health;
 using Holdfast.Operations;
 using Holdfast.Proxy;
+using Holdfast.Proxying;
 using Holdfast.Redis.Protocol;
 using Holdfast.Redis.Sentinel;
 using Holdfast.Tests.Configuration;

@@ -12,6 +12,11 @@ public sealed class LogFieldTests
     [InlineData("holdfast")]
     [InlineData("Holdfast.Cql")]
     [InlineData("Holdfast.Cassandra")]
+    [InlineData("Holdfast.Core")]
+    [InlineData("Holdfast.Resp")]
+    [InlineData("Holdfast.Server")]
+    [InlineData("Holdfast.Move")]
+    [InlineData("Holdfast.Proxy")]
     [InlineData("Holdfast.Embedded")]
     public void No_parameter_hides_a_field_that_every_line_has(string assembly) => Assert.Empty(
         from type in Assembly.Load(assembly).GetTypes()

@@ -1,0 +1,37 @@
+namespace Holdfast.Access;
+
+/// <summary>The rights that a line of the access file can give.</summary>
+[Flags]
+internal enum Rights
+{
+    None = 0,
+    Read = 1,
+    Write = 2,
+    Delete = 4,
+
+    /// <summary>To see the keys that have the caller's prefixes.</summary>
+    List = 8,
+
+    /// <summary>To empty a database. It counts only for a caller with all keys.</summary>
+    Flush = 16,
+}
+
+/// <summary>A program that may use sessions.</summary>
+/// <param name="Rights">The rights for the keys below.</param>
+/// <param name="Prefixes">The starts of these keys; an empty one stands for all keys.</param>
+internal sealed record Caller(string Name, Rights Rights, IReadOnlyList<byte[]> Prefixes)
+{
+    /// <summary>Returns those of the needed rights that the caller does not have for a key.</summary>
+    public Rights FindMissing(Rights needed, ReadOnlySpan<byte> key)
+    {
+        foreach (var prefix in Prefixes)
+        {
+            if (key.StartsWith(prefix))
+            {
+                return needed & ~Rights;
+            }
+        }
+
+        return needed;
+    }
+}

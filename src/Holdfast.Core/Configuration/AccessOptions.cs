@@ -1,0 +1,10 @@
+namespace Holdfast.Configuration;
+
+/// <summary>The settings that decide who may use the sessions.</summary>
+/// <param name="File"><c>access.file</c>; null for none.</param>
+/// <param name="Password"><c>redis.password</c>; null for none.</param>
+/// <param name="NeedsCertificate">Whether <c>tls.client_ca</c> is set.</param>
+internal readonly record struct AccessOptions(string? File, string? Password, bool NeedsCertificate)
+{
+    public override string ToString() => nameof(AccessOptions); // without the password
+}

@@ -1,0 +1,47 @@
+using Holdfast.Sessions;
+
+namespace Holdfast.Configuration;
+
+internal sealed class RedisOptions
+{
+    public const int UsualPort = 6379;
+
+    public string ListenAddress = "127.0.0.1";
+
+    /// <summary>Null for no port.</summary>
+    public int? ListenPort;
+
+    /// <summary>Null for none. It holds for HTTP too.</summary>
+    public string? Password;
+
+    /// <summary>The path of a Unix socket; null for none.</summary>
+    public string? Socket;
+    public UnixFileMode SocketMode =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
+
+    /// <summary>A name or a number; null for the group of the process.</summary>
+    public string? SocketGroup;
+
+    /// <summary>Null to answer no Sentinel clients.</summary>
+    public int? SentinelPort;
+    public string SentinelName = "mymaster";
+
+    /// <summary><c>HOST:PORT</c>; null for the address at which each client has reached the Sentinel port.</summary>
+    public string? SentinelAnnounce;
+
+    public bool HasListener => ListenPort is not null || Socket is not null;
+
+    /// <summary>The life of a string that is written without a time. Null to let the store decide.</summary>
+    public SessionTtl? DefaultTtl;
+
+    public TimeSpan StorageWait = TimeSpan.FromSeconds(30);
+
+    /// <summary>The letters of <c>notify-keyspace-events</c>; null for none.</summary>
+    public string? NotifyKeyspaceEvents;
+
+    /// <summary>Not a setting: <c>limits.max_value_bytes</c> if that is set.</summary>
+    public int MaxValueBytes = 8 * 1024 * 1024;
+
+    /// <summary>Not a setting: <c>limits.max_ttl</c> if that is set.</summary>
+    public SessionTtl MaxTtl = SessionTtl.Never;
+}

@@ -1,0 +1,40 @@
+using Holdfast.Sessions;
+
+namespace Holdfast.Configuration;
+
+internal sealed class ServiceOptions
+{
+    private string? _baseUri;
+
+    public string ServiceName = "kask";
+
+    /// <summary>Starts and ends with a slash.</summary>
+    public string BaseUri
+    {
+        get => _baseUri ?? "/sessions/v1/";
+        set => _baseUri = value;
+    }
+
+    /// <summary>Whether Kask's default path <c>/v1/</c> works too: true until <see cref="BaseUri"/> is set.</summary>
+    public bool AcceptsKaskPath => _baseUri is null;
+    public string ListenAddress = "localhost";
+
+    /// <summary>It also names the instance for commands, even without <see cref="ServesHttp"/>.</summary>
+    public int ListenPort = 8080;
+    public bool ServesHttp = true;
+
+    /// <summary>
+    /// Whether a request is answered 403 if its <c>Host</c> does not name this machine. Not a setting: true while the service listens on
+    /// loopback without a configuration file.
+    /// </summary>
+    public bool OnlyLoopbackHosts;
+
+    /// <summary>Whether the log is text instead of JSON. Not a setting: true on a terminal without a configuration file.</summary>
+    public bool IsLogText;
+    public SessionTtl DefaultTtl = new(86_400);
+    public LogLevel LogLevel = LogLevel.Information;
+    public string? OpenApiSpec;
+    public string? TlsCertificatePath;
+    public string? TlsKeyPath;
+    public string? TlsClientCaPath;
+}

@@ -1,0 +1,382 @@
+using System.Security.Cryptography;
+using Holdfast.Configuration;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move;
+
+/// <summary>
+/// Leads one instance through a move: it follows the state that all instances share, and chooses the route of its requests. An instance
+/// without <c>move.from</c> has one too, so that it never serves half of the sessions.
+/// </summary>
+/// <remarks>docs/internals/decisions/moves.md has the reasons.</remarks>
+internal sealed class Mover : IAsyncDisposable
+{
+    private static readonly TimeSpan s_shortInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_idleInterval = TimeSpan.FromSeconds(5);
+
+    private readonly IEntryStore _store;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Intake _intake;
+    private readonly OldStore? _old;
+    private readonly MovingStore _moving;
+    private readonly MoveRecord _record;
+    private readonly SourceWatch? _source;
+    private readonly Copier? _copier;
+    private readonly TimeSpan _firstPatience;
+    private readonly Lock _lock = new();
+    private (string? Id, MovePhase? Phase, string? OtherSource)? _routed;
+    private volatile string? _oldProblem;
+    private volatile CopyProblem? _copyProblem;
+
+    /// <exception cref="IOException">A file of <c>move.tls</c> cannot be used.</exception>
+    public Mover(MoveOptions options, Intake intake, IEntryStore store, TimeProvider time, ILogger logger)
+    {
+        (_store, _time, _logger) = (store, time, logger);
+        _intake = intake;
+        _old = options.From is { } url
+            ? new(RedisUrl.Parse(url), options, _intake.MostValueBytes, () => store.NowMs, time)
+            : null;
+        _moving = new(store, _old);
+        OldBus = _old is null ? null : new OldBus(_old, _moving.FindRouteAsync, options.Timeout, time, logger);
+        _record = new(store, Follow);
+        _source = _old is null ? null : new(_old, _record, time, logger);
+        _copier = _old is null ? null : new(_record, _old, store, _intake, time);
+        _firstPatience = _old is null ? s_interval : options.Timeout;
+    }
+
+    /// <summary>The store for both doors. Its calls wait until <see cref="WatchAsync"/> has had its first look.</summary>
+    public IEntryStore Store => _moving;
+
+    /// <summary>Null without <c>move.from</c>.</summary>
+    public OldBus? OldBus { get; }
+
+    /// <summary>Whether the move lets this instance serve.</summary>
+    public StoreHealth Health =>
+        (_moving.Route, _oldProblem) switch
+        {
+            (null, _) when _old is not null => StoreHealth.Unhealthy("the state of the move is being read"),
+            (RefusingRoute refusing, _) => StoreHealth.Unhealthy(refusing.Reason),
+            (ForwardingRoute, { } problem) => StoreHealth.Unhealthy(problem),
+            (CopyingRoute, { } problem) => StoreHealth.Degraded(problem),
+            _ => StoreHealth.Healthy,
+        };
+
+    public MoveView Describe()
+    {
+        var move = _record.Current;
+        var copyProblem = _copyProblem is { } problem && problem.Seen == move?.Progress?.Seen ? problem.Reason : null;
+        return MoveReport.Describe(move, _old?.Url, Health.Reason ?? copyProblem, _time.GetUtcNow());
+    }
+
+    /// <summary>Follows the state, and watches the old store, until the service stops.</summary>
+    public async Task WatchAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            var look = LookAsync(stopping);
+            if (_moving.Route is null)
+            {
+                await look.WaitAsync(_firstPatience, _time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                ServeWithoutState(_moving.Route as RefusingRoute ?? new("the stores have not answered yet", isPermanent: false));
+            }
+
+            await look;
+            await Task.Delay(_routed is null || _old is not null ? s_interval : s_idleInterval, _time, stopping);
+        }
+    }
+
+    /// <summary>Follows the Sentinels until the service stops. A request to a dead primary can hold up <see cref="WatchAsync"/>.</summary>
+    public async Task FollowSentinelsAsync(CancellationToken stopping)
+    {
+        while (_old is { Url.SentinelName: not null } && _moving.Route is not DirectRoute)
+        {
+            await _source!.AskSentinelsAsync(stopping);
+            await Task.Delay(s_shortInterval, _time, stopping);
+        }
+
+        await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping);
+    }
+
+    /// <summary>Copies whenever the state asks for it, until the service stops.</summary>
+    public async Task CopyAsync(CancellationToken stopping)
+    {
+        while (_copier is not null)
+        {
+            try
+            {
+                if (_record.Current is { } move && await _copier.RunAsync(move, stopping))
+                {
+                    await _source!.NoteFieldTtlsAsync(stopping);
+                    await EndAsync(move, isAbandoned: false, stopping);
+                }
+
+                _copyProblem = null;
+            }
+            catch (StoreFailedException failure)
+            {
+                CopyProblem problem = new(failure.Message, _record.Current?.Progress?.Seen);
+                if (Interlocked.Exchange(ref _copyProblem, problem) != problem)
+                {
+                    _logger.CopyWaits(failure.Message);
+                }
+            }
+
+            await Task.Delay(s_shortInterval, _time, stopping);
+        }
+
+        await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping);
+    }
+
+    /// <summary>Makes the new store the truth for all instances, if it is not yet. The copy follows by itself.</summary>
+    /// <exception cref="StoreFailedException">It cannot be done now.</exception>
+    public async Task FinishAsync(CancellationToken cancellationToken)
+    {
+        var move = await _record.ReadAsync(cancellationToken);
+        if (move is not { Phase: MovePhase.Done } && _moving.Route is not (ForwardingRoute or CopyingRoute))
+        {
+            throw new StoreFailedException(Health.Reason ?? MoveReport.NoMove);
+        }
+
+        if (move is { Phase: MovePhase.Forwarding })
+        {
+            await _copier!.RehearseAsync();
+            await SpaceCheck.DemandAsync(_old!, _intake, _store.Capabilities.FreeSpace, _logger);
+
+            // A copy of the state is written even if it is equal. So a store that cannot see its disk shows that it takes a write.
+            await _record.UpdateAsync(state => state is null ? null : state with { }, cancellationToken);
+            await _source!.FollowAsync(move, cancellationToken);
+            await _source.NoteFieldTtlsAsync(cancellationToken);
+            await _old!.FenceAsync();
+            await ChangeOverAsync();
+        }
+    }
+
+    /// <summary>Ends the move without what is left in the old store. Before the change-over, it is forgotten as if it had never begun.</summary>
+    /// <exception cref="StoreFailedException">It cannot be done now.</exception>
+    public async Task AbandonAsync(CancellationToken cancellationToken)
+    {
+        switch (await _record.ReadAsync(cancellationToken))
+        {
+            case null:
+                throw new StoreFailedException(MoveReport.NoMove);
+            case { Phase: MovePhase.Forwarding } when _old is not null:
+                throw new StoreFailedException(
+                    "all sessions are still in the old store: point the servers back to it, restart Holdfast without --from, and run this again"
+                );
+            case { Phase: MovePhase.Forwarding }:
+                await _record.UpdateAsync(state => state is { Phase: MovePhase.Forwarding } ? null : state, cancellationToken);
+                break;
+            case { Phase: MovePhase.Copying } move:
+                await EndAsync(move, isAbandoned: true, cancellationToken);
+                break;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_old?.DisposeAsync() ?? default);
+        _record.Dispose();
+    }
+
+    private async Task LookAsync(CancellationToken stopping)
+    {
+        try
+        {
+            var move = await _record.ReadAsync(stopping);
+            if (_old is not null)
+            {
+                await WatchOldStoreAsync(_old, _source!, move ?? await BeginAsync(_old, stopping), stopping);
+            }
+        }
+        catch (StoreFailedException failure)
+        {
+            if (failure.IsPermanent && _old is not null && _routed is null && failure.Message != Health.Reason)
+            {
+                _logger.CannotBegin(failure.Message);
+            }
+
+            ServeWithoutState(new(failure.Message, failure.IsPermanent));
+        }
+    }
+
+    private async Task<MoveState> BeginAsync(OldStore old, CancellationToken stopping)
+    {
+        await old.DescribeAsync();
+        for (var database = 0; database < Databases.Count && _store.Capabilities.Listing is { } listing; database++)
+        {
+            var (result, keys, _) = await listing.CountAsync(database, stopping);
+            if (StoreFailedException.IsOk(result) && keys > 0)
+            {
+                throw new StoreFailedException(
+                    "a move needs an empty store, and this one has sessions. Choose an empty folder with --data, or an empty database. "
+                        + "To delete these sessions instead, start without --from and run 'holdfast sessions end-all'"
+                )
+                {
+                    IsPermanent = true,
+                };
+            }
+        }
+
+        MoveState first = new(
+            RandomNumberGenerator.GetHexString(16, lowercase: true),
+            old.Url.ToString(),
+            MovePhase.Forwarding,
+            _store.NowMs
+        )
+        {
+            Server = old.LastSeen,
+        };
+        return (await _record.UpdateAsync(state => state ?? first, stopping))!;
+    }
+
+    private async Task WatchOldStoreAsync(OldStore old, SourceWatch source, MoveState move, CancellationToken stopping)
+    {
+        try
+        {
+            switch (_moving.Route)
+            {
+                case ForwardingRoute when await old.IsFencedAsync():
+                    await ChangeOverAsync(); // the instance that set the fence may have been killed
+                    break;
+                case ForwardingRoute or RefusingRoute when move.Phase == MovePhase.Forwarding:
+                    await source.FollowAsync(move, stopping);
+                    break;
+                case CopyingRoute:
+                    await source.GuardFenceAsync(move, stopping);
+                    await source.CountForeignWritesAsync(move, stopping);
+                    break;
+                case DirectRoute when move.IsFrom(old.Url.ToString()):
+                    await source.CountForeignWritesAsync(move, stopping);
+                    break;
+            }
+
+            await source.NoteFieldTtlsAsync(stopping);
+            _oldProblem = null;
+        }
+        catch (StoreFailedException failure)
+        {
+            // On a full disk, the state cannot be saved. That is no fault of the old store, and the engine reports it.
+            _oldProblem = failure.Result.Status == StoreStatus.OutOfSpace ? null : failure.Message;
+        }
+    }
+
+    /// <summary>Records that the fence is there, and returns the route from now on.</summary>
+    private async Task<IRoute> ChangeOverAsync()
+    {
+        if (_moving.Route is ForwardingRoute)
+        {
+            var changes = (await _old!.ReadInfoAsync("persistence")).Changes;
+            var evicted = _old.HasOnlyStrings ? 0 : (await _old.ReadInfoAsync("stats")).EvictedKeys;
+            await _record.UpdateAsync(
+                state =>
+                    state is { Phase: MovePhase.Forwarding }
+                        ? state with
+                        {
+                            Phase = MovePhase.Copying,
+                            ChangedOverMs = _store.NowMs,
+                            ForeignWrites = new(changes),
+                            EvictedBefore = evicted,
+                        }
+                        : state,
+                CancellationToken.None
+            );
+        }
+
+        return _moving.Route is { } route and not ForwardingRoute
+            ? route
+            : throw new StoreFailedException("the state of the move is missing");
+    }
+
+    /// <summary>
+    /// Closes all databases before it records the end. From the end on, a delete leaves no mark of its own. An instance that has stood still
+    /// with an old entry in hand would otherwise store it after its user's logout.
+    /// </summary>
+    private async Task EndAsync(MoveState move, bool isAbandoned, CancellationToken cancellationToken)
+    {
+        var closes = Enumerable.Range(0, Databases.Count).Select(new Marks(move.Id).Close);
+        StoreFailedException.IsOk(await _store.CommitAsync(closes.ToArray(), cancellationToken));
+        await _record.UpdateAsync(
+            state =>
+                state is { Phase: MovePhase.Copying } ? state with { Phase = MovePhase.Done, IsAbandoned = isAbandoned } : state,
+            cancellationToken
+        );
+    }
+
+    /// <summary>An instance that is not asked to move serves as always. One entry that cannot be read must not stop all sessions.</summary>
+    private void ServeWithoutState(RefusingRoute refusing)
+    {
+        lock (_lock)
+        {
+            if (_routed is null)
+            {
+                _moving.Route = _old is null ? new DirectRoute(_store) : refusing;
+            }
+        }
+    }
+
+    /// <summary>Chooses the route for a state that has just been read.</summary>
+    private void Follow(MoveState? move)
+    {
+        lock (_lock)
+        {
+            _old?.Known = move?.Server;
+
+            // After the change-over, the fence tells the right store under any address.
+            var otherSource =
+                move is { Phase: MovePhase.Forwarding } && _old is not null && !move.IsFrom(_old.Url.ToString())
+                    ? move.Source
+                    : null;
+            if ((move is null && _old is not null) || _routed == (move?.Id, move?.Phase, otherSource))
+            {
+                return;
+            }
+
+            _routed = (move?.Id, move?.Phase, otherSource);
+            _moving.Route = RouteFor(move, isWrongSource: otherSource is not null);
+        }
+
+        if (Describe() is { IsShown: true } view)
+        {
+            _logger.MoveChanged(view.Summary);
+        }
+    }
+
+    private IRoute RouteFor(MoveState? move, bool isWrongSource)
+    {
+        if (move is null or { Phase: MovePhase.Done })
+        {
+            return new DirectRoute(_store);
+        }
+
+        if (_old is null)
+        {
+            return new RefusingRoute(
+                $"the move from {move.Source} is not finished: start with --from again, or give it up with 'holdfast move abandon'"
+            );
+        }
+
+        _old.Fence = move.Fence;
+        if (isWrongSource)
+        {
+            return new RefusingRoute(
+                $"the move has begun from {move.Source}, but this instance names {_old.Url}: correct --from. "
+                    + (
+                        move.Server is null
+                            ? "Once this version has run with the first URL, it also takes that of the store's Sentinels. "
+                            : "It may also name the Sentinels of that store, or the replica that was promoted in its place. "
+                    )
+                    + "For another old store, first start without --from and run 'holdfast move abandon'"
+            );
+        }
+
+        return move.Phase == MovePhase.Forwarding
+            ? new ForwardingRoute(_old, _store, _intake, ChangeOverAsync)
+            : new CopyingRoute(new Arrivals(move, _old, _store, _intake), _old, _store);
+    }
+
+    /// <param name="Seen">The progress at that time. Once it has grown, the problem is over.</param>
+    private sealed record CopyProblem(string Reason, long? Seen);
+}

@@ -1,0 +1,394 @@
+using System.Runtime.CompilerServices;
+using Holdfast.Operations;
+using Holdfast.Proxy.Instances;
+using Holdfast.Proxy.Links;
+using Holdfast.Redis.Commands;
+using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
+
+namespace Holdfast.Proxy.Relaying;
+
+/// <summary>Gets each command of one client its reply, in their order, from whichever instance can serve.</summary>
+/// <remarks>Each client has a link of its own. So its commands keep their order, and no client waits behind another.</remarks>
+internal sealed class Relay : IDisposable
+{
+    /// <summary>More could fill the buffers of the sockets, while the instance waits for its replies to be read.</summary>
+    private const int MaxPipelineBytes = 32 * 1024;
+
+    /// <summary>So often, an idle subscriber looks whether its instance can still serve.</summary>
+    private static readonly TimeSpan s_checkInterval = TimeSpan.FromMilliseconds(250);
+
+    private static readonly Arguments s_ping = Arguments.Of("PING");
+    private static readonly byte[] s_pingBytes = "PING\r\n"u8.ToArray();
+
+    private readonly RelayContext _context;
+    private readonly Burst _burst;
+    private readonly HangWatch _watch;
+    private readonly Failover _failover;
+    private readonly OwnReplies _own;
+    private readonly WriteAges _ages = new();
+
+    /// <summary>The commands that the link has got, and not answered.</summary>
+    private int _underWay;
+
+    /// <param name="client">The client's address, for the operator.</param>
+    /// <param name="hasClosed">Whether the client has closed its side of the connection.</param>
+    public Relay(ProxyServices services, ClientOutput output, Func<string> client, Func<bool> hasClosed)
+    {
+        _context = new(services, output, hasClosed);
+        _burst = _context.Burst;
+        _watch = new(_context);
+        _failover = new(_context, _watch);
+        _own = new(_context, _failover, client);
+    }
+
+    /// <summary>The commands that the next run answers.</summary>
+    public Burst Burst => _burst;
+
+    /// <inheritdoc cref="RelayState.Closing"/>
+    public bool HasQuit => _context.State == RelayState.Closing;
+
+    public bool HasToken => _context.Client.Handshake.Token is not null;
+
+    public bool IsSubscribed => _context.Client.IsSubscribed;
+
+    private TimeSpan Now => _context.Services.Time.GetElapsedTime(0);
+
+    /// <inheritdoc cref="HangWatch.Tick"/>
+    public bool Tick() => _watch.Tick();
+
+    /// <summary>Answers what is no command. The burst must be empty.</summary>
+    public void Refuse(CommandException error) => _own.Refuse(error);
+
+    /// <summary>Answers all commands of the burst. The last replies stay in the output.</summary>
+    /// <exception cref="IOException">The client is gone.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask RunAsync()
+    {
+        _context.Services.Metrics.CountCommands(_burst.Pending.Length);
+        _context.Become(RelayState.Routing);
+        while (!_burst.IsEmpty && !HasQuit)
+        {
+            Invariant.Check((_context.State == RelayState.Awaiting) == (_underWay > 0));
+            if (_context.State == RelayState.Awaiting)
+            {
+                _watch.Begin(_failover.Instance, _failover.Link!, _underWay);
+                await _failover.Link!.ExchangeAsync();
+                EndWait();
+            }
+            else
+            {
+                Route(OwnReplies.IsForProxy(_burst.First) || IsReady() ? Preparation.Ready : await GetReadyAsync());
+            }
+
+            await (_context.Output.IsLarge ? _context.Output.SendAsync() : default);
+        }
+
+        EndBurst();
+    }
+
+    /// <summary>Sends a subscriber its messages until it has a command, or quits. After a failure of its link, another one subscribes.</summary>
+    /// <param name="command">Completes when the client has sent something.</param>
+    /// <exception cref="IOException">The client is gone.</exception>
+    public async Task ListenAsync(Task command)
+    {
+        Task check = Task.CompletedTask;
+        while (!command.IsCompleted && !HasQuit)
+        {
+            // No reply is due, so this only hands on the messages.
+            var hasStrayReply = _failover.Link?.TryRead(out _) is true;
+            await _context.Output.SendAsync();
+            if (hasStrayReply || _failover.Link?.Goodbye is { Reason: GoodbyeReason.Dropped })
+            {
+                _context.Become(RelayState.Closing);
+            }
+            else if (!_failover.IsFit(asksSocket: false) && _context.Client.Queued is not null)
+            {
+                _context.Become(RelayState.Closing); // the instance would queue the command below
+            }
+            else if (!_failover.IsFit(asksSocket: false))
+            {
+                _burst.ArrivedAt = _context.Services.Time.GetTimestamp();
+                _burst.Add(new Request(_context.Services.FindCommand("PING"u8), s_ping, s_pingBytes) { IsOfProxy = true });
+                await RunAsync();
+            }
+            else
+            {
+                _failover.Link!.Rest();
+                check = check.IsCompleted ? Task.Delay(s_checkInterval, _context.Services.Time) : check;
+                var readable = _failover.Link.WhenReadableAsync();
+                await Task.WhenAny(command, readable, check);
+                await (readable.IsCompleted ? _failover.Link.ExchangeAsync() : default);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _watch.Dispose();
+        _failover.Release(isReusable: _underWay == 0);
+        _failover.Dispose();
+        _context.Dispose();
+    }
+
+    private bool IsReady() => _context.State == RelayState.Routing && !MustFollow() && _failover.TryKeepLink();
+
+    private bool MustFollow() => _context.State == RelayState.Routing && _context.Order.IsBehind && !_context.IsLate;
+
+    private async Task<Preparation> GetReadyAsync()
+    {
+        Preparation result;
+        do
+        {
+            while (MustFollow())
+            {
+                if (!_context.Services.Pool.Best.CanServe())
+                {
+                    _context.Order.HoldPlace();
+                }
+
+                using CancellationTokenSource timeout = new(_context.TimeLeft.Duration(), _context.Services.Time);
+                await _watch.PauseAsync(_context.Order.FollowAsync(timeout.Token));
+                if (_context.HasClosed() && !_context.Services.Pool.Best.CanServe())
+                {
+                    _context.Become(RelayState.GivingUp);
+                }
+            }
+
+            result = IsReady() ? Preparation.Ready : await _failover.PrepareLinkAsync();
+        } while (result == Preparation.Ready && MustFollow());
+
+        return result;
+    }
+
+    /// <summary>Answers the first command, or gives it to the link.</summary>
+    private void Route(Preparation preparation)
+    {
+        if (preparation == Preparation.LoginRefused)
+        {
+            // The client's library connects again, and shows the error of its login.
+            _own.Refuse(Errors.NotLoggedIn());
+            _context.Become(RelayState.Closing);
+        }
+        else if (preparation == Preparation.Failed)
+        {
+            _own.GiveUp(_burst.First, _context.Attempts.Hopeless ?? ProxyErrors.Unavailable);
+            Advance();
+        }
+        else if (_own.TryAnswer(_burst.First))
+        {
+            Advance();
+        }
+        else
+        {
+            BeginAttempt(_failover.Link!);
+            TakeReplies(); // the link of a subscriber may hold messages, or a goodbye
+        }
+    }
+
+    /// <summary>Gives the link as many commands as may go together.</summary>
+    private void BeginAttempt(Link link)
+    {
+        Invariant.Check(!_failover.MustFenceBefore(_burst.First));
+        _context.Become(RelayState.Awaiting);
+        var pending = _burst.Pending;
+        var bytes = 0L;
+        for (_underWay = 1; _underWay < pending.Length; _underWay++)
+        {
+            var last = pending[_underWay - 1];
+            bytes += _context.Services.Scripts.Expand(last, link)?.Size ?? last.Bytes.Length;
+            if (bytes > MaxPipelineBytes || MustWaitForReplies(pending[_underWay], pending[.._underWay]))
+            {
+                break;
+            }
+        }
+
+        foreach (var request in pending[.._underWay])
+        {
+            if (request.WasSent)
+            {
+                _context.Services.Metrics.CountRepeat(request.MayWrite);
+            }
+
+            request.WasSent = true;
+        }
+
+        AddToLink(link);
+    }
+
+    private void AddToLink(Link link)
+    {
+        if (_burst.Repeat != Repeat.Freely && !_failover.Fencing.IsDue)
+        {
+            _failover.Fencing.AddWindow(link, _failover.Instance, _burst.Pending.Length);
+            if (_failover.Instance.ClockOf(link) is { } clock)
+            {
+                Span<byte> header = stackalloc byte[AgeHeader.Size];
+                _ages.Next(_underWay, _context.Services.Time.GetElapsedTime(_burst.ArrivedAt), clock, Now).Write(header);
+                link.Add(header);
+            }
+        }
+
+        foreach (var request in _burst.Pending[.._underWay])
+        {
+            if (_context.Services.Scripts.Expand(request, link) is { } expanded)
+            {
+                link.Add(expanded);
+            }
+            else
+            {
+                link.Add(request.Bytes.Span);
+            }
+        }
+    }
+
+    /// <summary>
+    /// SCRIPT can change what the proxy knows of scripts. EXEC must not run a command that the proxy refuses for its size. The waits of
+    /// several wrong passwords would add up to a hang.
+    /// </summary>
+    private bool MustWaitForReplies(Request request, ReadOnlySpan<Request> underWay) =>
+        _own.MayAnswer(request)
+        || _failover.MustFenceBefore(request)
+        || underWay[^1].Name == "SCRIPT"
+        || (request.MayLogIn && underWay.ToArray().Any(earlier => earlier.MayLogIn))
+        || (request.Name == "EXEC" && _context.Client.MayLackRoomFor(underWay));
+
+    /// <summary>Takes what the link has received, or the reply of a hedge that was quicker.</summary>
+    private void EndWait()
+    {
+        var remedy = _watch.End(out var winner);
+        if (winner is not null)
+        {
+            // All commands under way were reads.
+            _context.Attempts.NoteTried(_failover.Instance);
+            _failover.Adopt(winner.Instance, winner.Link!);
+            _underWay = 1;
+            Accept(winner.Reply);
+            return;
+        }
+
+        TakeReplies();
+        if (_context.State == RelayState.Awaiting && (_failover.Link!.Problem is not null || remedy == Remedy.GiveUp))
+        {
+            Lose(_failover.Link.Goodbye);
+        }
+
+        if (remedy == Remedy.GiveUp)
+        {
+            _context.Become(RelayState.GivingUp);
+        }
+    }
+
+    private void TakeReplies()
+    {
+        var link = _failover.Link!;
+        while (_context.State == RelayState.Awaiting && link.TryRead(out var reply))
+        {
+            if (AgeHeader.AsksForResend(reply.Span, link.Name))
+            {
+                _ages.NoteMissedDeadline();
+                AddToLink(link);
+            }
+            else if (link.Process.Length == 0 && ProxyErrors.IsOldOutage(reply.Span))
+            {
+                link.Abort(); // it goes on with the commands behind this one
+                Lose(new(GoodbyeReason.Outage, InDoubt: _underWay));
+            }
+            else
+            {
+                Accept(reply);
+            }
+        }
+    }
+
+    private void Accept(ReadOnlyMemory<byte> reply)
+    {
+        Invariant.Check(_failover.Link is not null && _burst.First.Error is null);
+        var (request, services) = (_burst.First, _context.Services);
+        _context.CloseIf(_context.Client.Queued is null && UnreadErrors.MustClose(request.Arguments, reply.Span));
+        services.Scripts.Note(request, reply.Span, _failover.Link);
+        var queued = _context.Client.Queued;
+        if (request.IsOfProxy)
+        {
+            _context.CloseIf(reply.Span[0] == '-');
+        }
+        else if (_context.Client.TryNote(request, reply))
+        {
+            _context.Output.Add(request, reply, queued);
+        }
+        else
+        {
+            RefuseForMemory();
+        }
+
+        if (_context.Client.IsSubscribed)
+        {
+            _context.Listen(_failover.Link);
+        }
+
+        Settle(1, mayHaveRun: 1);
+        Advance();
+    }
+
+    private void Lose(Goodbye? goodbye)
+    {
+        var hadNoRoom = _failover.Link!.HadNoRoom;
+        _context.CloseIf(goodbye?.Reason == GoodbyeReason.Dropped);
+        var inDoubt = Math.Min(goodbye?.InDoubt ?? _underWay, _underWay);
+        Settle(_underWay, inDoubt);
+        _failover.Lose(inDoubt, goodbye);
+        if (hadNoRoom && _burst.First.Error is null)
+        {
+            _burst.First.Error = Errors.Of(OperationException.Busy(_context.Services.Limits.BufferedBytes)).Message;
+        }
+    }
+
+    /// <summary>Notes that the first commands are no longer under way.</summary>
+    /// <param name="mayHaveRun">The number of them that may have taken effect.</param>
+    private void Settle(int commands, int mayHaveRun)
+    {
+        foreach (var request in _burst.Pending[..mayHaveRun])
+        {
+            if (request.MayDelete)
+            {
+                _ages.NoteDelete(Now);
+            }
+        }
+
+        _underWay -= commands;
+        if (_underWay == 0)
+        {
+            _ages.EndAttempt();
+            _context.Become(RelayState.Routing);
+        }
+    }
+
+    private void RefuseForMemory() => _own.Refuse(Errors.Of(OperationException.Busy(_context.Services.Limits.BufferedBytes)));
+
+    private void Advance()
+    {
+        _burst.Advance();
+        _context.Attempts.Forget();
+    }
+
+    private void EndBurst()
+    {
+        if (
+            _context.Attempts.Suspect is { } suspect
+            && _failover.Link is not null
+            && suspect != _failover.Instance
+            && _watch.WasQuick
+        )
+        {
+            _context.Services.Pool.Note(suspect, static (health, now) => health.NoteStrike(now));
+        }
+
+        _failover.Link?.Rest();
+        _failover.EndBurst();
+        _watch.EndBurst();
+        _context.Order.Dispose();
+        _context.Attempts.EndBurst();
+        _burst.Clear();
+        _context.Become(RelayState.Idle);
+    }
+}

@@ -1,0 +1,115 @@
+using Holdfast.Access;
+using Holdfast.Operations;
+using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>The errors that several commands have. Where Redis has the error, the text is its text, because clients compare it.</summary>
+internal static class Errors
+{
+    public const string NotAnInteger = "ERR value is not an integer or out of range";
+
+    public const string NotAnsweredYet = "LOADING the storage has not answered yet";
+
+    public const string SpoiledTransaction = "EXECABORT Transaction discarded because of previous errors.";
+
+    public static CommandException Loading() => new(NotAnsweredYet, Outcome.Unavailable);
+
+    public static string OutOfRange(long least, long most) => $"ERR value is out of range, value must between {least} and {most}";
+
+    public static CommandException Syntax() => new("ERR syntax error");
+
+    public static CommandException WrongKind() => new("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    public static CommandException NoSuchKey() => new("ERR no such key");
+
+    public static CommandException LoggedOut()
+    {
+        const string Cause = "the new name of a key was deleted within sessions.final_logout";
+        const string Remedy = "Use another name, or remove its prefix from sessions.final_logout_prefixes.";
+        return new($"ERR {Cause}. {Remedy}", refusal: new(RefusalKind.Limit, Cause, Remedy));
+    }
+
+    /// <param name="subcommand">In small letters, for a command that has such.</param>
+    public static CommandException WrongArity(CommandSpec command, string? subcommand = null) =>
+        new(
+            $"ERR wrong number of arguments for '{command.Name.ToLowerInvariant()}{(subcommand is null ? "" : "|")}{subcommand}' command"
+        );
+
+    public static CommandException NotLoggedIn() =>
+        new("NOAUTH Authentication required", Outcome.NotLoggedIn, Refusal.NotLoggedIn);
+
+    /// <summary>For a command that the reader has skipped. It counts the limit's refusal.</summary>
+    public static CommandException Skipped(RespResult reason, Limits limits, bool isLoggedIn)
+    {
+        if (!isLoggedIn)
+        {
+            return NotLoggedIn();
+        }
+
+        if (reason == RespResult.Dropped)
+        {
+            return Of(OperationException.Busy(limits.BufferedBytes));
+        }
+
+        limits.CommandValueBytes.CountRefusal();
+        return Of(OperationException.TooLong("value", limits.CommandValueBytes, Outcome.ValueTooLarge));
+    }
+
+    /// <summary>For bytes that are no command.</summary>
+    public static CommandException Malformed(string problem) =>
+        new(
+            $"ERR Protocol error: {problem}",
+            refusal: new(
+                RefusalKind.UnknownCommand,
+                "it is not the Redis protocol",
+                "Check the client's port, and whether it uses TLS."
+            )
+        );
+
+    /// <summary>The same failure with the text of its reply.</summary>
+    public static CommandException Of(OperationException failure) =>
+        new($"{failure.Code} {failure.Message}", failure.Outcome, failure.Refusal);
+
+    public static CommandException Forbidden(Caller caller, Rights missing) =>
+        new(
+            $"NOPERM this caller does not have the right to {AccessList.ToText(missing)} this session",
+            Outcome.Forbidden,
+            Refusal.Forbidden(caller, missing)
+        );
+
+    public static CommandException ForbiddenChannel(Caller caller, Rights missing) =>
+        new(
+            $"NOPERM this caller does not have the right to {AccessList.ToText(missing)} this channel",
+            Outcome.Forbidden,
+            new(
+                RefusalKind.Right,
+                $"the caller {caller.Name} may not {AccessList.ToText(missing)} this channel",
+                "The key prefixes in its line of the access file hold for channels too. Key events need the rights read and list."
+            )
+        );
+
+    public static CommandException WhileSubscribed(CommandSpec command, string? subcommand)
+    {
+        var name = subcommand is null ? command.Name : $"{command.Name}|{subcommand}";
+        return new(
+            $"ERR Can't execute '{name.ToLowerInvariant()}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
+        );
+    }
+
+    public static CommandException UnknownSubcommandOrArity(CommandSpec command, Arguments arguments) =>
+        new(
+            $"ERR unknown subcommand or wrong number of arguments for '{UnknownCommands.Printable(arguments[1].Span)}'. "
+                + $"Try {command.Name} HELP."
+        );
+
+    /// <summary>For what this engine or configuration cannot do.</summary>
+    /// <param name="cause">Has nothing that a client sent.</param>
+    public static CommandException NotOffered(string cause, string remedy) =>
+        new($"ERR {cause}. {remedy}", refusal: new(RefusalKind.UnknownCommand, cause, remedy));
+
+    /// <param name="asked">Has nothing that a client sent.</param>
+    public static CommandException Unsupported(Limitation reason, string asked) =>
+        NotOffered(reason.CauseFor(asked), reason.Remedy);
+}

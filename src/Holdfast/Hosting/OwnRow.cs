@@ -1,0 +1,86 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Configuration;
+using Holdfast.Engines;
+using Holdfast.Peers;
+
+namespace Holdfast.Hosting;
+
+/// <summary>Describes this instance for its peers.</summary>
+internal static class OwnRow
+{
+    private const int MaxAddresses = 6;
+
+    /// <summary>If instances disagree in one of these, it depends on the instance what happens to a session.</summary>
+    private static readonly string[] s_mustAgree =
+    [
+        "sessions.final_logout",
+        "sessions.final_logout_prefixes",
+        "default_ttl",
+        "redis.default_ttl",
+        "limits.max_key_bytes",
+        "limits.max_value_bytes",
+        "limits.max_ttl",
+    ];
+
+    /// <param name="main">Where the first listener for sessions is bound.</param>
+    /// <param name="admin">Where the admin port is bound; null without one.</param>
+    public static InstanceRow Create(HoldfastOptions options, EndPoint main, IPEndPoint? admin, DateTimeOffset started)
+    {
+        var scheme = options.Service.TlsCertificatePath is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps;
+        var ofMain = UrlsOf(scheme, main as IPEndPoint).ToList();
+        var urls = options.Admin.Only || !options.Service.ServesHttp ? UrlsOf(Uri.UriSchemeHttp, admin) : ofMain;
+        return new(
+            RandomNumberGenerator.GetHexString(16, lowercase: true),
+            Environment.MachineName,
+            ofMain.FirstOrDefault()?.GetComponents(UriComponents.HostAndPort, UriFormat.UriEscaped) ?? $"{main}",
+            options.AdvertisedUrl is { } advertised ? [advertised] : [.. urls],
+            BuildInfo.Version,
+            started,
+            DigestSettings(options)
+        );
+    }
+
+    /// <summary>Digests, because the storage need not learn the values.</summary>
+    private static Dictionary<string, string> DigestSettings(HoldfastOptions options)
+    {
+        var texts = s_mustAgree.ToDictionary(path => path, path => Settings.ByPath[path].Show(options) ?? "");
+        texts["sessions.final_logout_prefixes"] = string.Join('\0', options.FinalLogout.Prefixes.Order(StringComparer.Ordinal));
+        texts["the use of redis.password or access.file"] = $"{(options.Redis.Password ?? options.AccessFile) is not null}";
+        var digests = texts.ToDictionary(text => text.Key, text => InstanceRow.Digest(Encoding.UTF8.GetBytes(text.Value)));
+        digests[ListingSecret.Setting] = InstanceRow.Digest(ListingSecret.Read(options.ListingKeyFile, dataFolder: null));
+        return digests;
+    }
+
+    private static IEnumerable<Uri> UrlsOf(string scheme, IPEndPoint? listener) =>
+        listener is null ? [] : HostsOf(listener.Address).Select(host => new UriBuilder(scheme, host, listener.Port).Uri);
+
+    /// <summary>A wildcard stands for the addresses of this machine. Loopback comes last, for peers on the same one.</summary>
+    private static IEnumerable<string> HostsOf(IPAddress bound)
+    {
+        if (!bound.Equals(IPAddress.Any) && !bound.Equals(IPAddress.IPv6Any))
+        {
+            return [bound.ToString()];
+        }
+
+        try
+        {
+            var addresses =
+                from network in NetworkInterface.GetAllNetworkInterfaces()
+                where network.OperationalStatus != OperationalStatus.Down
+                from unicast in network.GetIPProperties().UnicastAddresses
+                let address = unicast.Address
+                where !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal
+                where address.AddressFamily == AddressFamily.InterNetwork || bound.AddressFamily == AddressFamily.InterNetworkV6
+                select address.ToString();
+            return [.. addresses.Take(MaxAddresses), IPAddress.Loopback.ToString()];
+        }
+        catch (NetworkInformationException)
+        {
+            return [Dns.GetHostName(), IPAddress.Loopback.ToString()]; // a sandbox hides the addresses
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Holdfast.Admin;
+using Holdfast.Http;
+using Holdfast.Proxy;
+
+namespace Holdfast.Proxying;
+
+/// <summary>Answers the admin port of a proxy. No request changes anything.</summary>
+internal sealed class ProxyEndpoints
+{
+    private readonly Dictionary<string, RequestDelegate> _byPath;
+
+    /// <param name="listenAddress">Of the admin port.</param>
+    /// <param name="isDraining">Only that makes a proxy unready. All proxies share the instances, so their state would take out all pods at once.</param>
+    public ProxyEndpoints(string listenAddress, RequestDelegate scrape, Func<ProxyStatus> readStatus, Func<bool> isDraining)
+    {
+        AdminEndpoint status = new(HttpMethods.Get, ProxyStatus.Path, context =>
+            AdminHttp.AnswerAsync(context, readStatus(), ProxyJson.Default.ProxyStatus)
+        );
+        _byPath = new()
+        {
+            ["/healthz"] = context => SayAsync(context, StatusCodes.Status200OK, "alive"),
+            ["/readyz"] = context =>
+                isDraining()
+                    ? SayAsync(context, StatusCodes.Status503ServiceUnavailable, "draining")
+                    : SayAsync(context, StatusCodes.Status200OK, "ready"),
+            ["/metrics"] = scrape,
+            [status.Path] = new AdminGuard(listenAddress, isSocket: _ => false).Protect(status).HandleAsync,
+        };
+    }
+
+    public Task HandleAsync(HttpContext context) =>
+        _byPath.TryGetValue(context.Request.Path.Value ?? "", out var handle)
+            ? handle(context)
+            : AdminHttp.RefuseAsync(
+                context,
+                new(
+                    "Not found",
+                    StatusCodes.Status404NotFound,
+                    $"This is the admin port of a proxy. It has only {string.Join(", ", _byPath.Keys)}."
+                )
+            );
+
+    private static Task SayAsync(HttpContext context, int code, string status)
+    {
+        (context.Response.StatusCode, context.Response.ContentType) = (code, "application/json");
+        context.Response.Headers.CacheControl = HeaderValues.NoStore;
+        return context.Response.WriteAsync($"{{\"status\":\"{status}\"}}", context.RequestAborted);
+    }
+}

@@ -1,0 +1,193 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Holdfast.Configuration;
+using Holdfast.Hosting;
+using Holdfast.Proxy;
+using Holdfast.Proxy.Links;
+using Holdfast.Redis.Commands;
+using Holdfast.Telemetry;
+using Holdfast.Telemetry.Logging;
+
+namespace Holdfast.Proxying;
+
+/// <summary>The running proxy: its start, its loops and its stop. docs/internals/decisions/proxy.md has the reasons for its design.</summary>
+internal sealed class ProxyServer : IAsyncDisposable
+{
+    private readonly HoldfastOptions _options;
+    private readonly TimeProvider _time;
+    private readonly SocketNetwork _network;
+    private readonly ProxyListeners _listeners;
+    private readonly ConsoleLogWriter _logQueue;
+    private readonly ConsoleLoggerProvider _log;
+    private readonly WebApplication _app;
+    private readonly ILogger _logger;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly TaskCompletionSource<RequestDelegate> _admin = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task _background = Task.CompletedTask;
+    private volatile (string Setting, DateTime Expiry)[] _linkExpiries;
+    private volatile bool _isDraining;
+
+    /// <param name="logOutput">Null for standard output.</param>
+    /// <exception cref="IOException">A certificate cannot be used.</exception>
+    public ProxyServer(HoldfastOptions options, TimeProvider time, Stream? logOutput = null)
+    {
+        (_options, _time) = (options, time);
+        _network = new SocketNetwork(options.Proxy);
+        _linkExpiries = ReadLinkExpiries(options.Proxy);
+        _listeners = new ProxyListeners(options, time);
+        _logQueue = new ConsoleLogWriter(logOutput, time);
+        _log = WebHostSetup.CreateLog(options.Service, _logQueue, time);
+        _app = WebHostSetup.Build(options, _listeners, _log, events: null, () => _logger!);
+        _logger = _app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Holdfast");
+    }
+
+    /// <inheritdoc cref="RedisListeners.Addresses"/>
+    public IReadOnlyList<Uri> Addresses => _listeners.ForClients.Addresses;
+
+    /// <inheritdoc cref="ProxyListeners.AdminAddress"/>
+    public Uri? AdminAddress => _listeners.AdminAddress;
+
+    /// <inheritdoc cref="RedisListeners.SentinelEndPoint"/>
+    public IPEndPoint? SentinelAddress => _listeners.ForClients.SentinelEndPoint;
+
+    /// <summary>Binds the ports, and serves. It does not wait for the instances: commands do.</summary>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        OpenFileLimit.Apply(_options.Limits, _logger, filesPerConnection: 2);
+        OpenFileLimit.LoadAssemblies();
+        _app.Run(async context => await (await _admin.Task)(context));
+        await _app.StartAsync(cancellationToken);
+        if (_listeners.AdminProblem is { } problem)
+        {
+            _logger.ProxyWarning(
+                $"The proxy runs without its status and metrics ({problem}). Set admin.listen_port to another port"
+            );
+        }
+
+        InheritedSockets.FindUnused(_listeners.EndPoints).ToList().ForEach(unused => _logger.UnusedSocket(unused.ToString()!));
+        var (meters, started) = (_app.Services.GetRequiredService<IMeterFactory>(), _time.GetUtcNow());
+        ProxyServices services = new(
+            _options.Proxy,
+            _options.Redis,
+            _options.Limits,
+            CommandTable.Find,
+            _network,
+            meters,
+            _time,
+            _logger
+        );
+        ServiceMetrics.RegisterProcess(meters, _log, () => _linkExpiries.Concat(_listeners.Certificate?.Expiries ?? []));
+        List<string> addresses = [.. Addresses.Select(address => address.OriginalString)];
+        _listeners.Serve(services);
+        _listeners.ForClients.OpenSentinel(() => new(true), services.Refusals, _logger); // without an instance, commands wait here
+        ProxyEndpoints endpoints = new(
+            _options.Admin.ListenAddress,
+            ScrapeEndpoint.Create(_app.Services, isAdmin: _ => true),
+            () => ProxyStatus.Read(services, addresses, started),
+            () => _isDraining
+        );
+        _admin.SetResult(endpoints.HandleAsync);
+        StoredSockets.Current?.HandOver(_logger);
+        _ = ServiceManager.Find()?.NotifyReady(); // HandOver logs a manager that cannot be reached
+        _logger.Proxying(
+            string.Join(" and ", addresses),
+            string.Join(", ", _options.Proxy.To),
+            string.Join(' ', [.. addresses, AdminAddress]).Trim()
+        );
+
+        BackgroundLoops loops = new(meters, _time, _logger);
+        _background = Task.WhenAll(
+            loops.RunAsync("instances", services.Pool.RunAsync, _stopping.Token),
+            loops.RunAsync("connections", services.WatchAsync, _stopping.Token),
+            loops.RunAsync("fences", services.Abandoned.RunAsync, _stopping.Token),
+            loops.RunAsync("memory", stopping => MemoryReturn.RunAsync(_time, stopping), _stopping.Token),
+            loops.RunAsync("log", SumUpAsync, _stopping.Token)
+        );
+    }
+
+    /// <summary>Reads the certificates again. After an error, the old ones stay in use.</summary>
+    public void Reload()
+    {
+        _logger.Reloading();
+        _listeners.Certificate?.Reload(_logger);
+        try
+        {
+            _network.Reload();
+            _linkExpiries = ReadLinkExpiries(_options.Proxy);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            _logger.CertificateNotReloaded(failure.Message);
+        }
+    }
+
+    /// <summary>Serves on for the time of the drain, in which the application beside it can end its pages. Then it stops.</summary>
+    /// <param name="drain">False skips the drain.</param>
+    /// <param name="forceStop">Ends the drain, and the commands that are under way.</param>
+    public async Task LeaveAsync(bool drain, CancellationToken forceStop)
+    {
+        _isDraining = true;
+        if (drain && _options.Shutdown.Drain > TimeSpan.Zero)
+        {
+            _logger.Draining(_options.Shutdown.Drain.TotalSeconds);
+            await Task.Delay(_options.Shutdown.Drain, _time, forceStop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        _logger.Stopping(_options.Shutdown.Timeout.TotalSeconds);
+        await StopAsync(forceStop);
+        _logger.Stopped();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync(CancellationToken.None);
+        await OtlpExport.ShutdownAsync(_app.Services);
+        _log.Dispose();
+        await _logQueue.DisposeAsync();
+        await _app.DisposeAsync();
+        _stopping.Dispose();
+    }
+
+    /// <summary>When the certificates of <c>proxy.tls</c> expire, by setting.</summary>
+    private static (string Setting, DateTime Expiry)[] ReadLinkExpiries(ProxyOptions proxy)
+    {
+        return proxy.UsesTls
+            ? [.. Read("proxy.tls.ca", proxy.TlsCaPath), .. Read("proxy.tls.cert", proxy.TlsCertificatePath)]
+            : [];
+
+        static (string, DateTime)[] Read(string setting, string? path)
+        {
+            X509Certificate2Collection certificates = [];
+            if (path is not null)
+            {
+                certificates.ImportFromPemFile(path);
+            }
+
+            return certificates.Count == 0 ? [] : [(setting, certificates.Min(one => one.NotAfter))];
+        }
+    }
+
+    private async Task StopAsync(CancellationToken forceStop)
+    {
+        if (!_stopping.IsCancellationRequested)
+        {
+            using CancellationTokenSource timeout = new(_options.Shutdown.Timeout, _time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, forceStop);
+            await _app.StopAsync(either.Token);
+            await _stopping.CancelAsync();
+            await _background;
+        }
+    }
+
+    /// <summary>Logs how many repeated lines were suppressed, once a second.</summary>
+    private async Task SumUpAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), _time, stopping);
+            _log.Summarise();
+        }
+    }
+}
