@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Holdfast.Commands;
+using Holdfast.Cli;
 using Holdfast.Systems;
 
 const string ExitCodes = """

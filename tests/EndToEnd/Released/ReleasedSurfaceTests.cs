@@ -11,6 +11,23 @@ namespace Holdfast.Acceptance.Released;
 /// <summary>Nothing that was released is gone. <see cref="Operations.MetricNamesTests"/> checks the metrics.</summary>
 public sealed class ReleasedSurfaceTests : IDisposable
 {
+    private static readonly string[] s_assemblies =
+    [
+        "holdfast",
+        "Holdfast.Sessions",
+        "Holdfast.Systems",
+        "Holdfast.Sealing",
+        "Holdfast.Embedded",
+        "Holdfast.Postgres",
+        "Holdfast.Cql",
+        "Holdfast.Cassandra",
+        "Holdfast.Core",
+        "Holdfast.Resp",
+        "Holdfast.Server",
+        "Holdfast.Move",
+        "Holdfast.Proxy",
+    ];
+
     private readonly TemporaryFolder _folder = new();
     private readonly HttpClient _http = new();
 
@@ -38,31 +55,12 @@ public sealed class ReleasedSurfaceTests : IDisposable
     }
 
     [Fact]
-    public void Every_public_member_is_kept()
-    {
-        string[] assemblies =
-        [
-            "holdfast",
-            "Holdfast.Sessions",
-            "Holdfast.Systems",
-            "Holdfast.Sealing",
-            "Holdfast.Embedded",
-            "Holdfast.Postgres",
-            "Holdfast.Cql",
-            "Holdfast.Cassandra",
-            "Holdfast.Core",
-            "Holdfast.Resp",
-            "Holdfast.Server",
-            "Holdfast.Move",
-            "Holdfast.Proxy",
-        ];
-
-        ReleasedList.AssertKept("members.txt", assemblies.Select(Assembly.Load).SelectMany(PublicMembers.Of));
-    }
+    public void Every_public_member_is_kept() =>
+        ReleasedList.AssertKept("members.txt", s_assemblies.Select(Assembly.Load).SelectMany(PublicMembers.Of));
 
     [Fact]
     public void Every_field_of_serialized_JSON_is_kept() =>
-        ReleasedList.AssertKept("json-serialized.txt", JsonFields.Of(typeof(Settings).Assembly));
+        ReleasedList.AssertKept("json-serialized.txt", s_assemblies.Select(Assembly.Load).SelectMany(JsonFields.Of));
 
     [Fact]
     public async Task Every_field_of_JSON_that_is_written_by_hand_is_kept()

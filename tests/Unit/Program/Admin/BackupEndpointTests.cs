@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Holdfast.Admin;
-using Holdfast.Commands;
+using Holdfast.Cli;
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;

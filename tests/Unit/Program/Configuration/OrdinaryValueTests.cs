@@ -1,5 +1,5 @@
 using System.Text;
-using Holdfast.Commands;
+using Holdfast.Cli;
 using Holdfast.Configuration;
 using Xunit;
 

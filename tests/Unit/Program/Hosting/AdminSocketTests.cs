@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Commands;
+using Holdfast.Cli;
 using Holdfast.Configuration;
 using Holdfast.Tests.Http;
 using Xunit;

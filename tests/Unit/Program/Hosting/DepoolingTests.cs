@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Holdfast.Commands;
+using Holdfast.Cli;
 using Holdfast.Configuration;
 using Holdfast.Tests.Http;
 using Xunit;

@@ -1,0 +1,143 @@
+using System.CommandLine;
+using System.Text.Json;
+using Holdfast.Admin;
+using Holdfast.Engines;
+using Holdfast.Engines.Features;
+using Holdfast.Move;
+using Spectre.Console;
+
+namespace Holdfast.Cli;
+
+/// <summary><c>holdfast backup</c> has the running server copy its store. <c>holdfast restore</c> makes a store from the copy.</summary>
+internal static class BackupCommands
+{
+    private const string LogoutsUndone =
+        "sessions that were logged out since this backup are valid again. To log everybody out, start the server where no client "
+        + "reaches it, and run 'holdfast sessions end-all' with the same --port, --data or --config.";
+
+    public static Command Backup(Terminal terminal)
+    {
+        Argument<string> folder = new("DIR") { Description = "Where the backup shall lie, on the server's machine: an absent or empty folder." };
+        Command backup = new("backup", "Copies the store of the running server, while it goes on serving.") { folder };
+        return AdminListener.Attach(terminal, backup, changes: true, async (listener, parsed, cancellation) =>
+        {
+            var directory = Path.GetFullPath(parsed.GetRequiredValue(folder));
+            try
+            {
+                await WarnOfMoveAsync(terminal, listener, cancellation);
+                string? note = null;
+                await ProgressDisplay.ShowAsync(terminal, "backup", async report => note = await RequestAsync(listener, directory, report, cancellation));
+                terminal.Output.MarkupLineInterpolated($"[green]backed up[/] to {directory}");
+                if (note is not null)
+                {
+                    terminal.Error.WriteLine($"note: {note}");
+                }
+
+                return ExitCode.Success;
+            }
+            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+            {
+                return terminal.Fail("cancelled; the server removes what it has copied.", ExitCode.Failure);
+            }
+        });
+    }
+
+    public static Command Restore(Terminal terminal)
+    {
+        Argument<string> folder = new("DIR") { Description = "The backup." };
+        Command restore = new(
+            "restore",
+            "Makes a store from a backup, in an absent or empty data folder. Sessions that were logged out since the backup come back.")
+        {
+            folder,
+        };
+        restore.SetAction((parsed, cancellation) => RestoreAsync(
+            terminal, Path.GetFullPath(parsed.GetRequiredValue(folder)), parsed, cancellation));
+        return ConfigCommand.AddOptions(restore);
+    }
+
+    /// <summary>Asks the server for a backup, and waits until it is complete. Returns the server's note, if it has one.</summary>
+    internal static async Task<string?> RequestAsync(AdminListener listener, string directory, Action<CopyProgress> report, CancellationToken cancellation)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Post, BackupEndpoint.Path)
+        {
+            Content = JsonContent.Create(new BackupRequest(directory), AdminJson.Default.BackupRequest),
+        };
+        request.Headers.Accept.ParseAdd(BackupLine.MediaType);
+        string? note = null;
+        await AdminClient.SendAsync(
+            listener, request, async (answer, waiting) => note = await ReadAnswerAsync(answer, report, waiting), Timeout.InfiniteTimeSpan, cancellation);
+        return note;
+    }
+
+    /// <summary>Returns only if the answer says that the backup is complete.</summary>
+    internal static async Task<string?> ReadAnswerAsync(HttpContent answer, Action<CopyProgress> report, CancellationToken cancellation)
+    {
+        if (answer.Headers.ContentType?.MediaType != BackupLine.MediaType)
+        {
+            _ = await answer.ReadFromJsonAsync(AdminJson.Default.BackupRequest, cancellation); // an older server sends no progress
+            return null;
+        }
+
+        using StreamReader lines = new(await answer.ReadAsStreamAsync(cancellation));
+        while (await lines.ReadLineAsync(cancellation) is { } text)
+        {
+            switch (JsonSerializer.Deserialize(text, BackupLineJson.Default.BackupLine))
+            {
+                case { Error: { } error }:
+                    throw new AdminRequestException($"the backup failed: {error}");
+                case { Progress: { } progress }:
+                    report(progress);
+                    break;
+                case { Directory: not null } last:
+                    return last.Note;
+            }
+        }
+
+        throw new AdminRequestException("the server's answer ended before the backup was complete. See the server's log.");
+    }
+
+    private static async Task WarnOfMoveAsync(Terminal terminal, AdminListener listener, CancellationToken cancellation)
+    {
+        var status = await AdminClient.AskAsync(listener, HttpMethod.Get, StatusEndpoints.StatusPath, null, AdminJson.Default.StatusView, cancellation);
+        if (status.Move is { Phase: not MovePhase.Done } move)
+        {
+            terminal.Error.WriteLine($"warning: this backup lacks the sessions that are still in {move.Source}. Make another one after the move.");
+        }
+    }
+
+    private static async Task<int> RestoreAsync(Terminal terminal, string directory, ParseResult parsed, CancellationToken cancellation)
+    {
+        if (ConfigCommand.Load(terminal, parsed, needsSecrets: false) is not { Options: var options })
+        {
+            return ExitCode.BadConfiguration;
+        }
+
+        var engine = EngineChoice.For(options, TimeProvider.System);
+        if (engine.Capabilities.Restore is not { } restore)
+        {
+            return terminal.Fail(
+                $"{ConfigCommand.FileOf(parsed) ?? "this configuration"} keeps sessions in {engine.Name}, so there is no folder to restore into: "
+                + $"a backup is of the embedded store. {engine.BackupAdvice} "
+                + "Name another file with --config, or set storage.engine to embedded.",
+                ExitCode.BadConfiguration);
+        }
+
+        var target = restore.Target;
+        try
+        {
+            await ProgressDisplay.ShowAsync(terminal, "restore", report => restore.RestoreAsync(directory, report, cancellation));
+            terminal.Output.MarkupLineInterpolated($"[green]restored[/] {directory} to {target}");
+            terminal.Error.MarkupLineInterpolated($"[yellow]warning:[/] {LogoutsUndone}");
+            return ExitCode.Success;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return terminal.Fail(failure.Message, ExitCode.Failure);
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            return terminal.Fail($"stopped. {target} is not a store; empty it before the next try.", ExitCode.Failure);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+using System.CommandLine;
+using Holdfast.Access;
+using Holdfast.Configuration;
+using Holdfast.Engines;
+using Holdfast.Hosting;
+using Spectre.Console;
+
+namespace Holdfast.Cli;
+
+/// <summary><c>holdfast config</c>: looks at a configuration without starting anything.</summary>
+internal static class ConfigCommand
+{
+    private static readonly Option<string?> s_file = new("--config", "-c")
+    {
+        Description = "The configuration file (YAML; Kask's works unchanged). Without it, a built-in configuration is used.",
+        HelpName = "FILE",
+    };
+
+    private static readonly Option<bool> s_container = new("--container")
+    {
+        Description = "Uses defaults for a container: all addresses, Redis clients on port 6379, and the embedded store in /data.",
+    };
+
+    private static readonly Argument<string?> s_fileArgument = new("FILE")
+    {
+        Description = "The configuration file.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    public static Command Create(Terminal terminal) => new("config", "Checks and shows the configuration.")
+    {
+        Check(terminal),
+        Show(terminal),
+    };
+
+    /// <summary>Gives a command without a server its options. <see cref="Load"/> then reads them.</summary>
+    /// <param name="settings">The options beside <c>--config</c>; by default <c>--port</c>, <c>--data</c> and <c>--postgres</c>.</param>
+    public static Command AddOptions(Command command, IReadOnlyList<SettingOption>? settings = null)
+    {
+        command.Add(s_file);
+        foreach (var setting in settings ?? [SettingOption.Port, SettingOption.Data, SettingOption.Postgres])
+        {
+            command.Add(setting.Option);
+        }
+
+        return command;
+    }
+
+    /// <summary>Gives a command all options of <c>serve</c>.</summary>
+    public static Command AddServeOptions(Command command)
+    {
+        AddOptions(command, SettingOption.All).Add(s_container);
+        return command;
+    }
+
+    /// <summary>The configuration file of a command line; null for the built-in configuration.</summary>
+    public static string? FileOf(ParseResult parsed) => parsed.GetValue(s_fileArgument) ?? parsed.GetValue(s_file);
+
+    /// <summary>
+    /// Loads the configuration that a command line names, and writes its warnings and errors to standard error. Returns null if there are
+    /// errors.
+    /// </summary>
+    /// <param name="needsSecrets">False for a command that also works outside the systemd unit, where its credentials are
+    /// missing.</param>
+    /// <param name="arguments">Settings that the command takes as arguments.</param>
+    /// <param name="checksListeners">
+    /// True for a command that starts or checks a server. Any other lacks the server's options, such as <c>--container</c>.
+    /// </param>
+    public static LoadedConfiguration? Load(
+        Terminal terminal, ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null,
+        bool checksListeners = false)
+    {
+        var configuration = Read(parsed, needsSecrets, arguments);
+        var isValid = configuration.Errors.Count == 0;
+        var skipped = checksListeners ? [] : configuration.ListenerWarnings;
+        Print(
+            terminal,
+            isValid
+                ? FindWarnings(configuration).Where(warning => !skipped.Contains(warning)).Select(warning => $"warning: {warning}")
+                : configuration.Errors);
+        return isValid ? configuration : null;
+    }
+
+    /// <summary>As <see cref="Load"/>, but it prints nothing, and returns a configuration with errors too.</summary>
+    public static LoadedConfiguration Read(
+        ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null) =>
+        ConfigurationLoader.Load(FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? []], needsSecrets, parsed.GetValue(s_container));
+
+    /// <summary>As <see cref="Load"/>, and also checks the access file.</summary>
+    public static LoadedConfiguration? LoadToServe(Terminal terminal, ParseResult parsed) =>
+        Load(terminal, parsed, checksListeners: true) is { } configuration && CheckAccessFile(terminal, configuration) ? configuration : null;
+
+    /// <summary>The loader's warnings, and those that depend on the features of the engine.</summary>
+    internal static IEnumerable<string> FindWarnings(LoadedConfiguration configuration)
+    {
+        var options = configuration.Options;
+        if (options.Backup.Path is null)
+        {
+            return configuration.Warnings;
+        }
+
+        var engine = EngineChoice.For(options, TimeProvider.System);
+        return engine.Capabilities.Backup is not null
+            ? configuration.Warnings
+            : configuration.Warnings.Append(
+                $"{configuration.SourceOf("backup.path").Place}: backup.path: no backups are made, because sessions are in {engine.Name}: "
+                + $"remove it. {engine.BackupAdvice}");
+    }
+
+    private static bool CheckAccessFile(Terminal terminal, LoadedConfiguration configuration)
+    {
+        if (configuration.Options.AccessFile is not { } path || configuration.OutOfReach.Contains("access.file"))
+        {
+            return true;
+        }
+
+        var list = AccessFile.Read(path, out var errors);
+        if (!File.Exists(path))
+        {
+            errors = [.. errors.Select(error => $"{configuration.SourceOf("access.file").Place}: access.file: {error}")];
+        }
+
+        Print(terminal, list?.Warnings.Select(warning => $"warning: {path}:{warning.Line}: {warning.Message}") ?? errors);
+        return list is not null;
+    }
+
+    private static void Print(Terminal terminal, IEnumerable<string> messages)
+    {
+        foreach (var message in messages)
+        {
+            terminal.Error.WriteLine(message, Style.Plain);
+        }
+    }
+
+    private static Command Check(Terminal terminal)
+    {
+        Command check = new("check", "Lists all errors in the settings and in the files that they name.") { s_fileArgument };
+        AddServeOptions(check);
+        check.SetAction(parsed =>
+        {
+            if (Load(terminal, parsed, needsSecrets: false, checksListeners: true) is not { } configuration)
+            {
+                return ExitCode.BadConfiguration;
+            }
+
+            Print(terminal, configuration.OutOfReach.Order(StringComparer.Ordinal).Select(setting =>
+                $"not checked: {configuration.SourceOf(setting).Place}: {setting}: "
+                    + "a credential of systemd is available only inside the unit"));
+            var errors = StartFiles.Check(configuration, EngineChoice.For(configuration.Options, TimeProvider.System)).ToList();
+            Print(terminal, errors);
+            if (!CheckAccessFile(terminal, configuration) || errors.Count > 0)
+            {
+                return ExitCode.BadConfiguration;
+            }
+
+            var exception = configuration.OutOfReach.Count == 0 ? "" : ", apart from what was not checked";
+            terminal.Output.MarkupLineInterpolated($"{FileOf(parsed) ?? "built-in"}: [green]ok[/]{exception}");
+            return ExitCode.Success;
+        });
+        return check;
+    }
+
+    private static Command Show(Terminal terminal)
+    {
+        Command show = new("show", "Shows every setting in force and where it comes from; secrets are masked.") { s_fileArgument };
+        AddServeOptions(show);
+        show.SetAction(parsed =>
+        {
+            if (Load(terminal, parsed, needsSecrets: false, checksListeners: true) is not { } configuration)
+            {
+                return ExitCode.BadConfiguration;
+            }
+
+            foreach (var (setting, comment) in configuration.Show())
+            {
+                terminal.Output.MarkupLineInterpolated($"{setting}[grey]{comment}[/]");
+            }
+
+            return ExitCode.Success;
+        });
+        return show;
+    }
+}

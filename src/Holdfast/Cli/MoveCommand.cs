@@ -1,0 +1,177 @@
+using System.CommandLine;
+using Holdfast.Admin;
+using Holdfast.Move;
+using Spectre.Console;
+using static System.FormattableString;
+
+namespace Holdfast.Cli;
+
+/// <summary><c>holdfast move</c>: shows and ends the move of a running server.</summary>
+internal static class MoveCommand
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(500);
+
+    public static Command Create(Terminal terminal) =>
+        new("move", "Moves sessions in from Redis, Valkey or another Holdfast. 'serve --from URL' begins a move.")
+        {
+            MoveCheckCommand.Create(terminal),
+            Status(terminal),
+            Finish(terminal),
+            Abandon(terminal),
+        };
+
+    /// <summary>Prints the state, and all that the operator must know before the old store goes.</summary>
+    public static void Write(IAnsiConsole console, MoveView move)
+    {
+        console.WriteLine(move.Summary);
+        if (move is { Done: { } done, Total: { } total })
+        {
+            console.WriteLine(Invariant($"copied: {done:N0} of {total:N0} keys"));
+        }
+
+        foreach (var warning in move.ListFindings())
+        {
+            console.WriteLine($"warning: {warning}", new Style(Color.Yellow));
+        }
+    }
+
+    private static Command Status(Terminal terminal)
+    {
+        Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
+        Command status = new("status", "Shows where the sessions are, and the next step.") { json };
+        return AdminListener.Attach(terminal, status, changes: false, async (listener, parsed, cancellation) =>
+        {
+            var move = await AskAsync(listener, HttpMethod.Get, MoveEndpoints.Path, cancellation);
+            if (parsed.GetValue(json))
+            {
+                terminal.WriteJson(move, AdminJson.Default.MoveView);
+            }
+            else
+            {
+                Write(terminal.Output, move);
+            }
+
+            return ExitCode.Success;
+        });
+    }
+
+    private static Command Finish(Terminal terminal)
+    {
+        var wait = WaitOption.Create(
+            "Waits up to this time, also through restarts. Without it, waits while the copy gets on. The exit code is 75 if the move is not done."
+        );
+        Command finish = new("finish", "Makes Holdfast keep the sessions, and copies the rest. Afterwards no server can go back.")
+        {
+            wait,
+        };
+        return AdminListener.Attach(terminal, finish, changes: true, async (listener, parsed, cancellation) =>
+        {
+            var move = await AskAsync(listener, HttpMethod.Post, MoveEndpoints.FinishPath, cancellation);
+            var time = parsed.GetResult(wait) is null ? (TimeSpan?)null : parsed.GetValue(wait);
+            try
+            {
+                await ProgressDisplay.ShowAsync(
+                    terminal,
+                    "copy",
+                    keys => Invariant($"{keys:N0} keys"),
+                    async report => move = await FollowAsync(terminal, listener, time, report, cancellation)
+                );
+            }
+            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+            {
+                return terminal.Fail(
+                    "stopped waiting, but the server goes on. 'holdfast move status' shows how far it is.",
+                    ExitCode.NotNow
+                );
+            }
+
+            Write(terminal.Output, move);
+            return move.Phase == MovePhase.Done ? ExitCode.Success : ExitCode.NotNow;
+        });
+    }
+
+    /// <summary>Returns the last state.</summary>
+    /// <param name="wait">Null to wait as long as the copy gets on.</param>
+    private static async Task<MoveView> FollowAsync(
+        Terminal terminal,
+        AdminListener listener,
+        TimeSpan? wait,
+        Action<long, long> report,
+        CancellationToken cancellation
+    )
+    {
+        long? total = null;
+        var move = await WaitOption.AskAsync(
+            wait ?? TimeSpan.MaxValue,
+            AskAndShowAsync,
+            FindObstacle,
+            terminal.ReportWaiting,
+            cancellation,
+            s_interval
+        );
+        if (move.Phase == MovePhase.Done && total is { } all)
+        {
+            report(all, all);
+        }
+
+        return move;
+
+        async Task<MoveView> AskAndShowAsync()
+        {
+            try
+            {
+                var state = await AskAsync(listener, HttpMethod.Get, MoveEndpoints.Path, cancellation);
+                if (state is { Done: { } done, Total: { } keys })
+                {
+                    report(done, (total = keys).Value);
+                }
+
+                return state;
+            }
+            catch (AdminRequestException gone) when (gone.MayPass && wait is null)
+            {
+                throw new AdminRequestException($"{gone.Message} The copy goes on when the server runs again.", gone);
+            }
+        }
+
+        string? FindObstacle(MoveView state)
+        {
+            if (state.Phase == MovePhase.Done || (wait is null && (state.WaitsForUse || state.Problem is not null)))
+            {
+                return null;
+            }
+
+            // A late writer must be known at once, and not after an hour of copying.
+            return state.Problem
+                ?? (state.IsWrittenByOthers ? "the copy runs, but something else still writes to the old store" : state.Summary);
+        }
+    }
+
+    private static Command Abandon(Terminal terminal)
+    {
+        Option<bool> yes = new("--yes") { Description = "Does not ask. Needed without a terminal." };
+        Command abandon = new("abandon", "Ends the move without the sessions that are only in the old store.") { yes };
+        return AdminListener.Attach(terminal, abandon, changes: true, async (listener, parsed, cancellation) =>
+        {
+            const string Cost = "Users whose sessions are only in the old store will not be logged in on Holdfast.";
+            if (!parsed.GetValue(yes) && !(terminal.CanAsk && await terminal.ConfirmAsync(Cost, cancellation)))
+            {
+                return terminal.Fail($"nothing was changed. {Cost} To accept that, add --yes.", ExitCode.Failure);
+            }
+
+            var move = await AskAsync(listener, HttpMethod.Post, MoveEndpoints.AbandonPath, cancellation);
+            Write(
+                terminal.Output,
+                move.Phase is null ? move with { Summary = "The move is given up. Holdfast serves its own store." } : move
+            );
+            return ExitCode.Success;
+        });
+    }
+
+    private static Task<MoveView> AskAsync(
+        AdminListener listener,
+        HttpMethod method,
+        string path,
+        CancellationToken cancellation
+    ) => AdminClient.AskAsync(listener, method, path, null, AdminJson.Default.MoveView, cancellation);
+}

@@ -1,0 +1,149 @@
+using System.CommandLine;
+using System.Net;
+using Holdfast.Admin;
+using Holdfast.Configuration;
+using Holdfast.Engines;
+using Holdfast.Hosting;
+using Holdfast.Http;
+using Holdfast.Systems;
+using Spectre.Console;
+
+namespace Holdfast.Cli;
+
+/// <summary><c>holdfast serve</c>: runs the service until the process is stopped.</summary>
+internal static class ServeCommand
+{
+    private const string Password = "PASSWORD";
+
+    public static Command Create(Terminal terminal)
+    {
+        Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C). With --port 0, it takes any free port.");
+        serve.SetAction((parsed, cancellation) => RunAsync(terminal, parsed, cancellation));
+        return ConfigCommand.AddServeOptions(serve);
+    }
+
+    private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, CancellationToken cancellation)
+    {
+        StoredSockets.TakeOver();
+        var file = ConfigCommand.FileOf(parsed);
+        if (ConfigCommand.LoadToServe(terminal, parsed) is not { } configuration)
+        {
+            return ExitCode.BadConfiguration;
+        }
+
+        var options = configuration.Options;
+        if (options.Proxy.IsSet)
+        {
+            return terminal.Fail(
+                $"{configuration.SourceOf("proxy.to").Place}: proxy.to: this configures a proxy: run 'holdfast proxy', or remove it.",
+                ExitCode.BadConfiguration);
+        }
+
+        var clock = TimeProvider.System;
+        var engine = EngineChoice.For(options, clock);
+        SocketThreading.Choose(options.Redis.HasListener);
+
+        // Signals are handled from here on. A SIGTERM while the store is being opened must end the service cleanly.
+        using var signals = new ProcessSignals();
+        HoldfastServer? server = null;
+        try
+        {
+            // Without a configuration file, this is a developer's machine. It has a browser, and no proxy that forwards the Host header of
+            // clients.
+            options.Service.OnlyLoopbackHosts =
+                file is null && IPAddress.IsLoopback(ListenAddress.Resolve(options.Service.ListenAddress, options.Service.ListenPort).Address);
+
+            options.Service.IsLogText = file is null && terminal.IsOutputWatched;
+
+            // The constructor resolves names and reads certificates. StartAsync binds the ports and opens the store.
+            AdminEndpoint[] actions = [BackupEndpoint.Create(engine), .. CoordinatorEndpoints.Create(engine)];
+            server = new HoldfastServer(options, engine, clock, actions) { ReadConfiguration = () => ConfigCommand.Read(parsed) };
+            signals.Reload = server.Reload;
+            await server.StartAsync(cancellation);
+        }
+        catch (Exception failure) when (StartupErrors.Explain(failure, options) is { } explanation)
+        {
+            if (server is not null)
+            {
+                await server.DisposeAsync();
+            }
+
+            return await StartupErrors.FailAsync(terminal, explanation, clock);
+        }
+
+        await using var started = server;
+        PrintWelcome(terminal.Error, started, options, engine, file, await started.FindStorageProblemAsync(cancellation));
+        await started.RunAsync(signals, cancellation);
+        return ExitCode.Success;
+    }
+
+    /// <summary>Prints the addresses, the storage and some example requests after the start.</summary>
+    private static void PrintWelcome(
+        IAnsiConsole console, HoldfastServer server, HoldfastOptions options, IEngine engine, string? file,
+        string? storageProblem)
+    {
+        var configuration = file ?? "built-in ('holdfast config show' prints it)";
+        var sessions = options.Service.ServesHttp ? $"{Trimmed(server.Address)}{options.Service.BaseUri}" : server.Address.OriginalString;
+
+        console.MarkupLineInterpolated($"[green]Holdfast {ReleaseInfo.Version}[/] serves sessions on [bold]{sessions}[/]");
+        console.MarkupLineInterpolated($"  data           {engine.Describe()}");
+        console.MarkupLineInterpolated($"  configuration  {configuration}");
+        if (server.AdminAddress is { } admin)
+        {
+            console.MarkupLineInterpolated($"  for operators  {Trimmed(admin)} (/healthz /readyz /metrics)");
+        }
+
+        foreach (var redis in server.RedisAddresses)
+        {
+            console.MarkupLineInterpolated($"  Redis clients  {redis.OriginalString}");
+        }
+
+        if (server.SentinelAddress is { } sentinel)
+        {
+            console.MarkupLineInterpolated($"  Sentinel       {sentinel} ({options.Redis.SentinelName})");
+        }
+
+        if (server.MoveSummary is { } move)
+        {
+            console.MarkupLineInterpolated($"  move           {move}");
+        }
+
+        console.WriteLine();
+        console.WriteLine(options.Service.ServesHttp && TokenPlaceholder(options) == Password
+            ? $"Try it from another terminal, with your Redis password as {Password}:"
+            : "Try it from another terminal:");
+        foreach (var example in options.Service.ServesHttp ? HttpExamples(server.Address, options) : RedisExamples(server.Address, options))
+        {
+            console.MarkupLineInterpolated($"  [blue]{example}[/]");
+        }
+
+        console.WriteLine();
+        if (storageProblem is not null)
+        {
+            console.MarkupLineInterpolated($"[yellow]Holdfast is not ready: {storageProblem}.[/]");
+        }
+
+        console.WriteLine("Ctrl+C stops it.");
+    }
+
+    private static string[] HttpExamples(Uri address, HoldfastOptions options)
+    {
+        var (url, quote) = ($"{Trimmed(address)}{options.Service.BaseUri}greeting", Platform.Current.Hints.Quote);
+        var curl = $"{Platform.Current.Hints.Curl} {(address.Scheme == "https" ? "-k " : "")}"
+            + (TokenPlaceholder(options) is { } token ? $"-H {quote}Authorization: Bearer {token}{quote} " : "");
+        return [$"{curl}-i -X POST --data-binary {quote}hello{quote} {url}", $"{curl}-i {url}", $"{curl}-i -X DELETE {url}"];
+    }
+
+    private static string[] RedisExamples(Uri address, HoldfastOptions options)
+    {
+        var cli = (address.Scheme == "unix" ? $"redis-cli -s {address.LocalPath}" : $"redis-cli -u {address.OriginalString}")
+            + (TokenPlaceholder(options) is null ? "" : " --askpass");
+        return [$"{cli} SET greeting hello", $"{cli} GET greeting", $"{cli} DEL greeting"];
+    }
+
+    /// <summary>What stands for the credential in an example. Null if clients need none.</summary>
+    private static string? TokenPlaceholder(HoldfastOptions options) =>
+        options.AccessFile is not null ? "TOKEN" : options.Redis.Password is not null ? Password : null;
+
+    private static string Trimmed(Uri address) => address.GetLeftPart(UriPartial.Authority);
+}

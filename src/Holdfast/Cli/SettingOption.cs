@@ -1,0 +1,102 @@
+using System.CommandLine;
+
+namespace Holdfast.Cli;
+
+/// <summary>An option of the command line that overrides a setting.</summary>
+/// <remarks>
+/// All commands share these objects. So an option also counts if it stands before a subcommand, as in
+/// <c>coordinators --port 9000 drain HOST</c>.
+/// </remarks>
+/// <param name="Path">The setting.</param>
+internal sealed record SettingOption(string Path, Option<string?> Option)
+{
+    public static SettingOption Port { get; } =
+        new("listen_port", new("--port", "-p") { Description = "The server's HTTP port.", HelpName = "PORT" });
+
+    public static SettingOption Listen { get; } =
+        new(
+            "listen_address",
+            new("--listen", "-l") { Description = "The address for HTTP; 0.0.0.0 for all addresses.", HelpName = "ADDRESS" }
+        );
+
+    public static SettingOption Data { get; } =
+        new(
+            "storage.embedded.path",
+            new("--data", "-d") { Description = "The folder of the embedded store.", HelpName = "FOLDER" }
+        );
+
+    public static SettingOption Postgres { get; } =
+        new(
+            "postgres.url",
+            new("--postgres")
+            {
+                Description = "Keeps sessions in PostgreSQL, such as postgres://holdfast@db1,db2/sessions.",
+                HelpName = "URL",
+            }
+        );
+
+    public static SettingOption Redis { get; } =
+        new(
+            "redis.listen_port",
+            new("--redis", "-r")
+            {
+                Description = "Serves Redis clients on this port, or on a Unix socket with this path.",
+                HelpName = "[ADDRESS:]PORT|PATH",
+            }
+        );
+
+    public static SettingOption From { get; } =
+        new(
+            "move.from",
+            new("--from")
+            {
+                Description = "Moves the sessions in from this Redis, Valkey or Holdfast, such as redis://old:6379.",
+                HelpName = "URL",
+            }
+        );
+
+    public static SettingOption Http { get; } =
+        new("http.enabled", new("--http") { Description = "off serves only Redis clients.", HelpName = "on|off" });
+
+    public static SettingOption To { get; } =
+        new(
+            "proxy.to",
+            new("--to")
+            {
+                Description = "The Redis ports of the instances. A name stands for all its addresses.",
+                HelpName = "HOST:PORT,…",
+            }
+        );
+
+    /// <summary>The options of <c>serve</c>, <c>config check</c> and <c>config show</c>.</summary>
+    public static IReadOnlyList<SettingOption> All { get; } = [Port, Listen, Data, Postgres, Redis, Http, From];
+
+    /// <summary>The settings that a command line gives, as the loader of the configuration takes them.</summary>
+    public static IReadOnlyList<(string Option, string Path, string Text)> Read(ParseResult parsed) =>
+        [
+            .. All.Append(To)
+                .Where(one => one.IsGiven(parsed))
+                .SelectMany(one => SplitAddress((one.Option.Name, one.Path, parsed.GetValue(one.Option)!))),
+        ];
+
+    public bool IsGiven(ParseResult parsed) => parsed.GetValue(Option) is not null;
+
+    /// <summary><c>--redis ADDRESS:PORT</c> gives two settings, and <c>--redis PATH</c> another one.</summary>
+    internal static (string Option, string Path, string Text)[] SplitAddress((string Option, string Path, string Text) argument)
+    {
+        var (option, path, text) = argument;
+        if (path == Redis.Path && text.Contains('/') && !text.Contains("://", StringComparison.Ordinal))
+        {
+            return [(option, "redis.socket", text)];
+        }
+
+        var colon = text.LastIndexOf(':');
+
+        // Without brackets, the end of an IPv6 address could be taken for the port.
+        var hasAddress =
+            path == Redis.Path && colon > 0 && (text[colon - 1] == ']' || text.IndexOf(':', StringComparison.Ordinal) == colon);
+        return hasAddress
+            ? [(option, "redis.listen_address", text[..colon].Trim('[', ']')), (option, path, text[(colon + 1)..])]
+            : [argument];
+    }
+}

@@ -1,0 +1,262 @@
+using System.CommandLine;
+using Holdfast.Admin;
+using Holdfast.Engines;
+using Holdfast.Health;
+using Holdfast.Proxy;
+using Holdfast.Proxying;
+using Spectre.Console;
+using static System.FormattableString;
+
+namespace Holdfast.Cli;
+
+/// <summary><c>holdfast status</c>: whether sessions are served, and whether a host may go down.</summary>
+internal static class StatusCommand
+{
+    private const int AddressWidth = 22;
+    private const string NotReady = "the instance waits for the storage, or is stopping";
+
+    public static Command Create(Terminal terminal)
+    {
+        var wait = WaitOption.Create(
+            "Waits up to this time until the state is healthy and the instance takes requests. The exit code is 75 if it is not."
+        );
+        Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
+        Option<bool> ofProxy = new("--proxy")
+        {
+            Description =
+                "Asks the proxy on this machine. Without this option, the proxy is asked only if no instance answers, and never with --wait.",
+        };
+        Command command = new("status", "Shows whether sessions are served, and whether a host of the storage may go down.")
+        {
+            wait,
+            json,
+            ofProxy,
+        };
+        return AdminListener.Attach(terminal, command, changes: false, async (listener, parsed, cancellation) =>
+        {
+            var time = parsed.GetValue(wait);
+
+            // A loop that restarts instances waits for this one. A healthy proxy beside it must not end that wait.
+            var mayFallBack =
+                listener is { SessionPort: 0, Data: null } && (time <= TimeSpan.Zero || listener.Sockets.Count == 0);
+            var answer = await WaitOption.AskAsync(
+                time,
+                () => AskEitherAsync(listener, parsed.GetValue(ofProxy) || listener.IsProxy, mayFallBack, cancellation),
+                FindObstacle,
+                terminal.ReportWaiting,
+                cancellation
+            );
+            switch (answer, parsed.GetValue(json))
+            {
+                case ({ Proxy: { } proxy }, true):
+                    terminal.WriteJson(proxy, ProxyJson.Default.ProxyStatus);
+                    break;
+                case ({ Proxy: { } proxy }, false):
+                    ProxyStatusText.Write(terminal.Output, proxy);
+                    break;
+                case (_, true):
+                    terminal.WriteJson(answer.Instance!, AdminJson.Default.StatusView);
+                    break;
+                default:
+                    Write(terminal.Output, answer.Instance!);
+                    break;
+            }
+
+            return time > TimeSpan.Zero && FindObstacle(answer) is not null ? ExitCode.NotNow : ExitCode.Success;
+        });
+    }
+
+    /// <summary>A web server has only a proxy. A user who has named an instance is never shown a proxy in its place.</summary>
+    private static async Task<Answer> AskEitherAsync(
+        AdminListener listener,
+        bool onlyProxy,
+        bool mayFallBack,
+        CancellationToken cancellation
+    )
+    {
+        if (onlyProxy)
+        {
+            return await AskProxyAsync();
+        }
+
+        try
+        {
+            return new(await AskAsync(listener, cancellation), null);
+        }
+        catch (AdminRequestException) when (mayFallBack)
+        {
+            var asking = AskProxyAsync();
+            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!asking.IsCompletedSuccessfully)
+            {
+                throw;
+            }
+
+            return await asking;
+        }
+
+        async Task<Answer> AskProxyAsync() =>
+            new(
+                null,
+                await AdminClient.AskAsync(
+                    listener.OfProxy(),
+                    HttpMethod.Get,
+                    ProxyStatus.Path,
+                    null,
+                    ProxyJson.Default.ProxyStatus,
+                    cancellation
+                )
+            );
+    }
+
+    private static async Task<StatusView> AskAsync(AdminListener listener, CancellationToken cancellation)
+    {
+        var status = await AdminClient.AskAsync(
+            listener,
+            HttpMethod.Get,
+            StatusEndpoints.StatusPath,
+            null,
+            AdminJson.Default.StatusView,
+            cancellation
+        );
+        var address = new Uri(status.Instance.Address);
+        return listener.SessionPort == 0 || address.Scheme is not ("http" or "https") || listener.SessionPort == address.Port
+            ? status
+            : throw new AdminRequestException(
+                $"the admin port belongs to another instance ({status.Instance.Address}). Is this one running?"
+            )
+            {
+                MayPass = true,
+            };
+    }
+
+    /// <summary>Why <c>--wait</c> goes on. An instance that was taken out of use is not waited for.</summary>
+    private static string? FindObstacle(Answer answer) =>
+        answer.Proxy is not { } proxy ? FindObstacle(answer.Instance!)
+        : proxy.Health == StatusHealth.Healthy ? null
+        : proxy.Summary;
+
+    private static string? FindObstacle(StatusView status) =>
+        status.Health != StatusHealth.Healthy ? status.Summary
+        : status.Instance.IsInUse || status.Instance.Depooled is not null ? null
+        : NotReady;
+
+    internal static void WriteHealth(IAnsiConsole console, StatusHealth health, string summary)
+    {
+        console.Profile.Width = 80;
+        var color = health switch
+        {
+            StatusHealth.Healthy => Color.Green,
+            StatusHealth.Degraded => Color.Yellow,
+            _ => Color.Red,
+        };
+        console.WriteLine(health.ToString().ToUpperInvariant(), new Style(color, decoration: Decoration.Bold));
+        console.WriteLine(summary);
+        console.WriteLine();
+    }
+
+    internal static void Write(IAnsiConsole console, StatusView status)
+    {
+        WriteHealth(console, status.Health, status.Copies is null ? status.Summary : $"{status.Summary}\n{status.Copies}");
+        var addresses = status.Hosts.Select(host => host.Address.Length + 1).Append(AddressWidth).Max(); // an IPv6 address can be longer
+        var times = status.Hosts.Select(host => Time(host.Since).Length + 1).Append(0).Max();
+        foreach (var host in status.Hosts)
+        {
+            console.WriteLine(
+                $"{host.Address.PadRight(addresses)}{host.State, -11}{Time(host.Since).PadRight(times)}{host.Reason}".TrimEnd()
+            );
+        }
+
+        if (status.Sessions is { } sessions)
+        {
+            console.WriteLine($"sessions       {sessions.Summary}");
+        }
+
+        if (status.Embedded is { } disk)
+        {
+            console.WriteLine($"disk           {Size(disk.FreeBytes)} of {Size(disk.SizeBytes)} free");
+            console.WriteLine($"last backup    {(disk.LastBackup is null ? "never" : Time(disk.LastBackup))}");
+            console.WriteLine($"writes         {(disk.TakesWrites ? "accepted" : "refused")}");
+        }
+
+        var instance = status.Instance;
+        console.WriteLine($"this instance  {instance.Address}, version {instance.Version.Split('+')[0]}");
+        console.WriteLine($"started        {Time(instance.Started)}");
+        if (!instance.IsInUse)
+        {
+            console.WriteLine(
+                instance switch
+                {
+                    { Depooled: { } depooled } => $"OUT OF USE     since {Time(depooled.Since)}: {depooled.Reason}",
+                    { LeftPool: not null } => "LEFT THE POOL  it returns by itself",
+                    _ => $"NOT READY      {NotReady}",
+                }
+            );
+        }
+
+        if (instance.WaitingCommands > 0)
+        {
+            console.WriteLine(
+                Invariant($"waiting        Redis commands that wait for the storage: {instance.WaitingCommands}"),
+                new Style(Color.Yellow)
+            );
+        }
+
+        WriteInstances(console, status.Instances);
+
+        if (status.Move is { } move)
+        {
+            console.WriteLine();
+            console.WriteLine($"move: {move.Summary}");
+        }
+
+        WriteFindings(console, status.Warnings, status.Refusals);
+    }
+
+    internal static void WriteFindings(IAnsiConsole console, IEnumerable<string> warnings, IEnumerable<RefusalView> refusals)
+    {
+        foreach (var warning in warnings)
+        {
+            console.WriteLine();
+            console.WriteLine($"warning: {warning}", new Style(Color.Yellow));
+        }
+
+        foreach (var refusal in refusals)
+        {
+            var count = refusal.Count == 1 ? "1 request" : Invariant($"{refusal.Count} requests");
+            console.WriteLine();
+            console.WriteLine(
+                $"refused: {count}, the last at {Time(refusal.Last)} from {refusal.LastClient}",
+                new Style(Color.Yellow)
+            );
+            console.WriteLine($"cause:   {refusal.Cause}");
+            console.WriteLine($"remedy:  {refusal.Remedy}");
+        }
+    }
+
+    private static void WriteInstances(IAnsiConsole console, IReadOnlyList<PeerView> instances)
+    {
+        if (instances.Count == 0)
+        {
+            return;
+        }
+
+        console.WriteLine();
+        console.WriteLine("instances");
+        var (machines, addresses) = (instances.Max(one => one.Machine.Length) + 1, instances.Max(one => one.Address.Length) + 1);
+        foreach (var one in instances)
+        {
+            var place = one.Machine.PadRight(machines) + one.Address.PadRight(addresses);
+            console.WriteLine($"  {place}{one.State, -12}{one.Version.Split('+')[0]}{(one.IsThis ? " (this one)" : "")}");
+        }
+    }
+
+    private static string Size(long bytes) =>
+        bytes < 10L << 30 ? Invariant($"{bytes >> 20} MiB") : Invariant($"{bytes >> 30} GiB");
+
+    internal static string Time(DateTimeOffset? time) =>
+        time is { } at ? ShortTime.Format(at, TimeProvider.System.GetUtcNow()) : "";
+
+    /// <summary>Exactly one of the two is set.</summary>
+    private sealed record Answer(StatusView? Instance, ProxyStatus? Proxy);
+}

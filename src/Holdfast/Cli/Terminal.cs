@@ -1,0 +1,106 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Spectre.Console;
+
+namespace Holdfast.Cli;
+
+/// <summary>The output of the commands. Results and log lines go to standard output, and messages go to standard error.</summary>
+internal sealed class Terminal
+{
+    /// <summary>Lines are never wrapped, because users must be able to copy a URL or a path.</summary>
+    private const int UnlimitedWidth = 10_000;
+
+#pragma warning disable RS0030 // the command line is where Console belongs; everything else is handed one of these
+    public Terminal()
+    {
+        Output = Create(Console.Out);
+        Error = Create(Console.Error);
+        Screen = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Out) });
+        IsOutputWatched = !Console.IsOutputRedirected;
+        CanAsk = !Console.IsInputRedirected && !Console.IsErrorRedirected;
+    }
+#pragma warning restore RS0030
+
+    public IAnsiConsole Output { get; }
+
+    public IAnsiConsole Error { get; }
+
+    /// <summary>Standard output with the terminal's real width, for full-screen views.</summary>
+    public IAnsiConsole Screen { get; }
+
+    /// <summary>Whether standard output is a terminal.</summary>
+    public bool IsOutputWatched { get; }
+
+    /// <summary>Whether a person can see a question and type the answer.</summary>
+    public bool CanAsk { get; }
+
+    /// <summary>Asks on standard error. Only the whole word "yes" agrees.</summary>
+    /// <exception cref="OperationCanceledException">The user pressed Ctrl+C.</exception>
+    public async Task<bool> ConfirmAsync(string question, CancellationToken cancellation)
+    {
+        Error.Write(new Text($"{question} Type yes to go on: "));
+#pragma warning disable RS0030 // the keyboard is the command line's too
+        var answer = await Task.Run(Console.ReadLine, cancellation).WaitAsync(cancellation);
+#pragma warning restore RS0030
+        return string.Equals(answer?.Trim(), "yes", StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Prints why the command failed, and returns the exit code.</summary>
+    public int Fail(string message, int exitCode)
+    {
+        Error.MarkupLineInterpolated($"[red]holdfast:[/] {message}");
+        return exitCode;
+    }
+
+    /// <summary>Prints why a command waits.</summary>
+    public void ReportWaiting(string reason) => Error.MarkupLineInterpolated($"[grey]waiting:[/] {reason}");
+
+    /// <summary>Prints a result for programs.</summary>
+    public void WriteJson<T>(T result, JsonTypeInfo<T> type) => Output.Profile.Out.Writer.WriteLine(JsonSerializer.Serialize(result, type));
+
+    public static Table CreateTable(params IEnumerable<string> titles) =>
+        new Table().Border(TableBorder.Simple).AddColumns([.. titles.Select(title => new TableColumn(title).NoWrap())]);
+
+    /// <summary>Waits, and returns true at once if the user types <c>q</c>.</summary>
+    public static async Task<bool> IsQuitTypedAsync(TimeSpan wait, CancellationToken cancellation)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        while (TimeProvider.System.GetElapsedTime(started) < wait)
+        {
+#pragma warning disable RS0030 // the keyboard is the command line's too
+            while (!Console.IsInputRedirected && Console.KeyAvailable)
+            {
+                if (Console.ReadKey(intercept: true).KeyChar is 'q' or 'Q')
+                {
+                    return true;
+                }
+            }
+#pragma warning restore RS0030
+
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancellation);
+        }
+
+        return false;
+    }
+
+    private static IAnsiConsole Create(TextWriter writer)
+    {
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(writer) });
+        console.Profile.Width = UnlimitedWidth;
+        return console;
+    }
+}
+
+internal static class ExitCode
+{
+    public const int Success = 0;
+
+    /// <summary>The storage could not be opened, an address could not be bound, a backup or restore failed.</summary>
+    public const int Failure = 1;
+
+    /// <summary>Not now: the same question may get a yes later; EX_TEMPFAIL in sysexits.h.</summary>
+    public const int NotNow = 75;
+
+    /// <summary>The configuration is wrong; EX_CONFIG in sysexits.h. A restart without a change does not help.</summary>
+    public const int BadConfiguration = 78;
+}

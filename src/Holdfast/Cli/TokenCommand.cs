@@ -1,0 +1,97 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Access;
+using Holdfast.Systems;
+using Spectre.Console;
+
+namespace Holdfast.Cli;
+
+/// <summary><c>holdfast token</c>: prints a new token, and its line for the access file.</summary>
+internal static class TokenCommand
+{
+    public static Command Create(Terminal terminal)
+    {
+        Argument<string> name = new("NAME") { Description = "The name of the caller, such as the application's." };
+        Option<string> rights = new("--rights")
+        {
+            Description = "read, write, delete, list and flush, with commas between.",
+            HelpName = "RIGHTS",
+            Required = true,
+        };
+        Option<string[]> prefixes = new("--prefix")
+        {
+            Description = "The start of the keys that the caller may use; all keys without it. Can be given several times.",
+            HelpName = "PREFIX",
+        };
+        prefixes.Validators.Add(result =>
+        {
+            if (result.Tokens.Any(prefix => prefix.Value.Contains(',', StringComparison.Ordinal)))
+            {
+                result.AddError("a prefix cannot contain a comma; give --prefix once for each prefix");
+            }
+        });
+        Option<string?> file = new("--add-to")
+        {
+            Description = "Adds the line to this access file, and prints only the token. The file is created if it is absent.",
+            HelpName = "FILE",
+        };
+        Command command = new("token", "Prints a new token for a client, and its line for access.file.")
+        {
+            name,
+            rights,
+            prefixes,
+            file,
+        };
+        command.SetAction(parsed =>
+        {
+            // After a space, the rest could be read as a comment, and the caller would get more keys than were asked for.
+            string[] words = [parsed.GetRequiredValue(name), parsed.GetRequiredValue(rights), .. parsed.GetValue(prefixes) ?? []];
+            if (words.Any(word => word.AsSpan().ContainsAny(" \t\r\n")))
+            {
+                return terminal.Fail(
+                    "the name, the rights and the prefixes cannot contain a space or a line end",
+                    ExitCode.Failure
+                );
+            }
+
+            var token = AccessList.TokenStart + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(AccessList.TokenBytes));
+            var line = AccessList.Format(
+                parsed.GetRequiredValue(name),
+                Encoding.ASCII.GetBytes(token),
+                parsed.GetRequiredValue(rights),
+                parsed.GetValue(prefixes) ?? []
+            );
+            List<(int Line, string Message)> errors = [];
+            AccessList.Parse([line], errors);
+            if (errors.Count > 0)
+            {
+                return terminal.Fail(string.Join("; ", errors.Select(error => error.Message)), ExitCode.Failure);
+            }
+
+            var path = parsed.GetValue(file);
+            if (path is not null && AccessFile.Add(path, line) is [_, ..] problems)
+            {
+                return terminal.Fail($"no token was added:\n{string.Join('\n', problems)}", ExitCode.Failure);
+            }
+
+            terminal.Error.WriteLine("The token for the client. It is stored nowhere, so copy it now:", Style.Plain);
+            terminal.Output.WriteLine(token, Style.Plain);
+            if (path is null)
+            {
+                terminal.Error.WriteLine("The line for access.file:", Style.Plain);
+                terminal.Output.WriteLine(line, Style.Plain);
+            }
+            else
+            {
+                terminal.Error.WriteLine(
+                    $"Its hash is now in {path}. A running server reads it after {Platform.Current.Hints.Reload}.",
+                    Style.Plain
+                );
+            }
+
+            return ExitCode.Success;
+        });
+        return command;
+    }
+}

@@ -1,0 +1,111 @@
+using System.CommandLine;
+using System.Globalization;
+using Holdfast.Admin;
+using Holdfast.Telemetry;
+using Spectre.Console;
+
+namespace Holdfast.Cli;
+
+/// <summary><c>holdfast top</c>: requests a second by method and status, and who writes most, live from the running server.</summary>
+internal static class TopCommand
+{
+    /// <summary>The lines of a table beside its rows: titles, rule and margins.</summary>
+    private const int TableFrameLines = 4;
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
+
+    public static Command Create(Terminal terminal)
+    {
+        Option<bool> once = new("--once")
+        {
+            Description = "Prints once, after two seconds, and exits. This is the default where standard output is no terminal.",
+        };
+        Option<bool> json = new("--json")
+        {
+            Description =
+                "Prints the counters since the start of the server and the writers of the last minute as JSON, and exits.",
+        };
+        Command top = new("top", "Shows requests by method and status, and who writes most.") { once, json };
+        return AdminListener.Attach(terminal, top, changes: false, async (listener, parsed, cancellation) =>
+        {
+            try
+            {
+                var before = await AskAsync(listener, cancellation);
+                if (parsed.GetValue(json))
+                {
+                    terminal.WriteJson(before, AdminJson.Default.RequestReport);
+                }
+                else if (parsed.GetValue(once) || !terminal.IsOutputWatched)
+                {
+                    await Task.Delay(s_interval, TimeProvider.System, cancellation);
+                    (terminal.IsOutputWatched ? terminal.Screen : terminal.Output).Write(
+                        View(before, await AskAsync(listener, cancellation), int.MaxValue)
+                    );
+                }
+                else
+                {
+                    await terminal
+                        .Screen.Live(View(null, before, terminal.Screen.Profile.Height))
+                        .Overflow(VerticalOverflow.Crop)
+                        .Cropping(VerticalOverflowCropping.Bottom)
+                        .StartAsync(async live =>
+                        {
+                            while (!await Terminal.IsQuitTypedAsync(s_interval, cancellation))
+                            {
+                                var after = await AskAsync(listener, cancellation);
+                                live.UpdateTarget(View(before, after, terminal.Screen.Profile.Height));
+                                before = after;
+                            }
+                        });
+                }
+            }
+            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+            {
+                // Ctrl+C is the usual end.
+            }
+
+            return ExitCode.Success;
+        });
+    }
+
+    private static Task<RequestReport> AskAsync(AdminListener listener, CancellationToken cancellation) =>
+        AdminClient.AskAsync(
+            listener,
+            HttpMethod.Get,
+            StatusEndpoints.RequestsPath,
+            content: null,
+            AdminJson.Default.RequestReport,
+            cancellation
+        );
+
+    /// <param name="height">The lines of the window. The writers get those that the rates leave.</param>
+    private static Rows View(RequestReport? before, RequestReport after, int height) =>
+        new([Rates(before, after, height), .. WriterTable.Of(after.Writers)]);
+
+    /// <summary>Shows the rates between two reports. Without the first report, or after a restart, shows the rates since the start.</summary>
+    /// <param name="height">The lines of the window.</param>
+    private static Table Rates(RequestReport? before, RequestReport after, int height)
+    {
+        before = before?.Seconds < after.Seconds ? before : new(0, []);
+        var earlier = before.Requests.ToDictionary(one => (one.Method, one.Status), one => one.Count);
+        var table = Terminal.CreateTable("method", "status", "requests/s");
+        foreach (
+            var (rate, one) in after
+                .Requests.Select(one =>
+                    ((one.Count - earlier.GetValueOrDefault((one.Method, one.Status))) / (after.Seconds - before.Seconds), one)
+                )
+                .Where(row => row.Item1 > 0)
+                .OrderByDescending(row => row.Item1)
+                .Take(Math.Max(1, height - TableFrameLines))
+        )
+        {
+            table.AddRow(
+                one.Method,
+                one.Status.ToString(CultureInfo.InvariantCulture),
+                rate.ToString(rate < 10 ? "0.#" : "0", CultureInfo.InvariantCulture)
+            );
+        }
+
+        return table;
+    }
+}

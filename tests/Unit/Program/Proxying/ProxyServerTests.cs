@@ -1,0 +1,166 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using Holdfast.Configuration;
+using Holdfast.Cql.Tests.Transport;
+using Holdfast.Proxy;
+using Holdfast.Proxying;
+using Holdfast.Tests.Configuration;
+using Holdfast.Tests.Http;
+using Holdfast.Tests.Redis;
+using Xunit;
+
+namespace Holdfast.Tests.Proxying;
+
+/// <summary>The sockets of a proxy, on both of its sides.</summary>
+public sealed class ProxyServerTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly TestPki _pki = new();
+    private readonly LogCapture _log = new();
+
+    public void Dispose()
+    {
+        _folder.Dispose();
+        _pki.Dispose();
+        _log.Dispose();
+    }
+
+    [Fact]
+    public async Task It_listens_on_a_Unix_socket_with_its_mode_beside_the_port()
+    {
+        await using var instance = await EmbeddedServer.StartAsync();
+        var path = _folder.Combine("redis.sock");
+        await using var proxy = await StartAsync(instance, $"redis.socket: {path}\nredis.socket_mode: '600'");
+
+        await using var onPort = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+        await using var onSocket = await RedisSocket.ConnectAsync(proxy.Addresses[1]);
+
+        Assert.Equal("+OK\r\n", await onPort.AskAsync("SET", "a", "1"));
+        Assert.Equal("$1\r\n1\r\n", await onSocket.AskAsync("GET", "a"));
+        Assert.True(
+            OperatingSystem.IsWindows() || File.GetUnixFileMode(path) == (UnixFileMode.UserRead | UnixFileMode.UserWrite)
+        );
+    }
+
+    [Fact]
+    public async Task Its_status_names_a_client_that_writes_with_a_script()
+    {
+        await using var instance = await EmbeddedServer.StartAsync();
+        await using var proxy = await StartAsync(instance, "");
+        await using var client = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+        using HttpClient admin = new();
+
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                await client.AskAsync("EVAL", "redis.call('incr', 'n')", "0");
+                var json = await admin.GetStringAsync(new Uri(proxy.AdminAddress!, ProxyStatus.Path));
+                return JsonSerializer.Deserialize(json, ProxyJson.Default.ProxyStatus)!.Writers!.Top is [{ Client: "127.0.0.1" }];
+            },
+            "the writer"
+        );
+    }
+
+    [Fact]
+    public async Task It_shows_its_certificate_to_an_instance_that_demands_one()
+    {
+        await using var instance = await StartSecureInstanceAsync();
+        var (certificate, key) = _pki.Client("proxy");
+        await using var proxy = await StartAsync(
+            instance,
+            $"proxy.tls: {{ca: {_pki.AuthorityPath}, cert: {certificate}, key: {key}, server_name: store.test}}"
+        );
+
+        await using var client = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+
+        Assert.Equal(["+OK", ":2"], await client.PipelineAsync("SET a 1", "INCR a"));
+    }
+
+    [Theory]
+    [InlineData("proxy.tls: {ca: CA, server_name: other.test}", "certificate")]
+    [InlineData("proxy.tls: {server_name: store.test}", "certificate")]
+    [InlineData("", "both or neither use TLS")]
+    public async Task An_instance_that_it_cannot_trust_gets_no_command_and_the_log_says_why(string settings, string reason)
+    {
+        await using var instance = await StartSecureInstanceAsync();
+        await using var proxy = await StartAsync(
+            instance,
+            settings.Replace("CA", _pki.AuthorityPath, StringComparison.Ordinal),
+            wait: "0s"
+        );
+        await Eventually.TrueAsync(() => _log.Text.Contains(reason, StringComparison.Ordinal), reason);
+
+        await using var client = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+
+        Assert.StartsWith("-LOADING ", await client.AskAsync("AUTH", "secret"), StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", _log.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_client_beyond_the_limit_of_connections_is_closed()
+    {
+        await using var instance = await EmbeddedServer.StartAsync();
+        await using var proxy = await StartAsync(instance, "limits.max_connections: 1");
+        await using var first = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+        Assert.Equal("+PONG\r\n", await first.AskAsync("PING"));
+
+        await using var second = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+
+        Assert.True(await second.IsClosedAsync());
+    }
+
+    [Theory]
+    [InlineData("*1\r\n$x\r\n")]
+    [InlineData("*2\r\n$3\r\nGET\r\n:1\r\n")]
+    [InlineData("GET \"open\r\n")]
+    [InlineData("NOSUCH a\r\n")]
+    [InlineData("\r\n*0\r\nGET\r\n")]
+    [InlineData("EXEC\r\n")]
+    public async Task Bad_input_gets_the_answer_of_an_instance(string bytes)
+    {
+        await using var instance = await EmbeddedServer.StartAsync();
+        await using var proxy = await StartAsync(instance, "");
+        await using var direct = await instance.ConnectAsync();
+        await using var proxied = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+
+        await Task.WhenAll(direct.SendAsync(bytes), proxied.SendAsync(bytes));
+
+        Assert.Equal(await direct.ReadReplyAsync(), await proxied.ReadReplyAsync());
+    }
+
+    [Theory]
+    [InlineData("store", "store:6379")]
+    [InlineData("10.0.0.1:6380", "10.0.0.1:6380")]
+    [InlineData("[::1]:6380", "::1:6380")]
+    [InlineData("::1", "::1:6379")]
+    [InlineData("6380", null)]
+    [InlineData("store:0", null)]
+    [InlineData("redis://store:6379", null)]
+    public void An_instance_is_a_host_with_or_without_a_port(string text, string? expected) =>
+        Assert.Equal(expected, ProxyOptions.Parse(text) is { } name ? $"{name.Host}:{name.Port}" : null);
+
+    private Task<EmbeddedServer> StartSecureInstanceAsync()
+    {
+        using var certificate = _pki.Server("store.test");
+        using var key = certificate.GetECDsaPrivateKey()!;
+        var files = (
+            _folder.Write("cert.pem", certificate.ExportCertificatePem()),
+            _folder.Write("key.pem", key.ExportPkcs8PrivateKeyPem())
+        );
+        return EmbeddedServer.StartAsync(options =>
+        {
+            (options.Service.TlsCertificatePath, options.Service.TlsKeyPath) = files;
+            options.Service.TlsClientCaPath = _pki.AuthorityPath;
+        });
+    }
+
+    private async Task<ProxyServer> StartAsync(EmbeddedServer instance, string settings, string wait = "3m")
+    {
+        var options = Reading.Options(
+            $"proxy.to: ['{instance.Server.RedisAddress!.Authority}']\nredis.listen_port: 0\nredis.storage_wait: {wait}\nadmin.listen_port: 0\n{settings}\n"
+        );
+        ProxyServer proxy = new(options, TimeProvider.System, _log);
+        await proxy.StartAsync(CancellationToken.None);
+        return proxy;
+    }
+}
