@@ -6,9 +6,6 @@ namespace Holdfast.Redis;
 /// <summary>What an instance and a proxy do with the socket of a Redis client.</summary>
 internal static class ClientSockets
 {
-    /// <summary>More receives than a socket's buffer needs. After a stop, they take what has arrived.</summary>
-    public const int RoundsAfterStop = 256;
-
     /// <summary>Clients keep connections open for days. TCP finds out which clients are gone.</summary>
     public static void KeepAlive(Socket socket, int idleSeconds = 300)
     {

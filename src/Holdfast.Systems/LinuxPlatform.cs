@@ -197,6 +197,18 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         return state[0] != TcpEstablished;
     }
 
+    public override TimeSpan ReadInputAge(Socket socket)
+    {
+        // The kernel counts in ticks of up to 10 ms, and a tick can be late.
+        const long MarginMs = 30;
+
+        Span<int> info = stackalloc int[14]; // struct tcp_info, up to tcpi_last_data_recv
+        var bytes = MemoryMarshal.AsBytes(info);
+        var isKnown =
+            socket.AddressFamily != AddressFamily.Unix && socket.GetRawSocketOption(TcpLevel, TcpInfo, bytes) == bytes.Length;
+        return TimeSpan.FromMilliseconds(isKnown ? Math.Max(info[^1] - MarginMs, 0) : 0);
+    }
+
     public override void SendWithSocket(Socket channel, ReadOnlySpan<byte> datagram, Socket attached) =>
         DescriptorPassing.Send(channel, datagram, attached);
 

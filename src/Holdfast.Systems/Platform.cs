@@ -152,6 +152,10 @@ internal abstract class Platform
     /// <exception cref="SocketException">The connection is broken.</exception>
     public virtual bool HasPeerClosed(Socket socket) => socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0;
 
+    /// <summary>A time that has surely passed since a socket last got data. Zero if the system does not tell.</summary>
+    /// <exception cref="SocketException">The connection is broken.</exception>
+    public virtual TimeSpan ReadInputAge(Socket socket) => TimeSpan.Zero;
+
     /// <summary>The id of the user who has connected to a Unix socket; null if it is unknown.</summary>
     /// <exception cref="SocketException">The connection is broken.</exception>
     public virtual uint? ReadPeerUser(Socket socket) => null;

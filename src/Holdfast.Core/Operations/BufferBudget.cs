@@ -17,6 +17,13 @@ internal sealed class BufferBudget(long maxBytes, Action? refused = null)
 
     private long _reserved;
 
+    public long MaxBytes => maxBytes;
+
+    /// <summary>Whether half of the budget would stay free. Commands that are only read ahead must not starve those that run.</summary>
+    public bool CanSpare(long bytes) => Volatile.Read(ref _reserved) + bytes <= maxBytes / 2;
+
+    public void CountRefusal() => refused?.Invoke();
+
     /// <summary>Makes a reservation cover a buffer that has grown or shrunk. False when there is no room; the reservation then stays.</summary>
     /// <param name="reserved">What the buffer has reserved so far. <see cref="Release"/> it in the end.</param>
     /// <param name="exemptBytes">A buffer up to this size reserves nothing.</param>
@@ -26,7 +33,7 @@ internal sealed class BufferBudget(long maxBytes, Action? refused = null)
         if (more != 0 && Interlocked.Add(ref _reserved, more) > maxBytes && more > 0)
         {
             Release(more);
-            refused?.Invoke();
+            CountRefusal();
             return false;
         }
 

@@ -1,16 +1,16 @@
-using System.Runtime.CompilerServices;
 using Holdfast.Operations;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis;
+using Holdfast.Redis.Connections;
 using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>The replies on their way to one client. Small ones leave together.</summary>
-internal sealed class ClientOutput(Stream stream, ConnectionGuard guard) : IDisposable
+internal sealed class ClientOutput(ClientConnection connection)
 {
-    private readonly OutputBuffer _output = new();
-    private Task _pushing = Task.CompletedTask;
+    private readonly OutputBuffer _output = connection.Output;
+
+    public ClientConnection Connection => connection;
 
     public bool IsLarge => _output.Bytes.Length > BufferBudget.ExemptBytes;
 
@@ -52,28 +52,9 @@ internal sealed class ClientOutput(Stream stream, ConnectionGuard guard) : IDisp
 
     public void Add(in Reply reply, bool isResp3) => new RespWriter(_output, isResp3).Write(reply);
 
-    /// <summary>Keeps the client from giving up. Another thread calls this, and only while no send is under way.</summary>
-    public void Push() => _pushing = _pushing.IsCompleted ? WaitingPush.SendAsync(stream) : _pushing;
+    /// <inheritdoc cref="ClientConnection.Push"/>
+    public void Push() => connection.Push();
 
-    /// <exception cref="IOException">The client is gone.</exception>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    public async ValueTask SendAsync()
-    {
-        if (_output.Bytes.IsEmpty)
-        {
-            return;
-        }
-
-        using (_pushing.IsCompleted ? null : guard.AbortIfSlow())
-        {
-            await _pushing;
-        }
-
-        var sending = stream.WriteAsync(_output.Bytes);
-        using var timer = sending.IsCompleted ? null : guard.AbortIfSlow();
-        await sending;
-        _output.Dispose();
-    }
-
-    public void Dispose() => _output.Dispose();
+    /// <inheritdoc cref="ClientConnection.SendAsync"/>
+    public ValueTask SendAsync() => connection.SendAsync();
 }

@@ -45,9 +45,6 @@ internal sealed class Relay : IDisposable
     /// <summary>The commands that the next run answers.</summary>
     public Burst Burst => _burst;
 
-    /// <inheritdoc cref="RelayState.Closing"/>
-    public bool HasQuit => _context.State == RelayState.Closing;
-
     public bool HasToken => _context.Client.Handshake.Token is not null;
 
     public bool IsSubscribed => _context.Client.IsSubscribed;
@@ -67,7 +64,7 @@ internal sealed class Relay : IDisposable
     {
         _context.Services.Metrics.CountCommands(_burst.Pending.Length);
         _context.Become(RelayState.Routing);
-        while (!_burst.IsEmpty && !HasQuit)
+        while (!_burst.IsEmpty && _context.State != RelayState.Closing)
         {
             Invariant.Check((_context.State == RelayState.Awaiting) == (_underWay > 0));
             if (_context.State == RelayState.Awaiting)
@@ -93,7 +90,7 @@ internal sealed class Relay : IDisposable
     public async Task ListenAsync(Task command)
     {
         Task check = Task.CompletedTask;
-        while (!command.IsCompleted && !HasQuit)
+        while (!command.IsCompleted && _context.State != RelayState.Closing)
         {
             // No reply is due, so this only hands on the messages.
             var hasStrayReply = _failover.Link?.TryRead(out _) is true;

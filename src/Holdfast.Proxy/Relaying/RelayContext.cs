@@ -56,6 +56,11 @@ internal sealed class RelayContext : IDisposable
             Invariant.Check(_state.MayBecome(next));
             _state = next;
         }
+
+        if (next == RelayState.Closing)
+        {
+            Output.Connection.Close();
+        }
     }
 
     public void CloseIf(bool mustClose)

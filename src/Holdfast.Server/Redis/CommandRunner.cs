@@ -87,7 +87,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
     }
 
     /// <summary>Answers bytes that are no command.</summary>
-    public Reply RefuseMalformed(Client client, string problem) => Fail(client, Errors.Malformed(problem)).Reply;
+    public Reply Refuse(Client client, CommandException error) => Fail(client, error).Reply;
 
     private static Writer WriterOf(Client client)
     {
@@ -119,7 +119,10 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
         if (client.Pending.Queued is null)
         {
             client.Database = RefusedSelect.DatabaseAfter(call.Arguments, client.Database);
-            client.HasQuit |= UnreadErrors.MustClose(call.Arguments, failure);
+            if (UnreadErrors.MustClose(call.Arguments, failure))
+            {
+                client.Connection.Close();
+            }
         }
 
         return (outcome, command.IsAdmitted ? reply : TransactionCommands.NoteRefused(call, reply));

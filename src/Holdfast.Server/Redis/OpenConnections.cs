@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Holdfast.Health;
+using Holdfast.Redis.Clients;
 
 namespace Holdfast.Redis;
 
@@ -20,9 +21,9 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
     private readonly ConcurrentDictionary<long, RedisConnection> _open = [];
     private Task _asking = Task.CompletedTask;
 
-    public void Add(RedisConnection connection) => _open[connection.Id] = connection;
+    public void Add(RedisConnection connection) => _open[connection.Client.Id] = connection;
 
-    public void Remove(RedisConnection connection) => _open.TryRemove(connection.Id, out _);
+    public void Remove(RedisConnection connection) => _open.TryRemove(connection.Client.Id, out _);
 
     /// <summary>Runs until the service stops.</summary>
     public async Task WatchAsync(CancellationToken stopping)
@@ -35,31 +36,33 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
     }
 
     /// <summary>A connection that stays gets errors, because no command reaches the storage while the instance is out of the pool.</summary>
-    private static bool MustLeave(RedisConnection connection) =>
-        connection.Dialect.FailsOver ? !connection.Dialect.IsMonitor : connection.Age >= s_pageTime;
+    private static bool MustLeave(Client client) =>
+        client.Dialect.FailsOver ? !client.Dialect.IsMonitor : client.Age >= s_pageTime;
 
     private void Tick()
     {
-        List<RedisConnection>? closed = null;
+        List<Client>? closed = null;
         foreach (var (_, connection) in _open)
         {
-            if (health.LeftPool is not null && MustLeave(connection))
+            var client = connection.Client;
+            if (health.LeftPool is not null && MustLeave(client))
             {
-                connection.Close();
+                client.Waiting.Stop();
+                client.Connection.Stop();
             }
 
-            if (!connection.Tick() || connection.Waiting.Stopped.IsCancellationRequested || !connection.Waiting.HasClosed)
+            if (!connection.Tick() || client.Waiting.Stopped.IsCancellationRequested || !client.Waiting.HasClosed)
             {
                 continue;
             }
 
-            if (connection.Waiting.Waits.Waiting > 0)
+            if (client.Waiting.Waits.Waiting > 0)
             {
-                connection.Waiting.Stop();
+                client.Waiting.Stop();
             }
             else
             {
-                (closed ??= []).Add(connection);
+                (closed ??= []).Add(client);
             }
         }
 
@@ -70,11 +73,11 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
     }
 
     /// <summary>Their first attempts are still in the store. If that is only slow, they go on: one of them may be a logout.</summary>
-    private async Task StopIfStorageIsAwayAsync(List<RedisConnection> closed)
+    private async Task StopIfStorageIsAwayAsync(List<Client> closed)
     {
         if (!await health.CanReadAsync())
         {
-            closed.ForEach(connection => connection.Waiting.Stop());
+            closed.ForEach(client => client.Waiting.Stop());
         }
     }
 }

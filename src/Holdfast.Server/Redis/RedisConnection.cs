@@ -1,6 +1,4 @@
 using System.Net.Security;
-using System.Net.Sockets;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Access;
 using Holdfast.Operations;
@@ -8,83 +6,72 @@ using Holdfast.Operations.Waiting;
 using Holdfast.Redis.Batching;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
+using Holdfast.Redis.Connections;
 using Holdfast.Redis.Protocol;
-using Holdfast.Systems;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Holdfast.Redis;
 
-/// <summary>Moves the bytes of one connection: commands in, replies out, both within the budget and not too slowly.</summary>
-internal sealed class RedisConnection : IDisposable
+/// <summary>Gives the commands of one client of an instance to its <see cref="Pipeline"/>.</summary>
+internal sealed class RedisConnection : ICommandHandler, IDisposable
 {
-    private readonly CommandRunner _runner;
-    private readonly ConnectionContext _connection;
+    private const int MessageBytesPerSend = 4 * BufferBudget.ExemptBytes;
 
-    /// <summary>Null for a connection in memory.</summary>
-    private readonly Socket? _socket;
-    private readonly Stream _stream;
-    private readonly OutputBuffer _output = new();
-    private readonly InputBuffer _received = new();
-    private readonly RespReader _reader;
-    private readonly Client _client;
+    private readonly CommandRunner _runner;
+    private readonly SessionService _sessions;
+    private readonly ClientConnection _connection;
     private readonly PendingReplies _pending;
     private readonly Pipeline _pipeline;
-    private readonly CancellationTokenSource _closing = new();
-    private readonly ConnectionGuard _guard;
 
-    private RedisConnection(CommandRunner runner, AccessControl? access, TimeProvider time, ConnectionContext connection)
+    /// <summary>An admitted command that the loop will offer again.</summary>
+    private Call? _next;
+
+    private RedisConnection(CommandRunner runner, AccessControl? access, ClientConnection connection)
     {
-        _runner = runner;
-        var limits = runner.Server.Sessions.Limits;
-        _connection = connection;
-        _socket = connection.Features.Get<IConnectionSocketFeature>()?.Socket;
-        _stream = connection.Features.GetRequiredFeature<Stream>();
-        _reader = new RespReader(limits.CommandValueBytes.Most);
-        var certificate = AccessList.CredentialOf((_stream as SslStream)?.RemoteCertificate as X509Certificate2);
-        ClientConnection ends = new(connection.RemoteEndPoint, connection.LocalEndPoint, Close, connection.Abort);
-        WaitingClient waiting = new(runner.Server.Sessions.Waits, limits, runner.Requests, HasClosed);
-        _client = new Client(runner.Server.Clients, ends, new Login(access, certificate), runner.Server.Sessions, waiting);
-        _pending = new PendingReplies(_client, _stream);
-        _pipeline = new Pipeline(runner, _client, _pending, _output);
-        _guard = new ConnectionGuard(limits, time, connection.Abort, refusal => runner.Server.Sessions.Refusals.Report(refusal, _client.Address), () => _client.Login.IsComplete);
-        _client.UnixUser = ClientSockets.UserOf(_socket);
+        (_runner, _sessions, _connection) = (runner, runner.Server.Sessions, connection);
+        var certificate = AccessList.CredentialOf((connection.Wire.Stream as SslStream)?.RemoteCertificate as X509Certificate2);
+        WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, runner.Requests, connection.Wire.HasClosed);
+        Client = new Client(runner.Server.Clients, connection, new Login(access, certificate), _sessions, waiting);
+        _pending = new PendingReplies(Client, connection.Wire.Stream);
+        _pipeline = new Pipeline(runner, Client, _pending, connection.Output);
     }
 
-    public long Id => _client.Id;
+    public Client Client { get; }
 
-    public WaitingClient Waiting => _client.Waiting;
+    public BufferBudget Budget => _sessions.Limits.Buffers;
 
-    public TimeSpan Age => _client.Age;
+    public Refusals Refusals => _sessions.Refusals;
 
-    public Dialect Dialect => _client.Dialect;
+    public long MaxArgumentBytes => _sessions.Limits.CommandValueBytes.Most;
+
+    public bool IsLoggedIn => Client.Login.IsComplete;
+
+    public bool IsIdle => _pipeline.IsIdle;
+
+    public bool IsSubscribed => Client.Inbox.IsSubscribed;
+
+    public bool HoldsBudget => _pipeline.Reserved > 0;
+
+    public bool FailsOver => Client.Dialect.FailsOver;
 
     /// <param name="access">Null to let everybody do everything.</param>
+    /// <param name="database">As <see cref="EarlyConnection"/> has left it.</param>
     public static async Task ServeAsync(
-        CommandRunner runner, AccessControl? access, OpenConnections open, TimeProvider time, ConnectionContext connection)
+        CommandRunner runner,
+        AccessControl? access,
+        OpenConnections open,
+        ClientConnection connection,
+        int database
+    )
     {
-        using RedisConnection served = new(runner, access, time, connection);
+        using RedisConnection served = new(runner, access, connection);
+        served.Client.Database = database;
         open.Add(served);
-        runner.Server.Clients.Add(served._client);
+        runner.Server.Clients.Add(served.Client);
         try
         {
-            if (served._socket is { } socket)
-            {
-                ClientSockets.KeepAlive(socket);
-            }
-
-            var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
-            await using var onStop = stopping.UnsafeRegister(static closing => ((CancellationTokenSource)closing!).Cancel(), served._closing);
-            var endingInput = Platform.Current.ShutdownEndsReceive ? served._closing.Token : default;
-            await using var registration = endingInput.UnsafeRegister(static served => ((RedisConnection)served!).EndInput(), served);
-            served._guard.AwaitLogin();
-            await served.ServeAsync(served._closing.Token);
-            await served.Dialect.EndAsync(served._stream);
-        }
-        catch (Exception gone) when (gone is IOException or SocketException or ObjectDisposedException)
-        {
-            // The client disconnected, or was.
+            connection.AwaitLogin(served);
+            await connection.ServeAsync(served);
+            await served.Client.Dialect.EndAsync(connection);
         }
         finally
         {
@@ -95,176 +82,75 @@ internal sealed class RedisConnection : IDisposable
     /// <inheritdoc cref="PendingReplies.Tick"/>
     public bool Tick() => _pending.Tick();
 
-    /// <summary>Ends all waits, answers the commands that have arrived, and closes the connection. Thread-safe.</summary>
-    public void Close()
+    public ValueTask BeginRoundAsync()
     {
-        Waiting.Stop();
-        _ = _closing.CancelAsync();
+        Client.Waiting.NoteReceive();
+        return default;
     }
 
-    /// <remarks><see cref="_closing"/> has no timer to release, and another thread may still cancel it.</remarks>
+    public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
+    {
+        if (_pipeline.MustRun)
+        {
+            return false;
+        }
+
+        if (_next is null && Client.Dialect.Admits(arguments, ref arrivedAt))
+        {
+            _next = new(arguments, Client, _runner.Server) { ArrivedAt = arrivedAt };
+        }
+
+        if (_next is not null && !_pipeline.MustRunBefore(_next))
+        {
+            _pipeline.Add(_next);
+            _next = null;
+        }
+
+        return _next is null;
+    }
+
+    public ValueTask RunNextAsync() => _pipeline.RunNextAsync();
+
+    public void Refuse(CommandException error) => _pipeline.Write(_runner.Refuse(Client, error));
+
+    public void RefuseSkipped(RespResult reason)
+    {
+        if (Client.Dialect.AdmitsSkipped())
+        {
+            _pipeline.Write(_runner.RefuseSkipped(Client, reason));
+        }
+    }
+
+    public async Task ListenAsync(Task input)
+    {
+        var subscriber = Client.Inbox.Subscriber!;
+        for (var hasInput = false; !hasInput && !subscriber.IsDropped; )
+        {
+            await Task.WhenAny(input, subscriber.WhenNeededAsync());
+
+            // A command is answered after the messages that were there before it.
+            hasInput = input.IsCompleted;
+            for (var left = subscriber.Queued; left > 0 && !subscriber.IsDropped; await _connection.SendAsync())
+            {
+                left -= Client.Inbox.Write(_connection.Output, left, MessageBytesPerSend);
+            }
+        }
+
+        if (subscriber.IsDropped)
+        {
+            _connection.Close();
+        }
+    }
+
+    public void NoteSent()
+    {
+        _pipeline.ReleaseReplies();
+        Client.Inbox.Subscriber?.NoteSent();
+    }
+
     public void Dispose()
     {
-        _guard.Dispose();
-        _received.Dispose();
-        _output.Dispose();
-        _client.Dispose();
+        Client.Dispose();
         _pipeline.Abandon();
-    }
-
-    private bool HasClosed() =>
-        _socket is null ? _connection.ConnectionClosed.IsCancellationRequested : ClientSockets.HasClosed(_socket);
-
-    /// <summary>A proxy needs no replies to its last commands. The goodbye reports those commands as not run.</summary>
-    private void EndInput()
-    {
-        if (!Dialect.FailsOver && _socket is not null)
-        {
-            ClientSockets.EndInput(_socket);
-        }
-    }
-
-    private async Task ServeAsync(CancellationToken stopping)
-    {
-        var early = _connection.Features.Get<EarlyConnection>();
-        _client.Database = early?.Database ?? 0;
-        for (var roundsLeft = ClientSockets.RoundsAfterStop; roundsLeft > 0; roundsLeft -= stopping.IsCancellationRequested ? 1 : 0)
-        {
-            var endingReceive = Platform.Current.ShutdownEndsReceive && !Dialect.FailsOver ? default : stopping;
-            int count;
-            try
-            {
-                count = await (early?.ReceiveAsync(_received.Room, endingReceive) ?? ReceiveAsync(endingReceive));
-                early = null;
-            }
-            catch (OperationCanceledException) when (endingReceive.IsCancellationRequested)
-            {
-                return;
-            }
-
-            if (count == 0)
-            {
-                return;
-            }
-
-            var round = SocketRound.Current;
-            _received.Advance(count);
-            Waiting.NoteReceive();
-            var receivedAt = _runner.Server.Sessions.Time.GetTimestamp();
-            var unread = _received.Bytes;
-            var result = RespResult.Command;
-            while (!_client.HasQuit && result is not (RespResult.Incomplete or RespResult.Malformed))
-            {
-                if (ThreadTurn.IsOver())
-                {
-                    await Task.Yield();
-                }
-
-                result = _reader.Read(ref unread, out var arguments);
-                if (result == RespResult.Command)
-                {
-                    _guard.EndInput(); // the command is complete, and may wait for the storage
-                    var arrivedAt = receivedAt;
-                    if (!Dialect.Admits(arguments, ref arrivedAt))
-                    {
-                        continue;
-                    }
-
-                    Call call = new(arguments, _client, _runner.Server) { ArrivedAt = arrivedAt };
-                    if (_pipeline.MustRunBefore(call))
-                    {
-                        await RunPipelineAsync();
-                    }
-
-                    if (!_client.HasQuit) // an error of the command before it can close the connection
-                    {
-                        _pipeline.Add(call);
-                    }
-
-                    if (_pipeline.MustRun)
-                    {
-                        await RunPipelineAsync();
-                    }
-                }
-                else if (result != RespResult.Empty)
-                {
-                    // As RunPipelineAsync. Most commands wait here, and each async method between them and the store costs CPU.
-                    while (!_pipeline.IsIdle)
-                    {
-                        await _pipeline.RunNextAsync();
-                        await SendIfLargeAsync();
-                    }
-
-                    result = _client.HasQuit ? result : AnswerWithoutCommand(result, ref unread);
-                    await SendIfLargeAsync();
-                }
-            }
-
-            await RunPipelineAsync();
-            if (!_output.Bytes.IsEmpty)
-            {
-                await round;
-            }
-
-            await SendAsync();
-            if (_client.HasQuit || result == RespResult.Malformed)
-            {
-                return;
-            }
-
-            _received.Keep(unread.Length);
-        }
-    }
-
-    private ValueTask<int> ReceiveAsync(CancellationToken ending) =>
-        _client.Inbox.IsSubscribed ? ReceiveAsSubscriberAsync(ending) : _stream.ReadAsync(_received.Room, ending);
-
-    private ValueTask<int> ReceiveAsSubscriberAsync(CancellationToken ending) =>
-        new MessagePump(_client.Inbox, _output, SendAsync).ReceiveAsync(token => _stream.ReadAsync(_received.Room, token), ending);
-
-    /// <summary>Answers all commands that have arrived.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private async ValueTask RunPipelineAsync()
-    {
-        while (!_pipeline.IsIdle)
-        {
-            await _pipeline.RunNextAsync();
-            await SendIfLargeAsync();
-        }
-    }
-
-    /// <summary>Small replies leave together.</summary>
-    private ValueTask SendIfLargeAsync() =>
-        _pipeline.Reserved > 0 || _output.Bytes.Length > BufferBudget.ExemptBytes ? SendAsync() : ValueTask.CompletedTask;
-
-    /// <summary>Keeps or drops an incomplete command, and answers one that was skipped or is malformed. Returns what it has come to.</summary>
-    private RespResult AnswerWithoutCommand(RespResult result, ref ReadOnlyMemory<byte> unread)
-    {
-        result = result == RespResult.Incomplete ? _guard.KeepOrDrop(_reader, ref unread) : result;
-        if (result == RespResult.Malformed)
-        {
-            _pipeline.Write(_runner.RefuseMalformed(_client, _reader.Problem));
-        }
-        else if (result != RespResult.Incomplete && Dialect.AdmitsSkipped())
-        {
-            _pipeline.Write(_runner.RefuseSkipped(_client, result));
-        }
-
-        return result;
-    }
-
-    /// <exception cref="IOException">The client is gone.</exception>
-    private async ValueTask SendAsync()
-    {
-        if (!_output.Bytes.IsEmpty)
-        {
-            var sending = _stream.WriteAsync(_output.Bytes);
-            using var timer = sending.IsCompleted ? null : _guard.AbortIfSlow();
-            await sending;
-            _output.Dispose();
-        }
-
-        _pipeline.ReleaseReplies();
-        _client.Inbox.Subscriber?.NoteSent();
     }
 }

@@ -2,12 +2,14 @@ using System.Globalization;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Holdfast.Redis;
+using Holdfast.Redis.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
 namespace Holdfast.Hosting;
 
-/// <summary>A connection that Kestrel counts and stops, but does not read. Its features are its socket, and a <see cref="Stream"/> on it.</summary>
+/// <summary>A connection that Kestrel counts and stops, but does not read.</summary>
 internal sealed class BareConnection : DefaultConnectionContext, IConnectionSocketFeature
 {
     private static readonly TimeSpan s_handshakePatience = TimeSpan.FromSeconds(10);
@@ -26,16 +28,20 @@ internal sealed class BareConnection : DefaultConnectionContext, IConnectionSock
 
     public Socket Socket { get; }
 
-    /// <summary>A connection middleware that opens the stream, with TLS if there is a certificate.</summary>
-    public static ConnectionDelegate OpenStream(ConnectionDelegate next, ServerCertificate? certificate, TimeProvider time) =>
+    /// <summary>Opens the stream, with TLS if there is a certificate, and serves the client.</summary>
+    public static ConnectionDelegate OpenStream(
+        Func<ClientConnection, Task> serve,
+        ServerCertificate? certificate,
+        TimeProvider time
+    ) =>
         async connection =>
         {
-            await using var plain = ((BareConnection)connection).OpenPlainStream();
+            var bare = (BareConnection)connection;
+            await using var plain = bare.OpenPlainStream();
             await using var secure = certificate is null ? null : new SslStream(plain);
             if (secure is null || await TryHandshakeAsync(secure, certificate!, time))
             {
-                connection.Features.Set<Stream>((Stream?)secure ?? plain);
-                await next(connection);
+                await ClientConnection.RunAsync(bare.WireOf((Stream?)secure ?? plain), time, serve);
             }
         };
 
@@ -50,6 +56,17 @@ internal sealed class BareConnection : DefaultConnectionContext, IConnectionSock
     {
         Socket.Dispose();
         return base.DisposeAsync();
+    }
+
+    private ClientWire WireOf(Stream stream)
+    {
+        var stopping = Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
+        return new(stream, () => ClientSockets.HasClosed(Socket), Abort, stopping)
+        {
+            Socket = Socket,
+            Remote = RemoteEndPoint,
+            Local = LocalEndPoint,
+        };
     }
 
     private NetworkStream OpenPlainStream() => _plain = SocketThreading.OpenRedisStream(Socket);

@@ -10,7 +10,6 @@ using Holdfast.Redis.Commands;
 using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
-using Microsoft.AspNetCore.Connections;
 
 namespace Holdfast.Hosting;
 
@@ -44,7 +43,7 @@ internal sealed class Doors
         RedisServer redis = new(service, health, report, new CommandMetrics(meters));
         CommandRunner commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
         var open = RedisConnections = new OpenConnections(health, time);
-        Redis = connection => RedisConnection.ServeAsync(commands, access, open, time, connection);
+        Redis = (connection, database) => RedisConnection.ServeAsync(commands, access, open, connection, database);
     }
 
     public RequestMetrics Metrics { get; }
@@ -55,7 +54,7 @@ internal sealed class Doors
 
     public SessionEndpoint Http { get; }
 
-    public ConnectionDelegate Redis { get; }
+    public ServeClient Redis { get; }
 
     public OpenConnections RedisConnections { get; }
 }

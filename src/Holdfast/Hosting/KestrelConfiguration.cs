@@ -29,7 +29,7 @@ internal sealed class KestrelConfiguration : IListeners
     private readonly TimeProvider _time;
     private readonly ConnectionLimits _mainConnections;
     private readonly ConnectionLimits _adminConnections;
-    private readonly TaskCompletionSource<ConnectionDelegate> _serveRedis = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ServeClient> _serveRedis = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<EndPoint, Socket> _bound = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<EndPoint, Func<bool>> _late = new(ReferenceEqualityComparer.Instance);
     private ListenOptions? _main;
@@ -88,7 +88,7 @@ internal sealed class KestrelConfiguration : IListeners
     /// Begins to serve the connections of Redis clients. Those that are open already have waited for this: Django logs a user out when its
     /// connection is closed.
     /// </summary>
-    public void ServeRedis(ConnectionDelegate serve) => _serveRedis.SetResult(serve);
+    public void ServeRedis(ServeClient serve) => _serveRedis.SetResult(serve);
 
     /// <summary>Says that from now on, each answer closes its connection.</summary>
     public void BeginDraining() => _mainConnections.IsDraining = true;
@@ -130,7 +130,7 @@ internal sealed class KestrelConfiguration : IListeners
         }
 
         ListenForOperators(kestrel);
-        Redis.AddTo(kestrel, connection => EarlyConnection.ServeAsync(connection, _serveRedis.Task, _options.Redis.StorageWait, _time));
+        Redis.AddTo(kestrel, connection => new EarlyConnection(connection, _serveRedis.Task, _options.Redis.StorageWait, _time).ServeAsync());
     }
 
     public void Configure(SocketTransportOptions sockets) =>

@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using Holdfast.Configuration;
 using Holdfast.Operations;
+using Holdfast.Redis.Connections;
 using Holdfast.Redis.Sentinel;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Holdfast.Hosting;
@@ -45,7 +45,7 @@ internal sealed class RedisListeners(
     /// <summary>Whether an address that Kestrel is about to bind is one of these.</summary>
     public bool Includes(EndPoint address) => Wanted.Contains(address, ReferenceEqualityComparer.Instance);
 
-    public void AddTo(KestrelServerOptions kestrel, ConnectionDelegate serve)
+    public void AddTo(KestrelServerOptions kestrel, Func<ClientConnection, Task> serve)
     {
         var forSessions = options.SentinelPort is null ? Wanted.Count : Wanted.Count - 1;
         _listeners.AddRange(Wanted.Take(forSessions).Select(address => Listen(kestrel, address, serve)));
@@ -58,7 +58,7 @@ internal sealed class RedisListeners(
     {
         if (SentinelEndPoint is { } address)
         {
-            _sentinelPort.SetResult(new(options, _listeners[0].IPEndPoint!.Port, canServe, refusals, time));
+            _sentinelPort.SetResult(new(options, _listeners[0].IPEndPoint!.Port, canServe, refusals));
             logger.SentinelServing(options.SentinelName, address);
         }
     }
@@ -86,25 +86,16 @@ internal sealed class RedisListeners(
         }
     }
 
-    private async Task ServeSentinelAsync(ConnectionContext connection)
-    {
-        var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
-        Task opening = _sentinelPort.Task.WaitAsync(stopping);
-        await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (opening.IsCompletedSuccessfully)
-        {
-            await (await _sentinelPort.Task).ServeAsync(connection, stopping);
-        }
-    }
+    private async Task ServeSentinelAsync(ClientConnection connection) =>
+        await (await _sentinelPort.Task.WaitAsync(connection.Wire.Stopping)).ServeAsync(connection);
 
-    private ListenOptions Listen(KestrelServerOptions kestrel, EndPoint address, ConnectionDelegate serve)
+    private ListenOptions Listen(KestrelServerOptions kestrel, EndPoint address, Func<ClientConnection, Task> serve)
     {
         ListenOptions? added = null;
         kestrel.Listen(address, listen =>
         {
             (added = listen).Use(limits.Count);
-            listen.Use(next => BareConnection.OpenStream(next, address is IPEndPoint ? certificate : null, time));
-            listen.Run(serve.Invoke);
+            listen.Run(BareConnection.OpenStream(serve, address is IPEndPoint ? certificate : null, time).Invoke);
         });
         return added!;
     }

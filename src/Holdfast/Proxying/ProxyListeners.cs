@@ -2,14 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
-using Holdfast.Operations;
 using Holdfast.Proxy;
-using Holdfast.Redis;
-using Holdfast.Systems;
-using Holdfast.Telemetry.Writers;
+using Holdfast.Redis.Connections;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
@@ -86,40 +81,6 @@ internal sealed class ProxyListeners : IListeners
             ForClients.Includes(endpoint) ? _clientLimits : _adminLimits
         );
 
-    private async Task ServeAsync(ConnectionContext connection)
-    {
-        var socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
-        var address = (connection.RemoteEndPoint as IPEndPoint)?.Address;
-        var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
-        try
-        {
-            if (address is not null && !IPAddress.IsLoopback(address))
-            {
-                ClientSockets.KeepAlive(socket);
-            }
-
-            var services = Services ?? await _services.Task.WaitAsync(stopping);
-            var (endingInput, endingReceive) = Platform.Current.ShutdownEndsReceive
-                ? (stopping, default)
-                : (default(CancellationToken), stopping);
-            await using var registration = endingInput.UnsafeRegister(
-                static socket => ClientSockets.EndInput((Socket)socket!),
-                socket
-            );
-            ClientWire client = new(
-                connection.Features.GetRequiredFeature<Stream>(),
-                () => Refusals.NameOf(address),
-                () => ClientSockets.HasClosed(socket),
-                connection.Abort
-            )
-            {
-                Writer = new(Caller: null, Via.Redis, address, ClientSockets.UserOf(socket)),
-            };
-            await ProxyConnection.ServeAsync(services, client, stopping, endingReceive);
-        }
-        catch (Exception gone) when (gone is SocketException or ObjectDisposedException or OperationCanceledException)
-        {
-            // The client has left before it was served, or the start has failed.
-        }
-    }
+    private async Task ServeAsync(ClientConnection connection) =>
+        await ProxyConnection.ServeAsync(Services ?? await _services.Task.WaitAsync(connection.Wire.Stopping), connection);
 }

@@ -152,7 +152,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
 
         // An instance leaves the pool because another one serves, so the proxy should wait for that one.
         client.Dialect.HandBack(inDoubt, error, unanswered[0].IsHopeless && !runner.Server.Sessions.HasLeftPool());
-        client.HasQuit = true;
+        client.Connection.Close();
         DropUnanswered();
     }
 

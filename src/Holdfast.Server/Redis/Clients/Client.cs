@@ -1,6 +1,7 @@
 using System.Net;
 using Holdfast.Operations;
 using Holdfast.Operations.Waiting;
+using Holdfast.Redis.Connections;
 using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Redis.Clients;
@@ -17,20 +18,19 @@ internal sealed class Client(
 {
     private readonly long _connected = sessions.Time.GetTimestamp();
     private long _active;
-    private volatile bool _isKilled;
 
     /// <summary>Different for each connection of the process.</summary>
     public long Id { get; } = clients.NextId();
 
     public ClientConnection Connection => connection;
 
-    public IPEndPoint? Remote => connection.Remote as IPEndPoint;
+    public IPEndPoint? Remote => connection.Wire.Remote as IPEndPoint;
 
     /// <summary>For the log.</summary>
-    public string Address => field ??= Refusals.NameOf(Remote?.Address);
+    public string Address => connection.Address;
 
     /// <summary>The user of its process, if it is on the Unix socket and the system tells.</summary>
-    public uint? UnixUser { get; set; }
+    public uint? UnixUser { get; } = ClientSockets.UserOf(connection.Wire.Socket);
 
     public TimeSpan Age => sessions.Time.GetElapsedTime(_connected);
 
@@ -78,22 +78,15 @@ internal sealed class Client(
         && !UsesSubscriptions
         && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 
-    /// <summary>The connection closes after the reply.</summary>
-    public bool HasQuit
-    {
-        get => field || _isKilled;
-        set;
-    }
-
     public void NoteCommand(string? name, string? subcommand, long timestamp) =>
         (LastCommand, _active) = ((name, subcommand), timestamp);
 
     /// <summary>Closes the connection before its next command. Any thread may call it. Returns false if the client was gone.</summary>
     public bool Kill()
     {
-        _isKilled = true;
         var wasConnected = clients.Remove(this);
         connection.Close();
+        waiting.Stop();
         return wasConnected;
     }
 

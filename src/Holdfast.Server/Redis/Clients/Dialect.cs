@@ -1,3 +1,4 @@
+using Holdfast.Redis.Connections;
 using Holdfast.Redis.Protocol;
 using Holdfast.Telemetry.Writers;
 
@@ -44,5 +45,5 @@ internal class Dialect
 
     /// <summary>Call this after the last reply.</summary>
     /// <exception cref="IOException">The other side is gone.</exception>
-    public virtual Task EndAsync(Stream stream) => Task.CompletedTask;
+    public virtual Task EndAsync(ClientConnection connection) => Task.CompletedTask;
 }

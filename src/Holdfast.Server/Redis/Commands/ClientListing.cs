@@ -86,7 +86,7 @@ internal static class ClientListing
             case "ADDR":
                 return client => RemoteOf(client) == text;
             case "LADDR":
-                return client => TextOf(client.Connection.Local) == text;
+                return client => TextOf(client.Connection.Wire.Local) == text;
             case "USER" when text == DefaultUser || call.Client.Login.HasCaller(text):
                 return client => UserOf(client) == text;
             case "USER":
@@ -116,11 +116,11 @@ internal static class ClientListing
         var flags = string.Concat(
             client.Inbox.IsSubscribed ? "P" : "",
             queued is null ? "" : "x",
-            client.Connection.Local is UnixDomainSocketEndPoint ? "U" : ""
+            client.Connection.Wire.Local is UnixDomainSocketEndPoint ? "U" : ""
         );
         string[] fields =
         [
-            Invariant($"id={client.Id} addr={RemoteOf(client)} laddr={TextOf(client.Connection.Local)} name={client.Name}"),
+            Invariant($"id={client.Id} addr={RemoteOf(client)} laddr={TextOf(client.Connection.Wire.Local)} name={client.Name}"),
             Invariant(
                 $"age={(long)client.Age.TotalSeconds} idle={(long)client.IdleTime.TotalSeconds} flags={(flags.Length == 0 ? "N" : flags)}"
             ),
@@ -147,7 +147,7 @@ internal static class ClientListing
 
     /// <summary>The client of a Unix socket has no address of its own.</summary>
     private static string RemoteOf(Client client) =>
-        TextOf(client.Connection.Local is UnixDomainSocketEndPoint ? client.Connection.Local : client.Remote);
+        TextOf(client.Connection.Wire.Local is UnixDomainSocketEndPoint ? client.Connection.Wire.Local : client.Remote);
 
     private static string TextOf(EndPoint? address) =>
         address switch

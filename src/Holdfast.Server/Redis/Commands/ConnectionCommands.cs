@@ -105,7 +105,7 @@ internal static class ConnectionCommands
 
     private static Reply Quit(Call call)
     {
-        call.Client.HasQuit = true;
+        call.Client.Connection.Close();
         return Reply.Ok;
     }
 
@@ -174,7 +174,11 @@ internal static class ConnectionCommands
         {
             // The rest of a pipeline of guesses would wait for nobody, or hold up the stop.
             var isEnding = client.Waiting.HasClosed || call.Server.Storage.Phase == ServicePhase.Draining;
-            client.HasQuit |= wait > TimeSpan.Zero && isEnding;
+            if (wait > TimeSpan.Zero && isEnding)
+            {
+                client.Connection.Close();
+            }
+
             throw new CommandException(WrongPassword, Outcome.NotLoggedIn, Refusal.NotLoggedIn);
         }
     }

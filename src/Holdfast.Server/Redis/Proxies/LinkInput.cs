@@ -13,7 +13,8 @@ internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasC
     private static readonly TimeSpan s_shortPause = TimeSpan.FromMilliseconds(200);
 
     private State _state;
-    private long _receivedAt = time.GetTimestamp();
+    private long _receivedAt;
+    private long _admittedAt = time.GetTimestamp();
 
     /// <summary>The commands of the last <see cref="AgeHeader"/> that are still to come.</summary>
     private (int Count, long ArrivedAt) _announced;
@@ -35,12 +36,14 @@ internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasC
     /// <inheritdoc cref="Clients.Dialect.Admits"/>
     public bool Admits(Arguments command, ref long arrivedAt)
     {
-        if (_state == State.Open && time.GetElapsedTime(_receivedAt, arrivedAt) > s_shortPause && hasClosed())
+        // The arrivals do not show a freeze, because the kernel goes on receiving.
+        var now = time.GetTimestamp();
+        if (_state == State.Open && time.GetElapsedTime(_admittedAt, now) > s_shortPause && hasClosed())
         {
             _state = State.Abandoned;
         }
 
-        _receivedAt = arrivedAt;
+        (_receivedAt, _admittedAt) = (arrivedAt, now);
         if (_announced.Count > 0)
         {
             arrivedAt = _announced.ArrivedAt;

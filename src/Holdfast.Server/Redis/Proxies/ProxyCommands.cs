@@ -52,7 +52,7 @@ internal static class ProxyCommands
             throw Errors.Syntax();
         }
 
-        ProxyLink link = new(NameAt(call, 2), new(time, report.Started, () => client.Waiting.HasClosed), time);
+        ProxyLink link = new(NameAt(call, 2), new(time, report.Started, () => client.Waiting.HasClosed));
         (client.Dialect, client.Waiting.Fence) = (link, link.Fence);
         return Reply.String(report.Process);
     }

@@ -1,7 +1,9 @@
+using System.Buffers;
 using System.Text;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
+using Holdfast.Redis.Connections;
 using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
@@ -10,12 +12,8 @@ namespace Holdfast.Redis.Proxies;
 
 /// <summary>This folder: the instance's side of the <see cref="ProxyProtocol"/>. The rest of the server sees it as a <see cref="Dialect"/>.</summary>
 /// <param name="name">The proxy has drawn it.</param>
-internal sealed class ProxyLink(string name, LinkInput input, TimeProvider time) : Dialect
+internal sealed class ProxyLink(string name, LinkInput input) : Dialect
 {
-    /// <summary>A command that was on its way arrives within this time. A proxy looks for a goodbye before it sends a later one.</summary>
-    private static readonly TimeSpan s_crossing = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan s_closeTimeout = TimeSpan.FromSeconds(2);
-
     private Goodbye _goodbye = new(GoodbyeReason.Closing);
 
     public string Name => name;
@@ -61,25 +59,9 @@ internal sealed class ProxyLink(string name, LinkInput input, TimeProvider time)
     /// <summary>After a closed connection, the proxy would subscribe again, and hide the loss from its client.</summary>
     public override void DropSubscriber(Action abort) => _goodbye = new(GoodbyeReason.Dropped);
 
-    /// <summary>Sends the goodbye, and drops what still arrives. A close with unread bytes would reset the connection, and could lose it.</summary>
-    /// <exception cref="IOException">The proxy is gone.</exception>
-    public override async Task EndAsync(Stream stream)
+    public override Task EndAsync(ClientConnection connection)
     {
-        using CancellationTokenSource timeout = new(s_closeTimeout, time);
-        var dropped = new byte[4096];
-        try
-        {
-            await stream.WriteAsync(_goodbye.ToBytes(), timeout.Token);
-            timeout.CancelAfter(s_crossing);
-            if (await stream.ReadAsync(dropped, timeout.Token) > 0)
-            {
-                timeout.CancelAfter(s_closeTimeout);
-                await stream.CopyToAsync(Stream.Null, dropped.Length, timeout.Token);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The connection is idle, or the proxy hangs.
-        }
+        connection.Output.Write(_goodbye.ToBytes());
+        return connection.SendLastAsync();
     }
 }

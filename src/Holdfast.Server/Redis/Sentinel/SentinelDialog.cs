@@ -6,7 +6,8 @@ using Holdfast.Redis.Protocol;
 namespace Holdfast.Redis.Sentinel;
 
 /// <summary>Answers one connection to the Sentinel port. It does no I/O.</summary>
-internal sealed class SentinelDialog(SentinelQuestions questions)
+/// <param name="close">Closes the connection after the replies so far.</param>
+internal sealed class SentinelDialog(SentinelQuestions questions, Action close)
 {
     private static readonly Refusal s_data = new(
         RefusalKind.UnknownCommand,
@@ -16,9 +17,6 @@ internal sealed class SentinelDialog(SentinelQuestions questions)
 
     private readonly SentinelSubscriptions _subscriptions = new();
     private bool _isResp3;
-
-    /// <summary>Whether the connection closes after the replies so far.</summary>
-    public bool HasQuit { get; private set; }
 
     public void Answer(Arguments arguments, IBufferWriter<byte> output)
     {
@@ -100,7 +98,7 @@ internal sealed class SentinelDialog(SentinelQuestions questions)
 
     private Reply Quit()
     {
-        HasQuit = true;
+        close();
         return Reply.Ok;
     }
 }

@@ -1,111 +1,83 @@
-using System.Buffers;
 using System.Net;
-using System.Net.Sockets;
 using Holdfast.Configuration;
 using Holdfast.Operations;
 using Holdfast.Redis.Commands;
+using Holdfast.Redis.Connections;
 using Holdfast.Redis.Protocol;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Holdfast.Redis.Sentinel;
 
-/// <summary>Moves the bytes of <c>redis.sentinel_port</c>, for an instance or a proxy. Thread-safe.</summary>
+/// <summary>Serves <c>redis.sentinel_port</c>, for an instance or a proxy. Thread-safe.</summary>
 /// <remarks>
 /// A server that cannot serve closes each connection without a reply. After a nil or an error, Predis and Redisson ask no other Sentinel.
 /// Lettuce asks another one only if the handshake fails, so even HELLO and PING get no reply.
 /// </remarks>
 /// <param name="redisPort">The real number of <c>redis.listen_port</c>.</param>
 /// <param name="canServe">Whether clients should come to this server now.</param>
-internal sealed class SentinelPort(
-    RedisOptions options,
-    int redisPort,
-    Func<ValueTask<bool>> canServe,
-    Refusals refusals,
-    TimeProvider time
-)
+internal sealed class SentinelPort(RedisOptions options, int redisPort, Func<ValueTask<bool>> canServe, Refusals refusals)
 {
-    /// <summary>Enough for a login with the longest password.</summary>
-    private const int MaxCommandBytes = 2048;
-
     /// <summary>Serves until the client leaves, or the server stops.</summary>
-    public async Task ServeAsync(ConnectionContext connection, CancellationToken stopping)
+    public Task ServeAsync(ClientConnection connection)
     {
-        var client = Refusals.NameOf((connection.RemoteEndPoint as IPEndPoint)?.Address);
-        SentinelDialog dialog = new(
-            new(options.SentinelName, PrimaryFor(connection), refusal => refusals.Report(refusal, client))
+        SentinelQuestions questions = new(options.SentinelName, PrimaryFor(connection.Wire), refusal =>
+            refusals.Report(refusal, connection.Address)
         );
-        try
-        {
-            ClientSockets.KeepAlive(connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket);
-            await TalkAsync(dialog, connection.Features.GetRequiredFeature<Stream>(), stopping);
-        }
-        catch (Exception gone)
-            when (gone is IOException or SocketException or ObjectDisposedException or OperationCanceledException)
-        {
-            // The client disconnected, or was.
-        }
-    }
-
-    /// <summary>Answers the complete commands, and leaves the rest. Returns false if the connection must end.</summary>
-    private static bool Answer(
-        SentinelDialog dialog,
-        RespReader reader,
-        ref ReadOnlyMemory<byte> unread,
-        IBufferWriter<byte> output
-    )
-    {
-        while (!dialog.HasQuit)
-        {
-            switch (reader.Read(ref unread, out var arguments))
-            {
-                case RespResult.Command:
-                    dialog.Answer(arguments, output);
-                    break;
-                case RespResult.Empty:
-                    break;
-                case RespResult.Incomplete when unread.Length < MaxCommandBytes:
-                    return true;
-                case var result:
-                    var problem = result == RespResult.Malformed ? reader.Problem : "too long for the Sentinel port";
-                    dialog.Refuse(Errors.Malformed(problem), output);
-                    return false;
-            }
-        }
-
-        return false;
+        return connection.ServeAsync(new Handler(connection, new(questions, connection.Close), canServe, refusals));
     }
 
     /// <summary>The address at which the client has reached this port also leads to the Redis port, unless one of them is mapped.</summary>
-    private DnsEndPoint PrimaryFor(ConnectionContext connection)
+    private DnsEndPoint PrimaryFor(ClientWire wire)
     {
-        var own = ((IPEndPoint)connection.LocalEndPoint!).Address;
+        var own = ((IPEndPoint)wire.Local!).Address;
         return options.SentinelAnnounce is { } announced
             ? ProxyOptions.Parse(announced)!
             : new($"{(own.IsIPv4MappedToIPv6 ? own.MapToIPv4() : own)}", redisPort);
     }
 
-    private async Task TalkAsync(SentinelDialog dialog, Stream stream, CancellationToken stopping)
+    private sealed class Handler(
+        ClientConnection connection,
+        SentinelDialog dialog,
+        Func<ValueTask<bool>> canServe,
+        Refusals refusals
+    ) : ICommandHandler
     {
-        RespReader reader = new(MaxCommandBytes);
-        var (received, kept) = (new byte[MaxCommandBytes], 0);
-        var goesOn = await canServe();
-        while (goesOn && await stream.ReadAsync(received.AsMemory(kept), stopping) is > 0 and var count && await canServe())
+        public BufferBudget Budget { get; } = new(maxBytes: 0);
+
+        public Refusals Refusals => refusals;
+
+        /// <summary>Enough for a login with the longest password.</summary>
+        public long MaxArgumentBytes => 2048;
+
+        public bool IsLoggedIn => false;
+
+        public async ValueTask BeginRoundAsync()
         {
-            if (ThreadTurn.IsOver())
+            if (!await canServe())
             {
-                await Task.Yield();
+                connection.Close();
             }
+        }
 
-            ReadOnlyMemory<byte> unread = received.AsMemory(0, kept + count);
-            using OutputBuffer output = new();
-            goesOn = Answer(dialog, reader, ref unread, output);
-            unread.CopyTo(received);
-            kept = unread.Length;
+        public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
+        {
+            dialog.Answer(arguments, connection.Output);
+            return true;
+        }
 
-            using CancellationTokenSource timeout = new(BufferBudget.SlowClientGrace, time);
-            await stream.WriteAsync(output.Bytes, timeout.Token);
+        public void Refuse(CommandException error) => dialog.Refuse(error, connection.Output);
+
+        public void RefuseSkipped(RespResult reason)
+        {
+            Refuse(Errors.Malformed("too long for the Sentinel port"));
+            connection.Close();
+        }
+
+        public void NoteIncomplete(int bytes)
+        {
+            if (bytes >= MaxArgumentBytes)
+            {
+                RefuseSkipped(RespResult.TooLarge);
+            }
         }
     }
 }

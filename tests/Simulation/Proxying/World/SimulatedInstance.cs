@@ -4,13 +4,12 @@ using Holdfast.Cassandra;
 using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Hosting;
+using Holdfast.Redis.Connections;
 using Holdfast.Redis.Proxies;
 using Holdfast.Simulation.Tests.Client;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Tests.Health;
 using Holdfast.Values;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
 
@@ -117,8 +116,12 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         _connections.Add(stream);
         running.Process.Start(async () =>
         {
-            await using Connection connection = new(stream, running.Closing.Token);
-            await (RejectsHandshakes ? Task.CompletedTask : running.Doors.Redis(connection));
+            ClientWire wire = new(stream, () => stream.HasPeerClosed, stream.Dispose, running.Closing.Token);
+            await (
+                RejectsHandshakes
+                    ? Task.CompletedTask
+                    : ClientConnection.RunAsync(wire, running.Process.Time, connection => running.Doors.Redis(connection))
+            );
             await stream.DisposeAsync();
         });
     }
@@ -180,29 +183,5 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
     )
     {
         public CancellationTokenSource Closing { get; } = new();
-    }
-
-    private sealed class Connection : DefaultConnectionContext, IConnectionLifetimeNotificationFeature
-    {
-        private readonly SimulatedStream _stream;
-
-        public Connection(SimulatedStream stream, CancellationToken closing)
-        {
-            (_stream, ConnectionClosedRequested) = (stream, closing);
-            Features.Set<Stream>(stream);
-            Features.Set<IConnectionLifetimeNotificationFeature>(this);
-        }
-
-        public CancellationToken ConnectionClosedRequested { get; set; }
-
-        public override CancellationToken ConnectionClosed
-        {
-            get => new(_stream?.HasPeerClosed ?? false);
-            set { }
-        }
-
-        public void RequestClose() => throw new NotSupportedException();
-
-        public override void Abort(ConnectionAbortedException abortReason) => _stream.Dispose();
     }
 }

@@ -5,7 +5,7 @@ using Holdfast.Configuration;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
-using Holdfast.Telemetry.Writers;
+using Holdfast.Redis.Connections;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
 
@@ -57,12 +57,11 @@ internal sealed class SimulatedProxy : INetwork
         var (client, served) = SimulatedStream.Connect(_loopback);
         Process.Start(async () =>
         {
-            await ProxyConnection.ServeAsync(
-                Services,
-                new(served, () => "client", () => served.HasPeerClosed, served.Dispose) { Writer = new(null, Via.Redis, from) },
-                default,
-                default
-            );
+            ClientWire wire = new(served, () => served.HasPeerClosed, served.Dispose, Stopping: default)
+            {
+                Remote = from is null ? null : new IPEndPoint(from, 0),
+            };
+            await ClientConnection.RunAsync(wire, Process.Time, connection => ProxyConnection.ServeAsync(Services, connection));
             await served.DisposeAsync();
         });
         return client;

@@ -82,7 +82,7 @@ public sealed class OpenConnectionsTests : IDisposable
         listener.Start();
         var client = await RedisSocket.ConnectAsync(new Uri($"redis://{listener.LocalEndpoint}"));
         BareConnection served = new(await listener.AcceptSocketAsync(TestContext.Current.CancellationToken));
-        _ = BareConnection.OpenStream(_doors.Redis, certificate: null, _time)(served);
+        _ = BareConnection.OpenStream(connection => _doors.Redis(connection), certificate: null, _time)(served);
         Assert.Equal("$-1\r\n", await client.AskAsync("GET", "a"));
         return client;
     }

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Holdfast.Hosting;
 using Holdfast.Redis;
 using Holdfast.Redis.Commands;
-using Microsoft.AspNetCore.Connections;
 using Xunit;
 
 namespace Holdfast.Tests.Redis;
@@ -64,15 +63,18 @@ public sealed class RefusedSelectTests
         listener.Start();
         await using var client = await RedisSocket.ConnectAsync(new($"redis://{listener.LocalEndpoint}"));
         await using BareConnection connection = new(await listener.AcceptSocketAsync());
-        await using NetworkStream stream = new(connection.Socket);
-        connection.Features.Set<Stream>(stream);
-        TaskCompletionSource<ConnectionDelegate> opened = new();
-        var serving = EarlyConnection.ServeAsync(connection, opened.Task, limit: TimeSpan.Zero, TimeProvider.System);
+        TaskCompletionSource<ServeClient> opened = new();
+        var (time, passedOn) = (TimeProvider.System, 0);
+        var serving = BareConnection.OpenStream(
+            early => new EarlyConnection(early, opened.Task, limit: TimeSpan.Zero, time).ServeAsync(),
+            certificate: null,
+            time
+        )(connection);
 
         Assert.StartsWith("-LOADING", await client.AskAsync("SELECT", "1"), StringComparison.Ordinal);
-        opened.SetResult(_ => Task.CompletedTask);
+        opened.SetResult((_, database) => Task.FromResult(passedOn = database));
         await serving;
 
-        Assert.Equal(RefusedSelect.NoDatabase, connection.Features.Get<EarlyConnection>()?.Database);
+        Assert.Equal(RefusedSelect.NoDatabase, passedOn);
     }
 }

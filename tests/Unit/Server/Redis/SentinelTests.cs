@@ -23,7 +23,7 @@ public sealed class SentinelTests
     private readonly List<Refusal> _refusals = [];
     private readonly SentinelDialog _dialog;
 
-    public SentinelTests() => _dialog = new(new("mymaster", new DnsEndPoint("10.0.0.1", 6379), _refusals.Add));
+    public SentinelTests() => _dialog = new(new("mymaster", new DnsEndPoint("10.0.0.1", 6379), _refusals.Add), close: () => { });
 
     [Theory]
     [InlineData(WhoIsPrimary, "*2 $8 10.0.0.1 $4 6379 ")]
