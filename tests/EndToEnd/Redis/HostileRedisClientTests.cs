@@ -94,6 +94,30 @@ public class HostileRedisClientTests
         Assert.Equal(expected, replies);
     }
 
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task A_long_transaction_may_be_sent_whole_before_any_reply_is_read()
+    {
+        const int Commands = 50_000;
+        using TemporaryFolder folder = new();
+        await using RedisDoor store = await RedisDoor.StartAsync(folder, HasProxy, "100ms", s_environment[..1]);
+        await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis);
+        string value = new('x', 1000);
+        string sets = string.Concat(Enumerable.Range(0, Commands).Select(i => RedisSocket.Encode("SET", $"k{i}", value)));
+
+        // The echo fills the buffers of the sockets, also where those could hold each QUEUED.
+        await client.SendAsync($"{RedisSocket.Encode("ECHO", new string('e', 6 * Mebibyte))}MULTI\r\n{sets}EXEC\r\n").WithinLimitAsync();
+
+        Assert.StartsWith("$", await client.ReadReplyAsync(), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", await client.ReadReplyAsync());
+        for (int i = 0; i < Commands; i++)
+        {
+            Assert.Equal("+QUEUED\r\n", await client.ReadReplyAsync());
+        }
+
+        Assert.Equal($"*{Commands}\r\n{string.Concat(Enumerable.Repeat("+OK\r\n", Commands))}", await client.ReadReplyAsync());
+    }
+
     /// <summary>Half a value each, and then answers that nobody reads. Without limits, the process would hold all of them.</summary>
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]

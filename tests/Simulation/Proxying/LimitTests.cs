@@ -12,6 +12,7 @@ public sealed class LimitTests
     private const int SlowSeconds = 12;
 
     private static readonly string s_largest = new('x', MaxValueBytes);
+    private static readonly string s_counter = new('c', 1000);
 
     [Fact]
     public void A_value_beyond_the_limit_of_the_instance_gets_its_error_and_the_connection_stays() =>
@@ -68,6 +69,57 @@ public sealed class LimitTests
                 return await other.AskAsync("GET", "small");
             }
         );
+
+    [Fact]
+    public void A_pipeline_that_is_sent_whole_before_any_reply_is_read_gets_all_replies() =>
+        AtBoth(
+            async (site, connect) =>
+            {
+                var redis = await SendBeforeReadingAsync(site, connect(), kibibytes: 100);
+
+                for (var reply = 0; reply < 100; reply++)
+                {
+                    Assert.StartsWith(":", await redis.ReadReplyAsync(), StringComparison.Ordinal);
+                }
+
+                await redis.ExpectAsync($"GETDEL {s_counter} -> $3 100");
+                return "";
+            }
+        );
+
+    [Fact]
+    public void Beyond_the_budget_such_a_pipeline_ends_with_an_error_at_the_first_command_that_has_not_run() =>
+        AtBoth(
+            async (site, connect) =>
+            {
+                var redis = await SendBeforeReadingAsync(site, connect(), kibibytes: 400);
+
+                var (answered, reply) = (0, await redis.ReadReplyAsync());
+                for (; reply[0] == ':'; reply = await redis.ReadReplyAsync())
+                {
+                    answered++;
+                }
+
+                Assert.StartsWith("-ERR the pipeline is too long", reply, StringComparison.Ordinal);
+                Assert.True(await redis.IsClosedAsync());
+                Assert.Contains("send shorter pipelines", site.Log.Split('\n')[^1], StringComparison.Ordinal);
+                RedisSocket other = new(connect());
+                await other.ExpectAsync($"DECRBY {s_counter} {answered} -> :0", $"SET b {s_largest} -> +OK");
+                return reply;
+            }
+        );
+
+    /// <summary>Each command has about 1 KiB, and increments the counter.</summary>
+    private static async Task<RedisSocket> SendBeforeReadingAsync(ProxySite site, SimulatedStream stream, int kibibytes)
+    {
+        RedisSocket redis = new(stream);
+        stream.IsFull = true;
+        await redis.SendAsync(string.Concat(Enumerable.Repeat(RedisSocket.Encode("INCR", s_counter), kibibytes)));
+        await site.PassAsync(0.1);
+        await site.UntilAsync(() => stream.IsDrained);
+        stream.IsFull = false;
+        return redis;
+    }
 
     /// <param name="test">Gets the way to connect. It must return the same text at both.</param>
     private static void AtBoth(Func<ProxySite, Func<SimulatedStream>, Task<string>> test) =>

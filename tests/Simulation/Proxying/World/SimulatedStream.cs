@@ -5,9 +5,9 @@ internal sealed class SimulatedStream : Stream
 {
     private readonly Cable _cable;
     private readonly Queue<byte> _unread = [];
-    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private SimulatedStream _peer = null!;
     private TaskCompletionSource? _reader;
+    private TaskCompletionSource? _writer;
     private bool _isReset;
 
     private SimulatedStream(Cable cable) => _cable = cable;
@@ -18,8 +18,19 @@ internal sealed class SimulatedStream : Stream
     /// <summary>Whether a firewall drops all that this end sends.</summary>
     public bool IsForgotten { get; set; }
 
-    /// <summary>Whether its buffer has no room. A write of the other end then waits until that end is closed.</summary>
-    public bool IsFull { get; set; }
+    /// <summary>Whether its buffer has no room. A write of the other end then waits for room, or until that end is closed.</summary>
+    public bool IsFull
+    {
+        get;
+        set
+        {
+            field = value;
+            _peer._writer?.TrySetResult();
+        }
+    }
+
+    /// <summary>Whether the other end has read all that has arrived there.</summary>
+    public bool IsDrained => _peer._unread.Count == 0;
 
     public bool IsClosed { get; private set; }
 
@@ -70,7 +81,11 @@ internal sealed class SimulatedStream : Stream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        await (_peer.IsFull ? _closed.Task : Task.CompletedTask);
+        while (_peer.IsFull && !IsClosed)
+        {
+            await (_writer = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+
         ThrowIfBroken();
         var bytes = Rewrite(buffer.ToArray());
         if (!IsForgotten)
@@ -103,7 +118,7 @@ internal sealed class SimulatedStream : Stream
         if (!IsClosed)
         {
             IsClosed = true;
-            _closed.SetResult();
+            _writer?.TrySetResult();
             _reader?.TrySetResult();
             var resets = _unread.Count > 0;
             _cable.Send(() => _peer.End(resets));

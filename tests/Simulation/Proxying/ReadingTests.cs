@@ -1,0 +1,141 @@
+using System.Text;
+using Holdfast.Operations;
+using Holdfast.Redis.Commands;
+using Holdfast.Redis.Connections;
+using Holdfast.Redis.Protocol;
+using Holdfast.Simulation.Tests.Proxying.World;
+using Xunit;
+
+namespace Holdfast.Simulation.Tests.Proxying;
+
+/// <summary>The loop that reads from clients, with commands that take as long as the test wants.</summary>
+public sealed class ReadingTests
+{
+    private const int BudgetBytes = 1024 * 1024;
+    private const int OneChunkMore = Receiver.MaxChunkBytes + 100;
+
+    [Fact]
+    public void Commands_behind_a_waiting_one_have_the_arrival_of_their_last_byte_and_run_together() =>
+        Run(
+            async (site, client, handler) =>
+            {
+                foreach (var part in (string[])["a\r\n", "b\r\nc", "\r\nd\r\n", "e\r\n"])
+                {
+                    await client.SendAsync(part);
+                    await site.PassAsync(1);
+                }
+
+                await site.UntilAsync(() => handler.Answered.Count == 5);
+
+                Assert.Equal([("a", 0), ("b", 1), ("c", 2), ("d", 2), ("e", 3)], handler.Answered);
+                Assert.Equal(2, handler.Runs);
+            }
+        );
+
+    [Theory]
+    [InlineData(true, 10, BudgetBytes / 2)]
+    [InlineData(true, 0.5, BufferBudget.ExemptBytes)]
+    [InlineData(false, 10, BufferBudget.ExemptBytes)]
+    public void The_backlog_is_long_only_after_a_login_and_in_a_stall_and_no_command_is_lost(
+        bool isLoggedIn,
+        double secondsPerRun,
+        int limit
+    ) =>
+        Run(
+            async (site, client, handler) =>
+            {
+                (handler.IsLoggedIn, handler.SecondsPerRun) = (isLoggedIn, secondsPerRun);
+                string[] names = [.. Enumerable.Range(0, 1000).Select(number => $"{number}".PadRight(number * 2, 'x'))];
+
+                await client.SendAsync(string.Concat(names.Select(name => RedisSocket.Encode(name))));
+                await site.PassAsync(4.75);
+
+                Assert.InRange(handler.Connection.Backlog.Bytes, limit, limit + OneChunkMore);
+                handler.SecondsPerRun = 0.01;
+                await site.UntilAsync(() => handler.Answered.Count == names.Length);
+                Assert.Equal(names, handler.Answered.Select(command => command.Name));
+                Assert.True(handler.Budget.CanSpare(BudgetBytes / 2));
+            }
+        );
+
+    [Fact]
+    public void A_closing_connection_frees_its_backlog_and_starts_no_command() =>
+        Run(
+            async (site, client, handler) =>
+            {
+                await client.SendAsync("first\r\n");
+                await site.PassAsync(1);
+                await client.SendAsync(string.Concat(Enumerable.Repeat("later\r\n", 20_000)));
+                await site.UntilAsync(() => !handler.Budget.CanSpare(BudgetBytes / 2));
+
+                handler.Connection.Close();
+                handler.Connection.Stop();
+
+                Assert.Equal(ConnectionState.Closing, handler.Connection.State);
+                Assert.True(handler.Budget.CanSpare(BudgetBytes / 2));
+                await site.UntilAsync(() => handler.Connection.State == ConnectionState.Closed);
+                Assert.Equal([("first", 0)], handler.Answered);
+            }
+        );
+
+    private static void Run(Func<ProxySite, RedisSocket, Handler, Task> test) =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            var (process, (client, served)) = (site.CreateProcess(), SimulatedStream.Connect(site.CreateCable()));
+            ClientWire wire = new(served, () => served.HasPeerClosed, served.Dispose, Stopping: default);
+            Handler? handler = null;
+            process.Start(() =>
+                ClientConnection.RunAsync(wire, process.Time, connection =>
+                    connection.ServeAsync(handler = new(connection, process.Time))
+                )
+            );
+            await site.UntilAsync(() => handler is not null);
+            await test(site, new(client), handler!);
+        });
+
+    private sealed class Handler(ClientConnection connection, TimeProvider time) : ICommandHandler
+    {
+        private readonly long _began = time.GetTimestamp();
+        private readonly List<(Arguments Arguments, long ArrivedAt)> _added = [];
+
+        public ClientConnection Connection => connection;
+
+        public List<(string Name, int Second)> Answered { get; } = [];
+
+        public int Runs { get; private set; }
+
+        public double SecondsPerRun { get; set; } = 10;
+
+        public BufferBudget Budget { get; } = new(BudgetBytes);
+
+        public Refusals Refusals => throw new InvalidOperationException("No test expects a refusal.");
+
+        public long MaxArgumentBytes => BudgetBytes;
+
+        public bool IsLoggedIn { get; set; } = true;
+
+        public bool IsIdle => _added.Count == 0;
+
+        public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
+        {
+            _added.Add((arguments, arrivedAt));
+            return true;
+        }
+
+        public async ValueTask RunNextAsync()
+        {
+            await Task.Delay(TimeSpan.FromSeconds(SecondsPerRun), time);
+            foreach (var (arguments, arrivedAt) in _added)
+            {
+                Answered.Add((Encoding.Latin1.GetString(arguments[0].Span), time.GetElapsedTime(_began, arrivedAt).Seconds));
+            }
+
+            _added.Clear();
+            Runs++;
+        }
+
+        public void Refuse(CommandException error) => throw error;
+
+        public void RefuseSkipped(RespResult reason) => Assert.Fail($"{reason}");
+    }
+}
