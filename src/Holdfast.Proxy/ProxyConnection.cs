@@ -11,6 +11,9 @@ namespace Holdfast.Proxy;
 /// <summary>Gives the commands of one client of a proxy to its <see cref="Relay"/>.</summary>
 internal sealed class ProxyConnection : ICommandHandler, IDisposable
 {
+    /// <summary>The first command of a burst can wait so much longer than <c>redis.storage_wait</c>.</summary>
+    private static readonly TimeSpan s_longestBurst = TimeSpan.FromSeconds(3);
+
     private readonly ProxyServices _services;
     private readonly Writer _writer;
     private readonly Relay _relay;
@@ -53,19 +56,25 @@ internal sealed class ProxyConnection : ICommandHandler, IDisposable
     public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
     {
         var burst = _relay.Burst;
-        if (burst.IsFull || (!burst.IsEmpty && burst.ArrivedAt != arrivedAt))
+        if (burst.IsFull || (!burst.IsEmpty && _services.Time.GetElapsedTime(burst.First.ArrivedAt, arrivedAt) > s_longestBurst))
         {
             return false;
         }
 
-        Request request = new(_services.FindCommand(arguments[0].Span), arguments, bytes);
-        burst.ArrivedAt = arrivedAt;
+        Request request = new(_services.FindCommand(arguments[0].Span), arguments, bytes) { ArrivedAt = arrivedAt };
         burst.Add(request);
         CountWrites(request);
         return true;
     }
 
-    public ValueTask RunNextAsync() => _relay.RunAsync();
+    public ValueTask RunNextAsync()
+    {
+        // The end of a long pipeline has used up its wait in the backlog. It still gets the time for one attempt.
+        var (time, burst) = (_services.Time, _relay.Burst);
+        var earliest = time.GetTimestamp() - (long)(_services.StorageWait.TotalSeconds * time.TimestampFrequency);
+        burst.ArrivedAt = Math.Max(burst.Pending[^1].ArrivedAt, earliest);
+        return _relay.RunAsync();
+    }
 
     public void Refuse(CommandException error) => _relay.Refuse(error);
 

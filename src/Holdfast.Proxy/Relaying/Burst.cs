@@ -19,7 +19,7 @@ internal sealed class Burst
 
     public Request First => _requests[_answered];
 
-    /// <summary>The timestamp at which they have arrived. They share their time to wait.</summary>
+    /// <summary>The timestamp from which their shared wait counts. Usually the last of them has arrived then.</summary>
     public long ArrivedAt { get; set; }
 
     /// <summary>The strictest rule of the pending commands, each by itself.</summary>

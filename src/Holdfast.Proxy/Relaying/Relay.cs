@@ -213,21 +213,37 @@ internal sealed class Relay : IDisposable
         AddToLink(link);
     }
 
+    private static void AddHeader(Link link, AgeHeader header)
+    {
+        Span<byte> bytes = stackalloc byte[AgeHeader.Size];
+        header.Write(bytes);
+        link.Add(bytes);
+    }
+
+    private TimeSpan ArrivalOf(Request request) => _context.Services.Time.GetElapsedTime(0, request.ArrivedAt);
+
     private void AddToLink(Link link)
     {
+        Request? announced = null;
         if (_burst.Repeat != Repeat.Freely && !_failover.Fencing.IsDue)
         {
             _failover.Fencing.AddWindow(link, _failover.Instance, _burst.Pending.Length);
             if (_failover.Instance.ClockOf(link) is { } clock)
             {
-                Span<byte> header = stackalloc byte[AgeHeader.Size];
-                _ages.Next(_underWay, _context.Services.Time.GetElapsedTime(_burst.ArrivedAt), clock, Now).Write(header);
-                link.Add(header);
+                announced = _burst.First;
+                var now = Now;
+                AddHeader(link, _ages.Next(_underWay, now - ArrivalOf(announced), clock, now));
             }
         }
 
         foreach (var request in _burst.Pending[.._underWay])
         {
+            if (request.ArrivedAt > announced?.ArrivedAt)
+            {
+                announced = request;
+                AddHeader(link, new(Commands: 0, _ages.AgeOf(ArrivalOf(request)), Deadline: default));
+            }
+
             if (_context.Services.Scripts.Expand(request, link) is { } expanded)
             {
                 link.Add(expanded);
@@ -348,7 +364,7 @@ internal sealed class Relay : IDisposable
         {
             if (request.MayDelete)
             {
-                _ages.NoteDelete(Now);
+                _ages.NoteDelete(ArrivalOf(request), Now);
             }
         }
 

@@ -22,6 +22,9 @@ internal sealed class Request
 
     public ReadOnlyMemory<byte> Bytes { get; }
 
+    /// <summary>The timestamp at which it reached the proxy.</summary>
+    public long ArrivedAt { get; init; }
+
     /// <summary>Null if the table has no such command.</summary>
     public CommandSpec? Command { get; }
 

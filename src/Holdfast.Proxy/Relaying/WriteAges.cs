@@ -21,7 +21,7 @@ internal sealed class WriteAges
     /// <summary>The latest arrival that an instance can have given to a delete of this client; null before the first.</summary>
     private TimeSpan? _deletedAt;
 
-    /// <param name="waited">Since the commands have arrived.</param>
+    /// <param name="waited">Since the first command has arrived.</param>
     /// <param name="instance">The estimate of its clock, and its usual round trip.</param>
     public AgeHeader Next(int commands, TimeSpan waited, (TimeSpan Uptime, TimeSpan RoundTrip) instance, TimeSpan now)
     {
@@ -36,14 +36,18 @@ internal sealed class WriteAges
         return new(commands, age, instance.Uptime + maxTransit);
     }
 
+    /// <summary>The age of any command of the last attempt.</summary>
+    public TimeSpan AgeOf(TimeSpan arrivedAt) =>
+        new(Math.Min(((_last.SentAt - arrivedAt) * SlowestClock).Ticks, _last.Age.Ticks));
+
     /// <summary>Doubles the time for the next attempt, so that it gets through to a busy instance, and after a pause of the proxy's clock.</summary>
     public void NoteMissedDeadline() => _missedDeadlines++;
 
     /// <summary>Keeps the client's later writes from looking older than a delete that may have run in the last attempt.</summary>
-    public void NoteDelete(TimeSpan now)
+    public void NoteDelete(TimeSpan arrivedAt, TimeSpan now)
     {
         var transit = now - _last.SentAt < _last.MaxTransit ? now - _last.SentAt : _last.MaxTransit;
-        _deletedAt = _last.SentAt + transit - _last.Age;
+        _deletedAt = _last.SentAt + transit - AgeOf(arrivedAt);
     }
 
     /// <summary>Call this when the link has answered, or is lost.</summary>

@@ -78,6 +78,33 @@ public sealed class ReadingTests
             }
         );
 
+    /// <summary>Libraries such as ioredis send the commands of all users on one connection, each as soon as it is due.</summary>
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Writes_that_arrive_one_by_one_share_their_trips_to_a_slow_storage(bool hasProxy, bool isOneKey) =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            const int Writes = 200;
+            var proxy = await site.StartAsync();
+            var client = hasProxy ? proxy.Connect() : site.Instances[0].Connect();
+            site.Instances[0].Storage.Delay = TimeSpan.FromMilliseconds(10);
+            for (var write = 0; write < Writes; write++)
+            {
+                await client.SendAsync($"SET k{(isOneKey ? 0 : write)} v\r\n");
+                await site.PassAsync(0.002);
+            }
+
+            var sent = site.Now;
+            for (var write = 0; write < Writes; write++)
+            {
+                Assert.Equal("+OK\r\n", await client.ReadReplyAsync());
+            }
+
+            Assert.InRange((site.Now - sent).TotalSeconds, 0, 0.2);
+        });
+
     private static void Run(Func<ProxySite, RedisSocket, Handler, Task> test) =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
         {

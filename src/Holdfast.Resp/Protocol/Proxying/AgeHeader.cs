@@ -8,7 +8,7 @@ namespace Holdfast.Redis.Protocol;
 /// The age lacks the time in transit, and the deadline bounds that time. A header that meets its deadline has no reply. For a late one, the
 /// instance replies <see cref="ResendStatus"/>, and neither runs nor answers the commands.
 /// </remarks>
-/// <param name="Commands">The number of commands that it applies to.</param>
+/// <param name="Commands">The number of commands that it applies to. A header with 0 only changes the age of those that remain.</param>
 /// <param name="Deadline">On the clock of <see cref="InstanceReport.Uptime"/>.</param>
 internal readonly record struct AgeHeader(int Commands, TimeSpan Age, TimeSpan Deadline)
 {

@@ -13,11 +13,10 @@ internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasC
     private static readonly TimeSpan s_shortPause = TimeSpan.FromMilliseconds(200);
 
     private State _state;
-    private long _receivedAt;
     private long _admittedAt = time.GetTimestamp();
 
     /// <summary>The commands of the last <see cref="AgeHeader"/> that are still to come.</summary>
-    private (int Count, long ArrivedAt) _announced;
+    private (int Count, long ReceivedAt, TimeSpan Age) _announced;
 
     private enum State
     {
@@ -43,14 +42,20 @@ internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasC
             _state = State.Abandoned;
         }
 
-        (_receivedAt, _admittedAt) = (arrivedAt, now);
+        _admittedAt = now;
+        if (_announced.Count > 0 && AgeHeader.Parse(command) is { Commands: 0 } younger)
+        {
+            _announced.Age = younger.Age;
+            return false;
+        }
+
         if (_announced.Count > 0)
         {
-            arrivedAt = _announced.ArrivedAt;
+            arrivedAt = _announced.ReceivedAt - (long)(_announced.Age.TotalSeconds * time.TimestampFrequency);
         }
         else if (AgeHeader.Parse(command) is { Commands: > 0 } header)
         {
-            Announce(header);
+            Announce(header, arrivedAt);
             return _state == State.Late; // only a late header runs, and so gets a reply
         }
 
@@ -78,10 +83,10 @@ internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasC
         CommandTable.Find(arguments[0].Span) is { Operation: not Operation.Delete } command
         && (command.Name == "EXEC" || command.RepeatOf(arguments) != Repeat.Freely);
 
-    private void Announce(AgeHeader header)
+    private void Announce(AgeHeader header, long receivedAt)
     {
-        _announced = (header.Commands, _receivedAt - (long)(header.Age.TotalSeconds * time.TimestampFrequency));
-        if (_state == State.Open && time.GetElapsedTime(started, _receivedAt) > header.Deadline)
+        _announced = (header.Commands, receivedAt, header.Age);
+        if (_state == State.Open && time.GetElapsedTime(started, receivedAt) > header.Deadline)
         {
             _state = hasClosed() ? State.Abandoned : State.Late;
         }
