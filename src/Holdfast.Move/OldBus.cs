@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Holdfast.Messaging;
 using Holdfast.Move.Old;
+using Holdfast.Redis.Protocol;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using StackExchange.Redis;
@@ -93,7 +94,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
                 using (link)
                 {
                     var before = await link.ReadSettingAsync(KeyEventClasses.Name, token);
-                    return await link.AskAsync(["CONFIG", "SET", KeyEventClasses.Name, before + letters], token);
+                    return await link.RunAsync(["CONFIG", "SET", KeyEventClasses.Name, before + letters], token);
                 }
             },
             cancellationToken
@@ -126,7 +127,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
     /// <param name="use">Owns the link.</param>
     private async Task<T> OnLinkAsync<T>(
         string command,
-        Func<OldLink, OldConnection, CancellationToken, Task<T>> use,
+        Func<RespClient, OldConnection, CancellationToken, Task<T>> use,
         CancellationToken cancellationToken
     )
     {
@@ -135,7 +136,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
         {
-            return await use(await OldLink.OpenAsync(primary.Server, old.Login, either.Token), primary, either.Token);
+            return await use(await OldCommands.LogInAsync(primary.Server, old.Login, either.Token), primary, either.Token);
         }
         catch (Exception failure)
             when (failure is IOException || (failure is OperationCanceledException && late.IsCancellationRequested))
@@ -145,7 +146,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
             throw new MessagingException(
                 WriteResult.Unavailable(reason) with
                 {
-                    IsPermanent = failure is OldLink.RefusedException,
+                    IsPermanent = failure is OldCommands.RefusedException,
                 }
             );
         }

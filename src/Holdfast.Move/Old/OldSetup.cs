@@ -19,7 +19,7 @@ internal sealed record OldSetup
         OldSetup setup = new();
         try
         {
-            using var link = await OldLink.OpenAsync((await old.ConnectAsync()).Server, old.Login, late);
+            using var link = await OldCommands.LogInAsync((await old.ConnectAsync()).Server, old.Login, late);
             setup = new()
             {
                 KeyEvents = await link.ReadSettingAsync(KeyEventClasses.Name, late) is { } letters
@@ -30,7 +30,7 @@ internal sealed record OldSetup
             };
 
             // Each Sentinel listens there for the others.
-            var listeners = await link.AskAsync(["PUBSUB", "NUMSUB", "__sentinel__:hello"], late);
+            var listeners = await link.RunAsync(["PUBSUB", "NUMSUB", "__sentinel__:hello"], late);
             return setup with { HasSentinels = !listeners.Span.EndsWith(":0\r\n"u8) };
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)

@@ -6,7 +6,7 @@ namespace Holdfast.Move.Old;
 
 /// <summary>One subscriber's connection to the old store. With one for each, the old store counts all subscribers right.</summary>
 /// <param name="wantsKeyEvents">False after the change-over, when the keys of the old store expire without meaning.</param>
-internal sealed class OldSubscription(OldLink link, Subscriber subscriber, Func<bool> wantsKeyEvents)
+internal sealed class OldSubscription(RespClient link, Subscriber subscriber, Func<bool> wantsKeyEvents)
 {
     private readonly Lock _lock = new();
     private (int Left, TaskCompletionSource Done)? _unconfirmed;
@@ -22,7 +22,7 @@ internal sealed class OldSubscription(OldLink link, Subscriber subscriber, Func<
             _unconfirmed = _failure is null ? (changes.Count, done) : throw _failure;
         }
 
-        await link.WriteAsync(changes.Select(CommandOf), cancellationToken);
+        await link.SendAsync(changes.Select(CommandOf), cancellationToken);
         await done.Task.WaitAsync(cancellationToken);
     }
 
@@ -35,7 +35,7 @@ internal sealed class OldSubscription(OldLink link, Subscriber subscriber, Func<
             {
                 Accept(
                     ReplyScanner
-                        .ItemsOf(await link.ReadAsync(ended))
+                        .ItemsOf(await link.ReadSuccessAsync(ended))
                         .ConvertAll(item => ReplyScanner.StringIn(item)?.ToArray() ?? [])
                 );
             }

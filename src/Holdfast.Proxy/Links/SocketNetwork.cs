@@ -1,9 +1,7 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using Holdfast.Configuration;
-using Holdfast.Redis;
+using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Proxy.Links;
 
@@ -34,36 +32,9 @@ internal sealed class SocketNetwork(ProxyOptions options) : INetwork
 
     public async Task<Wire> ConnectAsync(InstanceAddress address, CancellationToken cancellationToken)
     {
-        Socket? socket = null;
-        Stream? stream = null;
-        try
-        {
-            socket = new(address.EndPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            ClientSockets.KeepAlive(socket, KeepAliveSeconds);
-            await socket.ConnectAsync(address.EndPoint, cancellationToken);
-            stream = new NetworkStream(socket, ownsSocket: true);
-            if (_tls is { } tls)
-            {
-                var secure = new SslStream(stream);
-                stream = secure;
-                await secure.AuthenticateAsClientAsync(tls.OptionsFor(options.TlsServerName ?? address.Host), cancellationToken);
-            }
-
-            return new(stream, () => HasInput(socket), DrawName());
-        }
-        catch (Exception failure)
-        {
-            await (stream?.DisposeAsync() ?? default);
-            socket?.Dispose();
-            if (failure is SocketException or AuthenticationException or IOException)
-            {
-                throw stream is null
-                    ? new IOException(failure.Message, failure)
-                    : new HandshakeException(failure.Message, failure);
-            }
-
-            throw;
-        }
+        var tls = _tls?.OptionsFor(options.TlsServerName ?? address.Host);
+        var (stream, socket) = await Dialer.ConnectAsync(address.EndPoint, tls, KeepAliveSeconds, cancellationToken);
+        return new(stream, () => HasInput(socket), DrawName());
     }
 
 #pragma warning disable RS0030 // This is the injected source. RandomNumberGenerator would load OpenSSL, which takes 4 MiB.

@@ -1,5 +1,4 @@
 using Holdfast.Operations;
-using Holdfast.Proxy.Links;
 using Holdfast.Redis.Connections;
 using Holdfast.Redis.Protocol;
 

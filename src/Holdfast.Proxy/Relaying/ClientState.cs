@@ -1,5 +1,4 @@
 using Holdfast.Operations;
-using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 

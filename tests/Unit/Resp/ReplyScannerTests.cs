@@ -1,5 +1,4 @@
 using System.Text;
-using Holdfast.Proxy.Links;
 using Holdfast.Redis.Protocol;
 using Xunit;
 
