@@ -241,14 +241,6 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _directory.Journal.MergePrevious(database);
     }
 
-    /// <summary>Merges the journal, and rewrites all files. Only for tests of compaction.</summary>
-    internal async Task CompactAllAsync()
-    {
-        await MergeAsync();
-        using RocksDatabase database = _current.TryAcquire()!;
-        database.CompactAll();
-    }
-
     internal long Property(string name)
     {
         using RocksDatabase? database = _current.TryAcquire();

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using System.Runtime.CompilerServices;
 using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
@@ -21,6 +22,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
 
     private readonly PostgresStoreOptions _options;
     private readonly TimeProvider _time;
+    private readonly TimeProvider? _expiryClock;
     private readonly IdSeal? _ids;
     private readonly List<PrimaryLink> _links;
     private readonly StoreMetrics _metrics;
@@ -38,8 +40,18 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     /// <param name="meters">Creates the meter. If null, the store creates one.</param>
     /// <exception cref="FormatException">The URL cannot be read.</exception>
     public PostgresSessionStore(PostgresStoreOptions options, TimeProvider time, ILogger logger, IMeterFactory? meters = null)
+        : this(options, time, logger, meters, expiryClock: null) { }
+
+    /// <summary>Entries expire by <paramref name="expiryClock"/>, or by the clock of the database if that is null.</summary>
+    internal PostgresSessionStore(
+        PostgresStoreOptions options,
+        TimeProvider time,
+        ILogger logger,
+        IMeterFactory? meters,
+        TimeProvider? expiryClock
+    )
     {
-        (_options, _time) = (options, time);
+        (_options, _time, _expiryClock) = (options, time, expiryClock);
         _ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret);
         Destination destination = Destination.Parse(options.Url ?? "");
         Hosts = new HostWatch(
@@ -47,6 +59,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
                 host,
                 destination.SettingsFor(host, options.Password),
                 options.ReadPassword,
+                Dns.GetHostAddressesAsync,
                 time
             )),
             connections: (2 * options.Connections) + 1, // readers, writers, and the chores
@@ -58,7 +71,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
         _opening = new Opening(Hosts, _chores, options.Timeout, time, logger);
         KeyListing listing = new(_opening, _chores, _ids, () => NowMs);
-        RemovalClock removals = new(() => NowMs, options.TestClock ?? time);
+        RemovalClock removals = new(() => NowMs, expiryClock ?? time);
         Capabilities = new()
         {
             WhyUnsupported = (_, need) => Messages.WhyUnsupported(need, hasSecret: _ids is not null),
@@ -93,7 +106,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     }
 
     /// <inheritdoc/>
-    public long NowMs => _options.TestClock?.GetUtcNow().ToUnixTimeMilliseconds() ?? Hosts.NowMs;
+    public long NowMs => _expiryClock?.GetUtcNow().ToUnixTimeMilliseconds() ?? Hosts.NowMs;
 
     /// <inheritdoc/>
     public bool IsPlain => false;

@@ -26,7 +26,4 @@ public sealed class PostgresStoreOptions
 
     /// <summary>Is asked at each login, and replaces <see cref="Password"/>.</summary>
     internal Func<string>? ReadPassword { get; set; }
-
-    /// <summary>Replaces the database's clock for the ends of entries, so that a test can move it.</summary>
-    internal TimeProvider? TestClock { get; set; }
 }

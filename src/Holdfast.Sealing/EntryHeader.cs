@@ -28,9 +28,6 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <summary>Where the sealed id lies in the entry.</summary>
     public Range SealedId => (Bytes - SealedIdBytes)..Bytes;
 
-    /// <summary>The header of a string that is written now; a TTL of 0 means no expiry.</summary>
-    public static EntryHeader For(int ttlSeconds, long nowMs) => new(new SessionTtl(ttlSeconds).EndFrom(nowMs));
-
     /// <summary>The header for a put. The service's own entries are never listed, so they get no id.</summary>
     /// <param name="ids">Null to store no ids.</param>
     public static EntryHeader For(SessionKey key, EntryKind kind, long endsAtMs, IdSeal? ids) =>
@@ -65,9 +62,6 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     }
 
     public bool IsExpired(long nowMs) => ExpiresAtMs != 0 && ExpiresAtMs <= nowMs;
-
-    /// <summary>Seconds of life left, rounded up; 0 for an entry that never expires.</summary>
-    public int SecondsLeft(long nowMs) => SessionTtl.Until(ExpiresAtMs, nowMs).Seconds;
 
     /// <summary>Writes all but the sealed id.</summary>
     public void Write(Span<byte> destination)

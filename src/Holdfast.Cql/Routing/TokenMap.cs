@@ -6,18 +6,16 @@ internal sealed class TokenMap
     private readonly long[] _tokens;
     private readonly ReplicaSetId[] _setByToken;
     private readonly HostId[][] _members;
-    private readonly long[] _sampleToken;
 
-    private TokenMap(long[] tokens, ReplicaSetId[] setByToken, HostId[][] members, long[] sampleToken)
+    private TokenMap(long[] tokens, ReplicaSetId[] setByToken, HostId[][] members)
     {
         _tokens = tokens;
         _setByToken = setByToken;
         _members = members;
-        _sampleToken = sampleToken;
     }
 
     /// <summary>A ring without hosts.</summary>
-    public static TokenMap Empty { get; } = new([], [], [], []);
+    public static TokenMap Empty { get; } = new([], [], []);
 
     /// <summary>How many distinct replica sets there are.</summary>
     public int ReplicaSets => _members.Length;
@@ -32,7 +30,6 @@ internal sealed class TokenMap
         ReplicationStrategy placement = new(ring.Select(entry => entry.Owner).Distinct(), replication);
         Dictionary<string, ReplicaSetId> numbers = new(StringComparer.Ordinal);
         List<HostId[]> sets = [];
-        List<long> samples = [];
         ReplicaSetId[] setByToken = new ReplicaSetId[ring.Length];
         for (int i = 0; i < ring.Length; i++)
         {
@@ -43,13 +40,12 @@ internal sealed class TokenMap
                 id = new ReplicaSetId(sets.Count);
                 numbers.Add(name, id);
                 sets.Add(replicas);
-                samples.Add(ring[i].Token);
             }
 
             setByToken[i] = id;
         }
 
-        return new TokenMap([.. ring.Select(entry => entry.Token)], setByToken, [.. sets], [.. samples]);
+        return new TokenMap([.. ring.Select(entry => entry.Token)], setByToken, [.. sets]);
     }
 
     /// <summary>The replica set of a token; set 0 for a ring without hosts.</summary>
@@ -67,9 +63,6 @@ internal sealed class TokenMap
 
     /// <summary>The members of a replica set, the first replica first; empty for a number the ring does not have.</summary>
     public ReadOnlySpan<HostId> Members(ReplicaSetId set) => set.Value < _members.Length ? _members[set.Value] : [];
-
-    /// <summary>A token of the set, for the key of a probe.</summary>
-    public long SampleToken(ReplicaSetId set) => _sampleToken[set.Value];
 }
 
 /// <summary>One host's place in the ring.</summary>

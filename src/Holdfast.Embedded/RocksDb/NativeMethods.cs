@@ -168,9 +168,6 @@ internal static unsafe partial class NativeMethods
     internal static partial void rocksdb_flushoptions_destroy(nint options);
 
     [LibraryImport(Library)]
-    internal static partial void rocksdb_compact_range(nint database, byte* start, nuint startLength, byte* limit, nuint limitLength);
-
-    [LibraryImport(Library)]
     internal static partial nint rocksdb_compaction_options_create();
 
     [LibraryImport(Library)]

@@ -179,9 +179,6 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         ThrowOnError(error);
     }
 
-    /// <summary>Rewrites everything, so that expired entries are gone. Only for tests.</summary>
-    public void CompactAll() => rocksdb_compact_range(database, null, 0, null, 0);
-
     /// <summary>
     /// Turns on compactions, which are off while the store opens, and after that on a full disk. If this fails, the next call tries again.
     /// </summary>

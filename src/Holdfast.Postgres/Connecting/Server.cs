@@ -14,6 +14,7 @@ internal sealed class Server(
     HostAddress address,
     NpgsqlConnectionStringBuilder settings,
     Func<string>? readPassword,
+    Func<string, CancellationToken, Task<IPAddress[]>> resolve,
     TimeProvider time
 )
 {
@@ -23,9 +24,6 @@ internal sealed class Server(
     private volatile bool _skipsPreferred;
 
     public HostAddress Address => address;
-
-    /// <summary>Replaces DNS in tests.</summary>
-    public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
 
     public async Task<Link> ConnectAsync(CancellationToken cancellationToken)
     {
@@ -49,7 +47,7 @@ internal sealed class Server(
             return [address.Name];
         }
 
-        IPAddress[] addresses = await Resolve(address.Name, cancellationToken).ConfigureAwait(false);
+        IPAddress[] addresses = await resolve(address.Name, cancellationToken).ConfigureAwait(false);
         return addresses.Length == 0
             ? throw new SocketException((int)SocketError.HostNotFound)
             : [address.Name, .. addresses.Distinct().Skip(1).Select(further => further.ToString())];

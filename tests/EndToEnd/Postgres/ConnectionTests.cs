@@ -152,10 +152,13 @@ public sealed class ConnectionTests : IAsyncLifetime
         using TcpListener silent = new(IPAddress.Loopback, _server.Port);
         silent.Start();
         Destination destination = Destination.Parse($"postgres://holdfast@localhost:{_server.Port}/sessions?connect_timeout=0");
-        Server server = new(destination.Hosts[0], destination.SettingsFor(destination.Hosts[0], null), null, TimeProvider.System)
-        {
-            Resolve = (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Loopback, IPAddress.Parse("127.0.0.2")]),
-        };
+        Server server = new(
+            destination.Hosts[0],
+            destination.SettingsFor(destination.Hosts[0], null),
+            null,
+            (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Loopback, IPAddress.Parse("127.0.0.2")]),
+            TimeProvider.System
+        );
 
         await using Link link = await server.ConnectAsync(CancellationToken.None).WithinLimitAsync();
 

@@ -20,9 +20,8 @@ internal static class Stores
             Url = url,
             Timeout = timeout ?? Eventually.Limit,
             ListingSecret = new byte[32],
-            TestClock = clock,
         };
-        PostgresSessionStore store = new(options, machine ?? TimeProvider.System, NullLogger.Instance);
+        PostgresSessionStore store = new(options, machine ?? TimeProvider.System, NullLogger.Instance, meters: null, clock);
         await Eventually.TrueAsync(async () => (await store.CheckHealthAsync(CancellationToken.None)).IsHealthy, "an open store");
         return store;
     }

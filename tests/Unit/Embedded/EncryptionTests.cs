@@ -51,7 +51,7 @@ public sealed class EncryptionTests : IDisposable
         digest[key.Stored.Length] ^= 1; // a wrong secret under the right key
         using (WriteBatch batch = new())
         {
-            batch.Put(key, EntryHeader.For(0, 0), new ReadOnlySequence<byte>([1, 2, 3]));
+            batch.Put(key, new EntryHeader(ExpiresAtMs: 0), new ReadOnlySequence<byte>([1, 2, 3]));
             database.Write(batch);
             database.Flush();
         }

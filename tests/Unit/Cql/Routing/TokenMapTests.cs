@@ -66,15 +66,15 @@ public sealed class TokenMapTests
     public void Every_set_has_a_token_of_its_own()
     {
         Random random = new(7);
-        TokenMap ring = TokenMap.Build(
+        RingMember[] members =
             [.. Enumerable.Range(1, 9).Select(i => Member(
-                i, "eqiad", "r" + (i % 3), [.. Enumerable.Range(0, 16).Select(_ => random.NextInt64())]))],
-            ThreeInEqiad);
+                i, "eqiad", "r" + (i % 3), [.. Enumerable.Range(0, 16).Select(_ => random.NextInt64())]))];
+        TokenMap ring = TokenMap.Build(members, ThreeInEqiad);
 
         Assert.InRange(ring.ReplicaSets, 2, 27);
         for (int i = 0; i < ring.ReplicaSets; i++)
         {
-            Assert.Equal(Set(i), ring.SetOf(ring.SampleToken(Set(i))));
+            Assert.Contains(Set(i), members.SelectMany(member => member.Tokens).Select(ring.SetOf));
             Assert.Equal(3, ring.Members(Set(i)).ToArray().Distinct().Count());
         }
     }

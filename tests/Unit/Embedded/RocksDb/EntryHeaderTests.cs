@@ -1,4 +1,5 @@
 using Holdfast.Sealing;
+using Holdfast.Sessions;
 using Xunit;
 
 namespace Holdfast.Embedded.Tests;
@@ -59,16 +60,16 @@ public sealed class EntryHeaderTests
     [InlineData(59_999, 1)]
     public void Seconds_left_are_rounded_up(long passedMs, int expected)
     {
-        EntryHeader header = EntryHeader.For(60, NowMs);
+        EntryHeader header = new(new SessionTtl(60).EndFrom(NowMs));
 
         Assert.False(header.IsExpired(NowMs + passedMs));
-        Assert.Equal(expected, header.SecondsLeft(NowMs + passedMs));
+        Assert.Equal(expected, SessionTtl.Until(header.ExpiresAtMs, NowMs + passedMs).Seconds);
     }
 
     [Fact]
     public void An_entry_expires_at_its_last_millisecond_and_stays_expired()
     {
-        EntryHeader header = EntryHeader.For(60, NowMs);
+        EntryHeader header = new(new SessionTtl(60).EndFrom(NowMs));
 
         Assert.False(header.IsExpired(NowMs + 59_999));
         Assert.True(header.IsExpired(NowMs + 60_000));
@@ -78,19 +79,19 @@ public sealed class EntryHeaderTests
     [Fact]
     public void Zero_seconds_are_for_ever()
     {
-        EntryHeader header = EntryHeader.For(0, NowMs);
+        EntryHeader header = new(new SessionTtl(0).EndFrom(NowMs));
 
         Assert.False(header.IsExpired(long.MaxValue));
-        Assert.Equal(0, header.SecondsLeft(long.MaxValue));
+        Assert.Equal(0, SessionTtl.Until(header.ExpiresAtMs, long.MaxValue).Seconds);
     }
 
     [Fact]
     public void The_longest_life_does_not_overflow()
     {
-        EntryHeader header = EntryHeader.For(int.MaxValue, NowMs);
+        EntryHeader header = new(new SessionTtl(int.MaxValue).EndFrom(NowMs));
 
         Assert.False(header.IsExpired(NowMs));
-        Assert.Equal(int.MaxValue, header.SecondsLeft(NowMs));
-        Assert.Equal(int.MaxValue, header.SecondsLeft(NowMs - 10_000)); // the clock stepped back
+        Assert.Equal(int.MaxValue, SessionTtl.Until(header.ExpiresAtMs, NowMs).Seconds);
+        Assert.Equal(int.MaxValue, SessionTtl.Until(header.ExpiresAtMs, NowMs - 10_000).Seconds); // the clock stepped back
     }
 }
