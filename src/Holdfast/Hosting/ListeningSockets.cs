@@ -11,16 +11,11 @@ internal static class ListeningSockets
 {
     private const int SendBufferBytes = 64 * 1024;
 
-    /// <summary>
-    /// Turns off Kestrel's queues between the sockets and the thread pool. They would run the requests of one core one after another:
-    /// docs/internals/decisions/threads.md.
-    /// </summary>
+    /// <summary>Sets the buffers and the backlog of Kestrel's sockets.</summary>
     /// <param name="runsInline">Whether a request is handled on the thread that received it.</param>
     /// <param name="takeBound">Returns a socket that is bound already, or null.</param>
     public static void Configure(SocketTransportOptions sockets, bool runsInline, Func<EndPoint, Socket?> takeBound)
     {
-        sockets.IOQueueCount = 0;
-
         // An idle connection keeps a buffer of 4 KiB. Otherwise each request would need a further system call.
         sockets.WaitForDataBeforeAllocatingBuffer = false;
 

@@ -18,7 +18,7 @@ internal static class SocketThreading
     private static uint s_redisClients;
 
     /// <summary>
-    /// Sets options that the runtime reads only once. Call this before the first socket and the first thread of the pool are
+    /// Sets options that the runtime reads only once. Call this before the first socket is
     /// created. A later call does not change the threads, and requests are only slower.
     /// </summary>
     public static void Choose(bool servesRedis)
@@ -51,9 +51,6 @@ internal static class SocketThreading
     {
         Prefer("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", 1);
         Prefer(ThreadCountVariable, threads);
-
-        // The thread pool gets little work, so its threads must not spin while they wait.
-        AppContext.SetData("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit", 0);
     }
 
     /// <summary>These options can only be set by environment variables. A value from the operator has priority.</summary>
