@@ -16,10 +16,17 @@ internal sealed class ClusterEntries(
     TimeProvider time
 ) : KaskEntries(store, time)
 {
+    /// <summary>The measured offset is inexact, and a few seconds old.</summary>
+    private const long UsualClockErrorMs = 2;
+
     private CqlCluster Cluster => Store.Cluster;
 
     public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
         Store.CheckHealthAsync(cancellationToken);
+
+    /// <summary>The offset to the nodes, because nothing tells whose clock is wrong.</summary>
+    public long ReadClockErrorMs() =>
+        (long)(Cluster.ClockOffset ?? TimeSpan.Zero).Duration().TotalMilliseconds + UsualClockErrorMs;
 
     /// <param name="timestamp">The write time, in microseconds.</param>
     public async ValueTask<WriteResult> SetAtAsync(
@@ -45,16 +52,22 @@ internal sealed class ClusterEntries(
     protected override ValueTask<CqlResult> SelectAsync(SessionKey key, CancellationToken cancellationToken) =>
         Cluster.ExecuteAsync(statements.Get, new SessionValues(key), null, cancellationToken);
 
-    protected override ValueTask<WriteResult> SetAsync(
-        SessionKey key,
-        ReadOnlySequence<byte> value,
-        SessionTtl ttl,
-        Fence? fence,
-        CancellationToken cancellationToken
-    ) =>
-        fence is null
-            ? SetAtAsync(key, value, ttl, Cluster.NextTimestamp(), cancellationToken)
-            : SetWithinAsync(key, value, ttl, fence, cancellationToken);
+    protected override async ValueTask<WriteResult> SetAsync(Change put, SessionTtl ttl, CancellationToken cancellationToken)
+    {
+        // A tombstone has the time of its logout, so that the latest logout of a key stays.
+        long? stamped = Tombstone.IsKey(put.Key)
+            ? (put.EndsAtMs - Tombstone.RetentionMs) * TimeSpan.MicrosecondsPerMillisecond
+            : await Cluster.StampAsync(put.Fences?[0]).ConfigureAwait(false);
+        if (stamped is not { } timestamp)
+        {
+            return Fence.Late;
+        }
+
+        return
+            await put.RunLastCheckAsync(this, cancellationToken).ConfigureAwait(false) is { Status: not StoreStatus.Ok } obstacle
+            ? obstacle
+            : await SetAtAsync(put.Key, put.Value, ttl, timestamp, cancellationToken).ConfigureAwait(false);
+    }
 
     protected override ValueTask<WriteResult> DeleteAsync(SessionKey key, Fence? fence, CancellationToken cancellationToken) =>
         DeleteAsync(key, fence, earlier: null, cancellationToken);
@@ -72,17 +85,6 @@ internal sealed class ClusterEntries(
             return Cluster.ExecuteAsync(statement, values, timestamp, deadline - Time.GetElapsedTime(began), cancellationToken);
         });
     }
-
-    private async ValueTask<WriteResult> SetWithinAsync(
-        SessionKey key,
-        ReadOnlySequence<byte> value,
-        SessionTtl ttl,
-        Fence fence,
-        CancellationToken cancellationToken
-    ) =>
-        await Cluster.StampAsync(fence).ConfigureAwait(false) is { } timestamp
-            ? await SetAtAsync(key, value, ttl, timestamp, cancellationToken).ConfigureAwait(false)
-            : Fence.Late;
 
     /// <param name="earlier">The timestamp of an attempt that is in doubt. With it, the delete spares what was written since.</param>
     private async ValueTask<WriteResult> DeleteAsync(

@@ -46,13 +46,7 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
 
     protected abstract ValueTask<CqlResult> SelectAsync(SessionKey key, CancellationToken cancellationToken);
 
-    protected abstract ValueTask<WriteResult> SetAsync(
-        SessionKey key,
-        ReadOnlySequence<byte> value,
-        SessionTtl ttl,
-        Fence? fence,
-        CancellationToken cancellationToken
-    );
+    protected abstract ValueTask<WriteResult> SetAsync(Change put, SessionTtl ttl, CancellationToken cancellationToken);
 
     protected abstract ValueTask<WriteResult> DeleteAsync(SessionKey key, Fence? fence, CancellationToken cancellationToken);
 
@@ -74,7 +68,7 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
                 .SetIfAbsentAsync(key, change.Value, ttl, cancellationToken),
             (ChangeKind.Put, Condition.Present) => BeginConditional(fence)
                 .SetIfPresentAsync(key, change.Value, ttl, cancellationToken),
-            (ChangeKind.Put, _) => SetAsync(key, change.Value, ttl, fence, cancellationToken),
+            (ChangeKind.Put, _) => SetAsync(change, ttl, cancellationToken),
             (ChangeKind.Delete, Condition.Present) => DeleteIfPresentAsync(change, cancellationToken),
             (ChangeKind.Delete, _) => DeleteAsync(key, fence, cancellationToken),
             (ChangeKind.Renew, Condition.Present) => BeginConditional(fence).TouchAsync(key, ttl, cancellationToken),

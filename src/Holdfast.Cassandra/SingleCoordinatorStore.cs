@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Cql;
 using Holdfast.Sessions;
 
@@ -15,10 +14,9 @@ internal sealed class SingleCoordinatorStore(CassandraSessionStore store, Sessio
     protected override ValueTask<CqlResult> SelectAsync(SessionKey key, CancellationToken cancellationToken) =>
         ExecuteAsync(statements.Get, new SessionValues(key), null, cancellationToken);
 
-    protected override async ValueTask<WriteResult> SetAsync(
-        SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, Fence? fence, CancellationToken cancellationToken) =>
+    protected override async ValueTask<WriteResult> SetAsync(Change put, SessionTtl ttl, CancellationToken cancellationToken) =>
         CassandraSessionStore.ToWriteResult(
-            await ExecuteAsync(statements.Set, new SessionValues(key, value, ttl), _cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false),
+            await ExecuteAsync(statements.Set, new SessionValues(put.Key, put.Value, ttl), _cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false),
             cancellationToken);
 
     protected override ConditionalWrites BeginConditional(Fence? fence) => new(_cluster, statements, fence, ExecuteAsync);

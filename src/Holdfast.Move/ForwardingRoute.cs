@@ -117,6 +117,15 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
         try
         {
             await old.WaitUntilConnectedAsync(cancellationToken);
+            foreach (var change in forwarded)
+            {
+                // Only a logout stops the write. Sessions in the old store do not depend on the new one.
+                if (await change.RunLastCheckAsync(store, cancellationToken) is { Status: StoreStatus.Exists } loggedOut)
+                {
+                    return loggedOut;
+                }
+            }
+
             isInDoubt = true;
             result = await old.CommitAsync(forwarded) is { } answer
                 ? await answer.ThenAsync(token => CommitOwnAsync(changes, token), cancellationToken)

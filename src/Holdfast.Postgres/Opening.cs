@@ -41,6 +41,11 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
                     logger.OtherRolesCanWrite(roles);
                 }
 
+                if (tables.Revision < Schema.Revision)
+                {
+                    logger.FunctionsAreOld(Remedy);
+                }
+
                 logger.TablesReady(tables.IsNew ? "created" : "found", Schema.Format);
                 (_problem, _isDone) = (null, true);
                 return;
@@ -86,7 +91,7 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
     }
 
     private bool CanUseFunctions(SchemaState tables) =>
-        tables.Revision >= Schema.Revision || hosts.PrimaryAnswer is not { Timeline: HostAnswer.NoTimeline };
+        tables.Revision >= Schema.RevisionWithoutTimelines || hosts.PrimaryAnswer is not { Timeline: HostAnswer.NoTimeline };
 
     private string? Explain(WriteResult result, int? format)
     {

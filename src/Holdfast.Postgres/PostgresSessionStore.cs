@@ -76,6 +76,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         {
             WhyUnsupported = (_, need) => Messages.WhyUnsupported(need, hasSecret: _ids is not null),
             MayReadUnconfirmed = true,
+            ClockErrorMs = () => Hosts.Clock.ErrorMs,
             MessageSecret = _ids is null ? null : Messages.DeriveSecret(options.ListingSecret.Span),
             Listing = listing,
             SealedExport = listing,

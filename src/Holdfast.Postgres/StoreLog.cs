@@ -28,4 +28,11 @@ internal static partial class StoreLog
 
     [LoggerMessage(605, LogLevel.Error, "{Warning}")]
     public static partial void WritesLost(this ILogger logger, string warning);
+
+    [LoggerMessage(
+        606,
+        LogLevel.Warning,
+        "The functions in PostgreSQL are those of an earlier release, so a write or delete of a recently deleted key takes two more round trips. {Remedy}"
+    )]
+    public static partial void FunctionsAreOld(this ILogger logger, string remedy);
 }

@@ -21,6 +21,9 @@ internal record Capabilities
     /// <inheritdoc cref="IEntryStore.MayLag"/>
     public bool MayLag { get; init; }
 
+    /// <summary>How far <see cref="IEntryStore.NowMs"/> can be from the clock that all instances share.</summary>
+    public Func<long> ClockErrorMs { get; init; } = static () => 0;
+
     /// <summary>Hexadecimal digits that all instances know, and that the storage does not. Null if messages stay within one process.</summary>
     /// <remarks>The instances pass their messages in entries. The key of an entry encrypts its value, so these keys contain the secret.</remarks>
     internal string? MessageSecret { get; init; } // internal, so that the record's ToString leaves it out

@@ -81,11 +81,26 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// </summary>
     internal Fence[]? Fences { get; init; }
 
+    /// <summary>
+    /// For the key of a <see cref="Tombstone"/>: an entry that expires by this time counts as absent, because its logout came earlier. A
+    /// store may ignore this, at the cost of a conflict. The same commit has a change of the tombstone's session or database.
+    /// </summary>
+    internal long IgnoresUpToMs { get; init; }
+
+    /// <summary>
+    /// For a put on a store that cannot check a tombstone in the same commit. The store calls it with itself and the key, after it has
+    /// chosen the write's timestamp or read the row's version. Any result but Ok becomes that of the put.
+    /// </summary>
+    internal Func<IEntryStore, SessionKey, CancellationToken, ValueTask<WriteResult>>? LastCheck { get; init; }
+
+    internal ValueTask<WriteResult> RunLastCheckAsync(IEntryStore store, CancellationToken cancellationToken) =>
+        LastCheck?.Invoke(store, Key, cancellationToken) ?? new(WriteResult.Ok);
+
     /// <summary>Whether the condition holds for a live entry.</summary>
     public bool Accepts(long version, long endsAtMs) =>
         Condition switch
         {
-            Condition.Absent => false,
+            Condition.Absent => endsAtMs != 0 && endsAtMs <= IgnoresUpToMs,
             Condition.SameValue => version == Basis.Version,
             Condition.Unchanged => version == Basis.Version && endsAtMs == Basis.EndsAtMs,
             _ => true,

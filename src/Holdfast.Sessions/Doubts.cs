@@ -12,6 +12,9 @@ internal static class Doubts
     /// <summary>Whether the storage was away, so that a later attempt may succeed.</summary>
     public static bool IsOutage(this in WriteResult result) => result is { Status: StoreStatus.Unavailable, IsPermanent: false };
 
+    /// <summary>Whether a condition of a commit has failed.</summary>
+    public static bool IsConflict(this in WriteResult result) => result.Status is StoreStatus.Exists or StoreStatus.NotFound;
+
     /// <summary>Marks an outage as a doubt. Every other result stays as it is.</summary>
     public static WriteResult InDoubt(this in WriteResult result, Resolver resolve) =>
         result.IsOutage() ? result with { Resolve = resolve } : result;

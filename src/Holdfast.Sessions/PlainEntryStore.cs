@@ -50,6 +50,11 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
     public TFeature? GetFeature<TFeature>()
         where TFeature : class => sessions as TFeature;
 
+    private async ValueTask<WriteResult> SetAsync(Change put, SessionTtl ttl, CancellationToken cancellationToken) =>
+        await put.RunLastCheckAsync(this, cancellationToken).ConfigureAwait(false) is { Status: not StoreStatus.Ok } obstacle
+            ? obstacle
+            : await sessions.SetAsync(put.Key, put.Value, ttl, cancellationToken).ConfigureAwait(false);
+
     private ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
     {
         SessionKey key = change.Key;
@@ -71,7 +76,7 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
                 life,
                 cancellationToken
             ),
-            { Kind: ChangeKind.Put } => sessions.SetAsync(key, change.Value, life, cancellationToken),
+            { Kind: ChangeKind.Put } => SetAsync(change, life, cancellationToken),
             { Kind: ChangeKind.Delete, Condition: Condition.Present } => sessions.DeleteIfPresentAsync(key, cancellationToken),
             { Kind: ChangeKind.Delete } => sessions.DeleteAsync(key, cancellationToken),
             { Kind: ChangeKind.Renew, Condition: Condition.Present } => sessions.TouchAsync(key, life, cancellationToken),

@@ -57,6 +57,11 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
                     return WriteResult.Exists;
                 }
 
+                if (await change.RunLastCheckAsync(plain.Adapted, cancellationToken) is { Status: not StoreStatus.Ok } obstacle)
+                {
+                    return obstacle;
+                }
+
                 AtomicRow next = row.After(change);
                 if (change.Kind == ChangeKind.Delete && CassandraLimits.FitsKasksTable(change.Key))
                 {

@@ -20,6 +20,7 @@ internal sealed class TwoTables(ClusterEntries plain, AtomicEntries atomic, Atom
         {
             WhyUnsupported = (key, need) => CassandraLimits.WhyUnsupported(key, need, _isInKasksTable),
             MayLag = true,
+            ClockErrorMs = plain.ReadClockErrorMs,
             SlowListing = databases,
             BackdatedWrites = this,
         };

@@ -1,17 +1,23 @@
 namespace Holdfast.Operations;
 
-/// <summary>What a client has asked for a key, as far as <see cref="FinalLogouts"/> cannot tell that from the change.</summary>
+/// <summary>What a client has asked for a key. The rules of logouts cannot tell that from the change alone.</summary>
 [Flags]
 internal enum Intent : byte
 {
     None = 0,
 
-    /// <summary>It has deleted the key by its name. An expiry, a flush and the removal of a last item are no logouts.</summary>
+    /// <summary>It has deleted the key by its name. An expiry and the removal of a last item are no logouts.</summary>
     LogOut = 1,
 
     /// <summary>It has written the key on the condition that there is none, as a lock does.</summary>
     Create = 2,
 
-    /// <summary>It has moved an entry to the key. To drop that write would lose the entry.</summary>
+    /// <summary>It has moved an entry to the key.</summary>
     MoveTo = 4,
+
+    /// <summary>It has set a string or some fields without a look at the old value, as a page saves its session.</summary>
+    Save = 8,
+
+    /// <summary>Any other write, such as that of a counter or a list.</summary>
+    Edit = 16,
 }

@@ -1,3 +1,5 @@
+using System.Buffers;
+using Holdfast.Operations.Logouts;
 using Holdfast.Sessions;
 using Holdfast.Values;
 
@@ -48,6 +50,30 @@ internal sealed class KeySlot(SessionKey key)
 
     /// <summary>All that the commands so far have asked.</summary>
     public Intent Intent { get; set; }
+
+    /// <summary>The bytes that an HTTP request puts, in place of a <see cref="Value"/>.</summary>
+    public ReadOnlySequence<byte> Body { get; set; }
+
+    /// <summary>The number of the last command that has looked at the stored entry; 0 for none.</summary>
+    public int ReadBy { get; set; }
+
+    /// <summary>The timestamp at which the key's latest write or logout reached Holdfast.</summary>
+    public long ArrivedAt { get; set; } = long.MinValue;
+
+    /// <summary>The tombstone that its logout leaves; null for none.</summary>
+    public TombstoneKind? Leaves { get; set; }
+
+    /// <summary>The tombstone that has dropped its write; null for none.</summary>
+    public TombstoneKind? DroppedBy { get; set; }
+
+    /// <summary>Whether the key is logged out, and not written again.</summary>
+    public bool IsLogout => Change != ChangeKind.Put && (Intent & Intent.LogOut) != 0;
+
+    /// <inheritdoc cref="LogoutRule.IsPlainWrite"/>
+    public bool IsPlainWrite => Change == ChangeKind.Put && LogoutRule.IsPlainWrite(Intent);
+
+    /// <summary>Whether its change needs space.</summary>
+    public bool Stores => Change is ChangeKind.Put or ChangeKind.Renew && DroppedBy is null;
 
     /// <summary>Whether the key has an entry after the commands so far.</summary>
     public bool Exists => Change == ChangeKind.Check ? Basis is not null : Change != ChangeKind.Delete;
@@ -104,14 +130,15 @@ internal sealed class KeySlot(SessionKey key)
     public Change ToChange(bool hasConditions)
     {
         var isPrecaution = Change == ChangeKind.Check && StaysMissing;
-        return new(isPrecaution ? ChangeKind.Delete : Change, key, hasConditions ? Condition : Condition.Always)
+        var kind = DroppedBy is null ? Change : ChangeKind.Check; // of a dropped write, only the condition remains
+        return new(isPrecaution ? ChangeKind.Delete : kind, key, hasConditions ? Condition : Condition.Always)
         {
             IsPrecaution = isPrecaution,
             IsOfRename = Change == ChangeKind.Put ? (Intent & Intent.MoveTo) != 0 : Change == ChangeKind.Delete && IsRenamed,
             IsAbsolute = IsExpiryAbsolute,
             Basis = Basis ?? default,
             EntryKind = Value?.Kind ?? default,
-            Value = Change == ChangeKind.Put ? new(Value!.Encode()) : default,
+            Value = kind == ChangeKind.Put && Value is not null ? new(Value.Encode()) : Body,
             IsValueImmutable = Change == ChangeKind.Put && Value is CollectionValue { IsEdited: true },
             EndsAtMs = ExpiresAtMs,
         };

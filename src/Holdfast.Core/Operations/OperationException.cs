@@ -21,9 +21,6 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
     public static OperationException TooLong(string what, Limit limit, Outcome outcome = Outcome.Invalid) =>
         new($"the {what} is longer than {limit.Setting} ({limit.Most})", outcome, limit.Refusal);
 
-    /// <summary>Ends an attempt whose key another transaction has locked. The transaction catches it.</summary>
-    public static OperationException Conflict() => new("another transaction has locked the key", Outcome.Exists);
-
     public static OperationException Busy(Limit limit) =>
         new($"{limit.Setting} is used up, try again", Outcome.Busy, limit.Refusal);
 

@@ -4,6 +4,8 @@ using System.Runtime.CompilerServices;
 using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Messaging;
+using Holdfast.Operations.Logouts;
+using Holdfast.Operations.Running;
 using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
@@ -11,11 +13,8 @@ using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Operations;
 
-/// <summary>The one way from both doors to the store, with the rules that hold for both. What needs more than one step is a <see cref="Transaction"/>.</summary>
-/// <remarks>
-/// A failure of the store is an outcome, and has been logged and counted. A client that disconnects cancels a write only while that
-/// waits for the storage: a logout must take effect even if its client is gone. The methods pool their state, because nearly every request waits in one of them.
-/// </remarks>
+/// <summary>The store, and all that the requests of both listeners share. Each write of a client goes through a <see cref="Runner"/>.</summary>
+/// <remarks>A failure of the store is an outcome, and has been logged and counted.</remarks>
 /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
 internal sealed class SessionService(
     SessionServiceOptions options,
@@ -25,7 +24,7 @@ internal sealed class SessionService(
     ILogger logger
 )
 {
-    private static readonly TimeSpan s_followTimeout = TimeSpan.FromSeconds(2);
+    private static readonly WriteResult s_leftPool = WriteResult.Permanent("this instance has left the pool");
 
     private long _commits;
 
@@ -45,6 +44,12 @@ internal sealed class SessionService(
 
     public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
 
+    /// <summary>The client of all HTTP requests.</summary>
+    public WaitingClient ClientWithoutWait => field ??= new(Waits, Limits, requests: null, hasClosed: () => false);
+
+    /// <summary>Why no request may reach the store; null if they may.</summary>
+    public WriteResult? Obstacle => HasLeftPool() ? s_leftPool : null;
+
     public StorageFailures Failures { get; } = new(meters, logger);
 
     public Refusals Refusals { get; } = new(meters, time, logger);
@@ -59,7 +64,7 @@ internal sealed class SessionService(
     /// <summary>Null for a store that cannot count its keys.</summary>
     public KeyspaceCounts? Keyspace { get; } = store.Capabilities.Listing is { } listing ? new(listing, time) : null;
 
-    public FinalLogouts Logouts { get; } = new(options.FinalLogout, store, meters, time, logger);
+    public Tombstones Tombstones { get; } = new(options, store, meters, time, logger);
 
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
     public IKeyListing? Listing => store.Capabilities.Listing ?? store.Capabilities.SlowListing;
@@ -74,7 +79,7 @@ internal sealed class SessionService(
     /// <summary>Passes messages through the old store of a move. Null without <c>move.from</c>.</summary>
     public IOldBus? OldBus { private get; init; }
 
-    /// <summary>The successful commits of both doors since the start.</summary>
+    /// <summary>The successful commits of both listeners since the start.</summary>
     public long Commits => Interlocked.Read(ref _commits);
 
     public static Rights RightsFor(Operation operation) =>
@@ -92,190 +97,86 @@ internal sealed class SessionService(
     public static Rights FindMissingRights(Caller caller, Operation operation) =>
         operation == Operation.Flush ? FindMissingRights(caller, operation, []) : RightsFor(operation) & ~caller.Rights;
 
-    /// <inheritdoc cref="ReadAsync(SessionKey, StorageWait?, CancellationToken)"/>
-    public ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        ReadAsync(key, wait: null, cancellationToken);
-
+    /// <summary>One call of the store, which is never repeated.</summary>
     /// <returns>An entry exactly if the outcome is <see cref="Outcome.Done"/>. Dispose of its value.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(
-        SessionKey key,
-        StorageWait? wait,
-        CancellationToken cancellationToken
-    )
+    public async ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
-        StoreCalls calls = new(this, wait);
         try
         {
-            var read = await calls.ReadAsync(key, cancellationToken);
+            var read = Obstacle is { } obstacle ? EntryResult.Failed(obstacle) : await store.ReadAsync(key, cancellationToken);
             if (read.Status is StoreStatus.Ok or StoreStatus.NotFound)
             {
                 NoteServedRead?.Invoke();
             }
 
-            return (calls.Judge(StoreOperation.Read, read.Result, key), read.Entry);
+            return (Failures.Judge(StoreOperation.Read, read.Result, key), read.Entry);
         }
         catch (Exception fault) when (fault is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            return (calls.Judge(StoreOperation.Read, fault, key), null);
+            return (Failures.Faulted(StoreOperation.Read, fault, key.RequestId), null);
         }
     }
 
-    /// <inheritdoc cref="IEntryStore.ReadManyAsync"/>
-    /// <returns>Entries exactly if the outcome is <see cref="Outcome.Done"/>.</returns>
-    public async ValueTask<(Outcome Outcome, Snapshot Snapshot)> ReadManyAsync(
-        List<SessionKey> keys,
-        WantsValue wantsValue,
-        StorageWait wait
-    )
-    {
-        StoreCalls calls = new(this, wait);
-        try
-        {
-            var read = await calls.ReadManyAsync(keys, wantsValue);
-            if (read.Result.Status == StoreStatus.Ok)
-            {
-                NoteServedRead?.Invoke();
-            }
+    /// <inheritdoc cref="SingleRequest.ServeAsync"/>
+    /// <param name="ttl">Null for <c>default_ttl</c>.</param>
+    public ValueTask<Outcome> WriteAsync(SessionKey key, in ReadOnlySequence<byte> value, SessionTtl? ttl, Condition condition) =>
+        new SingleRequest.Write(this, key, value, ttl ?? options.Service.DefaultTtl, condition).ServeAsync();
 
-            return (calls.Judge(StoreOperation.Read, read.Result, keys[0]), read);
-        }
-        catch (Exception fault)
-        {
-            return (calls.Judge(StoreOperation.Read, fault, keys[0]), default);
-        }
-    }
-
-    /// <param name="life">Null for <c>default_ttl</c>.</param>
-    /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if the condition does not hold.</returns>
-    public ValueTask<Outcome> WriteAsync(
-        SessionKey key,
-        in ReadOnlySequence<byte> value,
-        SessionTtl? life,
-        Condition condition
-    ) =>
-        CommitInOrderAsync(
-            new Change(ChangeKind.Put, key, condition)
-            {
-                Value = value,
-                EndsAtMs = (life ?? options.Service.DefaultTtl).EndFrom(store.NowMs),
-            },
-            condition == Condition.Absent ? Intent.Create : Intent.None
-        );
-
-    /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if the condition does not hold.</returns>
+    /// <inheritdoc cref="SingleRequest.ServeAsync"/>
     public ValueTask<Outcome> DeleteAsync(SessionKey key, Condition condition) =>
-        condition == Condition.Absent ? ConfirmAbsenceAsync(key)
-        : Broker.Events.Classes.SendsDel ? DeleteWithEventAsync(key, condition)
-        : CommitInOrderAsync(new Change(ChangeKind.Delete, key, condition), Intent.LogOut);
+        new SingleRequest.Delete(this, key, condition).ServeAsync();
 
-    /// <summary>
-    /// Gives a new life to an entry that is being served, unless its value has been replaced since. There is no outcome: a failed renewal
-    /// must never cost the client its value, which would log out a user.
-    /// </summary>
+    public ValueTask<Outcome> FlushAsync(int[] databases) => new SingleRequest.Flush(this, databases).ServeAsync();
+
+    /// <summary>Renews an entry that is being served, unless it was replaced since. A failure must not cost the client its value.</summary>
     /// <param name="key">Must stay valid until the task has completed.</param>
     /// <param name="served">Its value may be disposed of as soon as the task is returned.</param>
-    public Task RenewServedAsync(SessionKey key, in Entry served, SessionTtl life) =>
-        life.IsMetBy(served.Value.TtlSecondsLeft)
+    public Task RenewServedAsync(SessionKey key, in Entry served, SessionTtl ttl) =>
+        ttl.IsMetBy(served.Value.TtlSecondsLeft)
             ? Task.CompletedTask
-            : CommitAsync(
-                    new[]
-                    {
-                        new Change(ChangeKind.Renew, key, Condition.SameValue)
-                        {
-                            Basis = served,
-                            EndsAtMs = life.EndFrom(store.NowMs),
-                        },
-                    }
+            : CommitOnceAsync(
+                    new(ChangeKind.Renew, key, Condition.SameValue) { Basis = served, EndsAtMs = ttl.EndFrom(store.NowMs) }
                 )
                 .AsTask();
 
-    /// <param name="marks">What <see cref="FinalLogouts.Plan"/> has made of the changes.</param>
-    /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if a condition does not hold.</returns>
+    /// <summary>One call of the store, for a change that cannot undo a logout: a renewal, or one of the service's own entries.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Outcome> CommitAsync(
-        Change[] changes,
-        List<Mark>? marks = null,
-        StorageWait? wait = null,
-        Fence[]? fences = null
-    )
+    public async ValueTask<Outcome> CommitOnceAsync(Change change)
     {
-        StoreCalls calls = new(this, wait, fences);
-        var operation = StoreCalls.OperationOf(changes);
+        Invariant.Check(change.Kind == ChangeKind.Renew || Databases.DatabaseOf(change.Key.Utf8.Span) is null);
         try
         {
-            var committed = await (marks is null ? calls.CommitAsync(changes) : Logouts.CommitAsync(calls, changes, marks));
-            if (committed.Status == StoreStatus.Ok)
+            var result = Obstacle ?? await store.CommitOneAsync(change, CancellationToken.None);
+            if (result.Status == StoreStatus.Ok)
             {
-                Watches.NoteWritten(changes);
+                Watches.NoteWritten(change.Key);
                 Interlocked.Increment(ref _commits);
             }
 
-            return calls.Judge(operation, committed, changes[0].Key);
+            return Failures.Judge(StoreOperation.Write, result, change.Key);
         }
-        catch (Exception fault) when (fault is not OperationException)
+        catch (Exception fault)
         {
-            return calls.Judge(operation, fault, changes[0].Key);
+            return Failures.Faulted(StoreOperation.Write, fault, change.Key.RequestId);
         }
     }
 
-    private ValueTask<Outcome> CommitInOrderAsync(in Change change, Intent intent)
+    /// <summary>Call this after the commit of a transaction, and before its replies.</summary>
+    public void NoteCommitted(KeySlot[] slots)
     {
-        List<Mark>? marks = null;
-        Logouts.Plan(change, 0, intent, ref marks);
-
-        // Where a condition is a read before the write, the lock gives a creation one winner within this instance.
-        var needsLock =
-            Locks.IsTaken(change.Key) || (change.Condition == Condition.Absent && !store.Supports(change.Key, Need.Conditions));
-        var isBehindWrite = !Waits.Writes.IsEmpty && Waits.Writes.HasEarlier(change.Key, (time.GetTimestamp(), long.MaxValue));
-        return needsLock || isBehindWrite ? WaitAndCommitAsync(change, marks) : CommitAsync([change], marks);
-
-        async ValueTask<Outcome> WaitAndCommitAsync(Change change, List<Mark>? marks)
+        Interlocked.Increment(ref _commits);
+        foreach (var slot in slots)
         {
-            if (!await TryFollowWritesAsync(change.Key))
+            if (slot.DroppedBy is { } tombstone)
             {
-                const string Reason = "an earlier write of the key waits for the storage";
-                return Failures.Judge(StoreCalls.OperationOf([change]), WriteResult.Unavailable(Reason), change.Key);
+                Tombstones.ReportDropped(tombstone);
             }
-
-            using var held = await Locks.TakeAsync([change.Key]);
-            return await CommitAsync([change], marks);
+            else if (slot.Change != ChangeKind.Check)
+            {
+                Watches.NoteWritten(slot.Key);
+            }
         }
-    }
-
-    /// <summary>Waits for the Redis commands that hold their place at this key, but only as long as an HTTP request may.</summary>
-    private async Task<bool> TryFollowWritesAsync(SessionKey key)
-    {
-        using CancellationTokenSource timeout = new(s_followTimeout, time);
-        var following = Waits.Writes.WhenFirstAsync([key], (time.GetTimestamp(), long.MaxValue), timeout.Token);
-        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return following.IsCompletedSuccessfully;
-    }
-
-    /// <summary>Only a delete that demands an entry tells whether there was one. A missing key still needs its delete.</summary>
-    private async ValueTask<Outcome> DeleteWithEventAsync(SessionKey key, Condition condition)
-    {
-        var outcome = await CommitInOrderAsync(new Change(ChangeKind.Delete, key, Condition.Present), Intent.LogOut);
-        if (outcome == Outcome.Done)
-        {
-            Broker.Events.Send(KeyEvent.Del, [key]);
-        }
-
-        return outcome == Outcome.Missing && condition == Condition.Always
-            ? await CommitInOrderAsync(new Change(ChangeKind.Delete, key), Intent.LogOut)
-            : outcome;
-    }
-
-    private async ValueTask<Outcome> ConfirmAbsenceAsync(SessionKey key)
-    {
-        var (outcome, entry) = await ReadAsync(key, CancellationToken.None);
-        entry?.Value.Dispose();
-        return outcome switch
-        {
-            Outcome.Done => Outcome.Exists,
-            Outcome.Missing => Outcome.Done,
-            _ => outcome,
-        };
     }
 }

@@ -1,99 +1,111 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Operations.Logouts;
+using Holdfast.Operations.Running;
 using Holdfast.Sessions;
+using Holdfast.Telemetry;
 
 namespace Holdfast.Operations;
 
 /// <content>How an attempt ends: with a commit, or with a check of what it has read.</content>
 internal sealed partial class Transaction
 {
-    /// <summary>Whether the store has got changes that a failure may have left in effect.</summary>
-    public bool HasSentCommit { get; private set; }
+    private static readonly WriteResult s_tooOld = WriteResult.Permanent(
+        "a write was held up for 5 minutes, and might undo a logout; find out why Holdfast or its client stood still"
+    );
 
-    /// <summary>Returns false after a conflict.</summary>
-    private ValueTask<bool> TryEndAsync()
-    {
-        if (_hasChange || _needsCommit)
-        {
-            return TryCommitAsync();
-        }
+    /// <summary>Null until the attempt commits.</summary>
+    private Commit? _commit;
 
-        return _moments <= 1 ? new(true) : AreReadsCurrentAsync();
-    }
+    public bool HasSentCommit => _commit is not null;
 
+    /// <summary>The keys that the commit changes or depends on.</summary>
+    public KeySlot[] UsedSlots() =>
+        _slots.All is [{ IsUsed: true } only] ? [only] : Array.FindAll(_slots.All.ToArray(), slot => slot.IsUsed);
+
+    /// <inheritdoc cref="Commit.SendAsync" path="/param"/>
+    public ValueTask<Attempt> EndAsync(bool afterConflict) =>
+        Broker.Events.Classes.SendsExpired ? SendExpiredEventsAndCommitAsync(afterConflict) : CommitAsync(afterConflict);
+
+    /// <summary>Turns the store's answer to the commit into the result of the attempt.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<bool> TryCommitAsync()
+    public async ValueTask<Attempt> ConcludeAsync(ValueTask<WriteResult> answer)
     {
-        CommitNeeds.Check(service.Store, _slots.All, Relaxation);
-        if (!TryPlanCommit(out var changes, out var tombstones))
-        {
-            return false;
-        }
-
-        HasSentCommit = true;
-        var outcome = await service.CommitAsync(changes, tombstones, _needsCommit ? wait : null, wait.Client.Fences);
+        Invariant.Check(_commit is not null);
+        var result = await answer;
         await YieldIfLongAsync(hasWaited: true);
-        if (outcome is Outcome.Missing or Outcome.Exists)
+        if (result.IsConflict())
         {
-            HasSentCommit = false;
-            return false;
+            _commit = null;
+            await FencedChanges.NoteRaisedAsync(service.Store, runner.Client.Fences ?? [], runner.Token);
+            return Conflict();
         }
 
-        return outcome == Outcome.Done || !_needsCommit ? true : throw OperationException.StorageFailed(outcome);
+        if (result.Status != StoreStatus.Ok)
+        {
+            return Attempt.Of(ErrorOf(result));
+        }
+
+        service.NoteCommitted(_commit.Slots);
+        return Attempt.Done.Instance;
     }
 
-    /// <summary>Returns false if the transaction must lock its keys first.</summary>
-    private bool TryPlanCommit(out Change[] changes, out List<Mark>? tombstones)
+    /// <summary>Describes a failure of the attempt's last call of the store.</summary>
+    public StorageError ErrorOf(WriteResult failure)
     {
-        (changes, tombstones) = (new Change[int.PopCount(_flushed) + _slots.Count], null);
-        var count = 0;
-        for (var database = 0; _flushed >> database != 0; database++)
-        {
-            if (IsFlushed(database))
-            {
-                changes[count++] = new Change(ChangeKind.Flush, Databases.KeyOf(database, default));
-            }
-        }
-
-        foreach (var slot in _slots.All)
-        {
-            if (!slot.IsUsed)
-            {
-                continue;
-            }
-
-            // Without a condition, only the lock gives a creation one winner within this instance.
-            var hasConditions = service.Store.Supports(slot.Key, Need.Conditions);
-            var needsLock = !hasConditions && (slot.Intent & Intent.Create) != 0;
-            if (wait.Lock is null && (needsLock || service.Locks.IsTaken(slot.Key)))
-            {
-                return false;
-            }
-
-            wait.KeepsLock |= needsLock;
-            changes[count] = slot.ToChange(hasConditions);
-            service.Logouts.Plan(changes[count], count, slot.Intent, ref tombstones);
-            count++;
-        }
-
-        Array.Resize(ref changes, count);
-        return true;
+        var commit = Changes == Changes.Deletes ? StoreOperation.Delete : StoreOperation.Write;
+        return new(HasSentCommit ? commit : StoreOperation.Read, failure, _slots.Keys.FirstOrDefault());
     }
 
-    /// <summary>If all that the commands have seen holds in one snapshot, they took effect at its moment. That works on a full disk, too.</summary>
-    private async ValueTask<bool> AreReadsCurrentAsync()
+    private Attempt.Conflict Conflict() => new([.. _slots.Keys]);
+
+    private async ValueTask<Attempt> SendExpiredEventsAndCommitAsync(bool afterConflict)
     {
-        List<KeySlot> seen =
-        [
-            .. _slots.All.ToArray().Where(slot => slot.IsUsed && service.Store.Supports(slot.Key, Need.Conditions)),
-        ];
+        await SendExpiredEventsAsync();
+        return await CommitAsync(afterConflict);
+    }
+
+    private ValueTask<Attempt> CommitAsync(bool afterConflict)
+    {
+        Invariant.Check(_commit is null);
+        if (_isStale)
+        {
+            return new(Conflict());
+        }
+
+        if (Changes == Changes.None)
+        {
+            return _moments <= 1 ? new(Attempt.Done.Instance) : CheckReadsAsync();
+        }
+
+        var slots = UsedSlots();
+        CommitNeeds.Check(service.Store, slots, Relaxation);
+        if (
+            service.Time.GetElapsedTime(runner.ArrivedAt).TotalMilliseconds > Tombstone.RetentionMs
+            && slots.Any(slot => slot.IsPlainWrite)
+        )
+        {
+            return new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld)));
+        }
+
+        int[] flushed = _flushed == 0 ? [] : [.. Enumerable.Range(0, Databases.Count).Where(IsFlushed)];
+        _commit = service.Tombstones.AreAtomic
+            ? new AtomicCommit(service, runner, slots, flushed)
+            : new StepwiseCommit(service, runner, slots, flushed);
+        return ConcludeAsync(_commit.SendAsync(afterConflict));
+    }
+
+    /// <summary>If one snapshot shows all that the commands have seen, they took effect at its moment. That needs no write.</summary>
+    private async ValueTask<Attempt> CheckReadsAsync()
+    {
+        List<KeySlot> seen = [.. UsedSlots().Where(slot => service.Store.Supports(slot.Key, Need.Conditions))];
         if (seen.Count <= 1)
         {
-            return true;
+            return Attempt.Done.Instance;
         }
 
-        var snapshot = await ReadManyAsync(seen, static (_, _) => false);
+        var snapshot = await Calls.ReadManyAsync(seen.ConvertAll(slot => slot.Key), static (_, _) => false);
         snapshot.DisposeValues();
         await YieldIfLongAsync(hasWaited: true);
-        return seen.Index().All(pair => pair.Item.HoldsFor(snapshot.Entries[pair.Index]));
+        return seen.Index().All(pair => pair.Item.HoldsFor(snapshot.Entries[pair.Index])) ? Attempt.Done.Instance : Conflict();
     }
 }

@@ -1,11 +1,12 @@
 using Holdfast.Messaging;
+using Holdfast.Operations.Running;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Operations;
 
 /// <content>
-/// The messages, key events and subscriptions of a transaction. An attempt only collects them, because it may run again. They take effect
+/// The messages and key events of a transaction. An attempt only collects them, because it may run again. They take effect
 /// after its commit, so a subscriber that reads a key sees the change that the message tells of.
 /// </content>
 internal sealed partial class Transaction
@@ -15,9 +16,6 @@ internal sealed partial class Transaction
 
     /// <summary>Whether a client has published one of the messages. Nobody waits for key events alone.</summary>
     private bool _hasPublished;
-
-    /// <summary>Null until a command of the attempt has asked for <see cref="SubscriptionsOf"/>.</summary>
-    public SubscriptionPlan? Subscriptions { get; private set; }
 
     private Broker Broker => service.Broker;
 
@@ -56,8 +54,21 @@ internal sealed partial class Transaction
         }
     }
 
-    /// <summary>A transaction changes the subscriptions of one client at most.</summary>
-    public SubscriptionPlan SubscriptionsOf(Subscriber subscriber) => Subscriptions ??= new(subscriber);
+    /// <summary>Call this after the commit. Returns an error if the transaction has done nothing but publish, and that may have failed.</summary>
+    public async ValueTask<StorageError?> SendMessagesAsync()
+    {
+        var sending = _messages is null ? null : Broker.SendAsync(_messages);
+        if (!_hasPublished)
+        {
+            return null;
+        }
+
+        await ((Task)sending!.WaitAsync(runner.Client.Stopped)).ConfigureAwait(Continuations.Quietly);
+        var result = sending.IsCompleted ? await sending : StoreCalls.Stopped;
+
+        // After a commit, the client needs its replies more than an error. The broker tells the operator of the loss.
+        return result.Status == StoreStatus.Ok || HasSentCommit ? null : new(StoreOperation.Write, result);
+    }
 
     private void NoteDelete(SessionKey key)
     {
@@ -77,7 +88,7 @@ internal sealed partial class Transaction
     }
 
     /// <summary>Each key that was missing, or that is replaced without a read, may have expired.</summary>
-    private async Task MeetExpiredAsync()
+    private async Task SendExpiredEventsAsync()
     {
         List<SessionKey> changed = [];
         foreach (var slot in _slots.All.ToArray().Where(slot => slot is { IsUsed: true, Basis: null }))
@@ -93,34 +104,8 @@ internal sealed partial class Transaction
         }
 
         // A failure must not cost the client its write. If the storage is away, the commit finds that out.
-        await (changed.Count == 0 ? Task.CompletedTask : Broker.Events.Expiries.MeetAsync(changed, wait.Token)).ConfigureAwait(
+        await (changed.Count == 0 ? Task.CompletedTask : Broker.Events.Expiries.MeetAsync(changed, runner.Token)).ConfigureAwait(
             Continuations.Quietly
         );
-    }
-
-    /// <exception cref="OperationException">The transaction has done nothing but publish, and that may have failed.</exception>
-    private async Task SendMessagesAsync()
-    {
-        var sending = _messages is null ? null : Broker.SendAsync(_messages);
-        wait.Unlock();
-        if (Subscriptions is { Changes.Count: > 0 } plan)
-        {
-            await Broker.ChangeAsync(plan.Subscriber, plan.Changes, wait.Client.Stopped);
-        }
-
-        if (!_hasPublished)
-        {
-            return;
-        }
-
-        await ((Task)sending!.WaitAsync(wait.Client.Stopped)).ConfigureAwait(Continuations.Quietly);
-        var result = sending.IsCompleted ? await sending : WriteResult.Unavailable("the command has stopped waiting");
-
-        // After a commit, the client needs its replies more than an error. The operator learns of the loss.
-        if (result.Status != StoreStatus.Ok && !HasSentCommit && Subscriptions is null)
-        {
-            HasSentCommit = true;
-            throw OperationException.StorageFailed(Calls.Judge(StoreOperation.Write, result, default));
-        }
     }
 }

@@ -82,22 +82,6 @@ internal sealed partial class Transaction
         }
     }
 
-    /// <summary>Whether a write of the key would be dropped. A write with <see cref="Intent.MoveTo"/> demands that it still is not.</summary>
-    public async ValueTask<bool> IsLoggedOutAsync(SessionKey key)
-    {
-        if (!service.Logouts.Covers(key) || (_slots.Find(key) is { } slot && (slot.Intent & Intent.Create) != 0))
-        {
-            return false;
-        }
-
-        var tombstone = Found(await service.ReadAsync(FinalLogouts.MarkOf(key), wait, CancellationToken.None));
-        tombstone?.Value.Dispose();
-        return tombstone is not null;
-    }
-
-    private static Entry? Found((Outcome Outcome, Entry? Entry) read) =>
-        read.Outcome is Outcome.Done or Outcome.Missing ? read.Entry : throw OperationException.StorageFailed(read.Outcome);
-
     /// <summary>What the transaction has written itself does not depend on the store.</summary>
     private static void DependOn(KeySlot slot, Dependency dependency)
     {
@@ -125,17 +109,18 @@ internal sealed partial class Transaction
 
             if (slot.Lacks(reads))
             {
-                var reading = service.ReadAsync(key, wait, CancellationToken.None);
+                var reading = Calls.ReadAsync(key);
                 var hasWaited = !reading.IsCompleted;
                 var keptBytes = TakeOne(
                     slot,
-                    Found(await reading),
+                    Calls.EntryOf(await reading, key),
                     keepsValue: reads == Reads.Values || slot.Expected == Reads.Values
                 );
                 await YieldIfLongAsync(hasWaited, keptBytes);
             }
 
             DependOn(slot, reads == Reads.Values ? Dependency.Value : Dependency.Existence);
+            slot.ReadBy = slot.Change == ChangeKind.Put ? slot.ReadBy : _command;
         }
 
         if (slot is not { Exists: true })
@@ -153,9 +138,9 @@ internal sealed partial class Transaction
     {
         _moments += Take(slot, entry, keepsValue) ? 1 : 0;
         var bytes = slot.Value?.Size ?? 0;
-        if (bytes >= LargeValueBytes && MayWrite && wait.Lock is null && service.Store.Supports(slot.Key, Need.Conditions))
+        if (bytes >= LargeValueBytes && MayWrite && !runner.HoldsLock && service.Store.Supports(slot.Key, Need.Conditions))
         {
-            wait.Lock = service.Locks.TryTake(slot.Key) ?? throw OperationException.Conflict();
+            runner.Lock(slot.Key);
         }
 
         Hold(bytes);
@@ -182,10 +167,10 @@ internal sealed partial class Transaction
         _expected.ForEach(slot => slot.Expected = Reads.Nothing);
         _expected.Clear();
         Snapshot snapshot;
-        var maxValueBytes = MayWrite && wait.Lock is null ? LargeValueBytes - 1 : int.MaxValue;
+        var maxValueBytes = MayWrite && !runner.HoldsLock ? LargeValueBytes - 1 : int.MaxValue;
         using (ValueAllowance allowance = new(service.Limits.Buffers, wantsValues, maxValueBytes))
         {
-            snapshot = await ReadManyAsync(slots, allowance.TryKeep);
+            snapshot = await Calls.ReadManyAsync(slots.ConvertAll(slot => slot.Key), allowance.TryKeep);
         }
 
         var (news, keptBytes) = (0, 0L);
@@ -198,12 +183,6 @@ internal sealed partial class Transaction
         _moments += snapshot.IsPiecemeal ? news : Math.Min(news, 1);
         Hold(keptBytes);
         await YieldIfLongAsync(hasWaited: true, keptBytes);
-    }
-
-    private async ValueTask<Snapshot> ReadManyAsync(List<KeySlot> slots, WantsValue wantsValue)
-    {
-        var (outcome, snapshot) = await service.ReadManyAsync(slots.ConvertAll(slot => slot.Key), wantsValue, wait);
-        return outcome == Outcome.Done ? snapshot : throw OperationException.StorageFailed(outcome);
     }
 
     /// <summary>An answer comes on a thread that serves other clients too: a socket thread, or one that delivers their answers.</summary>

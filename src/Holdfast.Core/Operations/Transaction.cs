@@ -1,4 +1,5 @@
-using Holdfast.Operations.Waiting;
+using System.Buffers;
+using Holdfast.Operations.Running;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Values;
@@ -10,34 +11,37 @@ namespace Holdfast.Operations;
 /// queue of commands, or a script. Use it from one thread at a time.
 /// </summary>
 /// <remarks>
-/// The first attempt takes no lock, so a simple read or write is one call of the store. Limits and failures of the storage end it with an
-/// <see cref="OperationException"/>. This file has the changes, and the memory.
+/// It knows only the present attempt. The <see cref="Runner"/> decides about the next one. A limit ends the attempt with an
+/// <see cref="OperationException"/>, and a failed read with an <see cref="AttemptException"/>. This file has the writes, and the memory.
 /// </remarks>
 /// <param name="borrowedBytes">The size of the requests, which the budget has counted already.</param>
-internal sealed partial class Transaction(SessionService service, long borrowedBytes, StorageWait wait)
-    : IMemoryMeter,
-        IDisposable
+internal sealed partial class Transaction(SessionService service, long borrowedBytes, Runner runner) : IMemoryMeter, IDisposable
 {
-    /// <summary>A slot, its value, its change, and their places in the dictionary and the commit.</summary>
-    private const int SlotBytes = 400;
+    /// <summary>A slot, its value, its tombstone, and their places in the dictionary and the commit.</summary>
+    private const int SlotBytes = 800;
 
     private KeySlots _slots;
-    private int _flushed; // a bit for each database
     private long _heldBytes;
     private long _writtenBytes;
     private long _replyBytes;
     private long _reserved;
-    private bool _hasChange;
-    private bool _needsCommit;
-    private bool _hasDelete;
     private CommandEffect _effect;
     private Operation _doneBefore;
 
+    /// <summary>The number of the running command, from 1. A script or an EXEC counts as one.</summary>
+    private int _command = 1;
+
     public SessionService Service => service;
 
-    public StorageWait Wait => wait;
+    public StoreCalls Calls => runner.Calls;
 
-    public StoreCalls Calls => new(service, wait);
+    /// <summary>The timestamp at which the running command reached Holdfast.</summary>
+    public long ArrivedAt { get; set; }
+
+    public Changes Changes { get; private set; }
+
+    /// <summary>Whether the attempt creates a key whose store checks no condition. Only a lock then gives the creation one winner.</summary>
+    public bool CreatesWithoutCondition { get; private set; }
 
     /// <summary>The one time of all commands of an attempt.</summary>
     public long NowMs { get; private set; }
@@ -50,17 +54,25 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
     public Relaxation Relaxation { get; init; }
 
+    /// <summary>Begins an attempt. The earlier one must have been cleared.</summary>
+    public void Begin()
+    {
+        Invariant.Check(_slots.Count == 0 && _reserved == 0 && !HasSentCommit);
+        (NowMs, _effect, _doneBefore) = (service.Store.NowMs, default, Operation.None);
+    }
+
     /// <summary>Returns what was done since the last call, and begins anew.</summary>
     public CommandEffect EndCommand()
     {
         var effect = _effect;
         (_doneBefore, _effect) = (Done, default);
+        _command++;
         return effect;
     }
 
     /// <summary>Replaces what the key has. An expiry in the past deletes it. Call this after each edit of a value, too.</summary>
     /// <param name="expiresAtMs">0 for never.</param>
-    public void Put(SessionKey key, EntryValue value, long expiresAtMs, Intent intent = Intent.None)
+    public void Put(SessionKey key, EntryValue value, long expiresAtMs, Intent intent = Intent.Edit)
     {
         if (service.Limits.KeyBytes.Refuses(Databases.NameOf(key).Length))
         {
@@ -68,17 +80,26 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         }
 
         CheckValueSize(value.Size);
-        _effect.Done |= Operation.Write;
-        var slot = SlotOf(key);
-        slot.Intent |= intent;
+        var slot = SlotOfWrite(key, intent);
         _effect.Written += IsOver(expiresAtMs) ? default : WriteTally.One(value.Size, isNew: slot.IsMissing);
-        Change(slot, ChangeKind.Put, value, expiresAtMs);
+        Change(slot, ChangeKind.Put, value, expiresAtMs, Changes.Writes);
     }
 
     /// <inheritdoc cref="Put(SessionKey, EntryValue, long, Intent)"/>
     /// <param name="bytes">Must not change until the transaction is disposed.</param>
-    public void Put(SessionKey key, ReadOnlyMemory<byte> bytes, long expiresAtMs, Intent intent = Intent.None) =>
+    public void Put(SessionKey key, ReadOnlyMemory<byte> bytes, long expiresAtMs, Intent intent = Intent.Edit) =>
         Put(key, new StringValue(bytes, this), expiresAtMs, intent);
+
+    /// <summary>Stores the body of an HTTP request without a copy. HTTP has checked its own limits.</summary>
+    public void PutBody(SessionKey key, in ReadOnlySequence<byte> body, long expiresAtMs, Intent intent)
+    {
+        var slot = SlotOfWrite(key, intent);
+        slot.Body = body;
+        Change(slot, ChangeKind.Put, value: null, expiresAtMs, Changes.Writes);
+    }
+
+    /// <summary>Ask before SET or HSET reads its key. If its script or MULTI has read the key, the write may be that of a lock.</summary>
+    public Intent IntentOfSet(SessionKey key) => _slots.Find(key)?.ReadBy == _command ? Intent.Edit : Intent.Save;
 
     /// <summary>Gives another expiry to an entry that <see cref="ReadAsync"/> has found. One in the past deletes it.</summary>
     /// <param name="isOptional">True if the client must get the value that it read, even if the renewal fails.</param>
@@ -86,90 +107,16 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     public void Renew(SessionKey key, long expiresAtMs, bool isOptional = false, bool isAbsolute = false)
     {
         var slot = SlotOf(key);
-        var neededCommit = _needsCommit;
         DependOn(slot, Dependency.Expiry);
         slot.IsExpiryAbsolute = isAbsolute;
         _effect.Done |= Operation.Renew;
-        Change(slot, slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew, slot.Value, expiresAtMs);
-        _needsCommit = neededCommit || !isOptional || IsOver(expiresAtMs);
+        var kind = slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew;
+        Change(slot, kind, slot.Value, expiresAtMs, isOptional ? Changes.OptionalRenewals : Changes.Writes);
         if (IsOver(expiresAtMs))
         {
             NoteDelete(key);
         }
     }
-
-    /// <summary>Returns whether the key had an entry. A store without conditions is not asked, so that a logout needs no read. The answer is then true.</summary>
-    /// <remarks>
-    /// A key that seems missing gets its delete too. It could come back: after a crash with the later expiry of a renewal, from a write
-    /// that has failed, or by a failover that undoes an earlier delete.
-    /// </remarks>
-    /// <param name="isRenamed">True if the value goes to another key. That is no event <c>del</c>.</param>
-    public async ValueTask<bool> DeleteAsync(SessionKey key, bool isRenamed = false)
-    {
-        if (IsTooLong(key))
-        {
-            return false;
-        }
-
-        _hasDelete = true;
-        if (service.Store.Supports(key, Need.Conditions) && !await ExistsAsync(key))
-        {
-            // If changes are applied one by one, a further one could meet a key that another client has created meanwhile.
-            var staysMissing = SlotOf(key).StaysMissing = service.Store.Supports(Need.MultiKeyCommits);
-            _needsCommit |= staysMissing || service.Store.Capabilities.MayReadUnconfirmed;
-            return false;
-        }
-
-        var slot = SlotOf(key);
-        Delete(slot);
-        slot.IsRenamed = isRenamed;
-        if (!isRenamed)
-        {
-            NoteDelete(key);
-        }
-
-        return true;
-    }
-
-    /// <summary>As <see cref="DeleteAsync"/>, for a client that asks for the delete of this very key.</summary>
-    /// <remarks>
-    /// A missing key gets its logout tombstone too, because the first write of a session can be the slow one. It gets its delete too, if its
-    /// write can still be on the way from another data centre.
-    /// </remarks>
-    public async ValueTask<bool> LogOutAsync(SessionKey key, bool isRenamed = false)
-    {
-        if (IsTooLong(key))
-        {
-            return false;
-        }
-
-        if (service.Logouts.Covers(key))
-        {
-            SlotOf(key).Intent |= Intent.LogOut;
-            _needsCommit = true;
-        }
-
-        var existed = await DeleteAsync(key, isRenamed);
-        if (!existed && service.Store.Capabilities.MayLag)
-        {
-            Delete(SlotOf(key));
-        }
-
-        return existed;
-    }
-
-    public void Flush(int database)
-    {
-        _effect.Done |= Operation.Delete;
-        _flushed |= 1 << database;
-        _needsCommit = true;
-        foreach (var slot in SlotsIn(database).Where(slot => slot.Exists)) // a watch of a missing key holds
-        {
-            Delete(slot);
-        }
-    }
-
-    public bool IsFlushed(int database) => (_flushed & (1 << database)) != 0;
 
     public IEnumerable<KeySlot> SlotsIn(int database) =>
         _slots.All.ToArray().Where(slot => Databases.DatabaseOf(slot.Key.Utf8.Span) == database);
@@ -231,26 +178,32 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         return slot;
     }
 
-    private void Delete(KeySlot slot)
+    private KeySlot SlotOfWrite(SessionKey key, Intent intent)
     {
-        _effect.Done |= Operation.Delete;
-        Change(slot, ChangeKind.Delete, value: null, expiresAtMs: 0);
+        _effect.Done |= Operation.Write;
+        CreatesWithoutCondition |= intent == Intent.Create && !service.Store.Supports(key, Need.Conditions);
+        var slot = SlotOf(key);
+        (slot.Intent, slot.ArrivedAt) = (slot.Intent | intent, Math.Max(slot.ArrivedAt, ArrivedAt));
+        slot.ReadBy = intent is Intent.Save or Intent.None ? 0 : slot.ReadBy; // that read was part of the write
+        return slot;
     }
 
-    private void Change(KeySlot slot, ChangeKind kind, EntryValue? value, long expiresAtMs)
+    private void Require(Changes level) => Changes = level > Changes ? level : Changes;
+
+    private void Change(KeySlot slot, ChangeKind kind, EntryValue? value, long expiresAtMs, Changes level)
     {
         (slot.Change, slot.Value, slot.ExpiresAtMs) = IsOver(expiresAtMs)
             ? (ChangeKind.Delete, null, 0)
             : (kind, value, expiresAtMs);
-        var writtenBytes = slot.Change == ChangeKind.Put ? value!.Size : 0;
+        var writtenBytes = slot.Change == ChangeKind.Put ? value?.Size ?? 0 : 0;
         _writtenBytes += writtenBytes - slot.WrittenBytes;
         slot.WrittenBytes = writtenBytes;
-        _hasChange = _needsCommit = true;
+        Require(IsOver(expiresAtMs) ? Changes.Deletes : level);
         Cover();
     }
 
     /// <summary>Drops all that the attempt has read and changed, and gives back its memory.</summary>
-    private void Clear()
+    public void Clear()
     {
         foreach (var slot in _slots.All)
         {
@@ -260,8 +213,8 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _slots = default;
         _expected?.Clear();
         (_flushed, _heldBytes, _writtenBytes, _replyBytes, _moments) = (0, 0, 0, 0, 0);
-        (_messages, _audience, Subscriptions) = (null, null, null);
-        _isStale = _hasChange = _needsCommit = _hasDelete = _hasPublished = false;
+        (_messages, _audience, _commit, Changes) = (null, null, null, Changes.None);
+        _isStale = _hasPublished = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }
 }

@@ -19,7 +19,7 @@ internal static class TransactionListing
         {
             var isStored =
                 !isFlushed
-                && (slot.IsRead ? slot.Basis is not null : slot.IsStored ??= await IsStoredAsync(transaction, slot.Key));
+                && (slot.IsRead ? slot.Basis is not null : slot.IsStored ??= await transaction.Calls.ExistsAsync(slot.Key));
             keys += (slot.Exists ? 1 : 0) - (isStored ? 1 : 0);
         }
 
@@ -44,13 +44,6 @@ internal static class TransactionListing
         var changed = ChangedIn(transaction, database).ToDictionary(slot => slot.Key, slot => slot.Value);
         var written = from slot in changed where cursor == 0 && slot.Value is not null select (slot.Key, slot.Value!.Kind);
         return page with { Keys = [.. page.Keys.Where(listed => !changed.ContainsKey(listed.Key)), .. written] };
-    }
-
-    private static async ValueTask<bool> IsStoredAsync(Transaction transaction, SessionKey key)
-    {
-        var (outcome, stored) = await transaction.Service.ReadAsync(key, transaction.Wait, CancellationToken.None);
-        stored?.Value.Dispose();
-        return outcome is Outcome.Done or Outcome.Missing ? stored is not null : throw OperationException.StorageFailed(outcome);
     }
 
     private static IEnumerable<KeySlot> ChangedIn(Transaction transaction, int database) =>

@@ -32,7 +32,7 @@ internal sealed class Watches
     }
 
     /// <summary>Call this after a commit, and before it is answered.</summary>
-    public void NoteWritten(ReadOnlySpan<Change> changes)
+    public void NoteWritten(in SessionKey key)
     {
         if (!_hasAny)
         {
@@ -41,19 +41,9 @@ internal sealed class Watches
 
         lock (_byKey)
         {
-            foreach (ref readonly var change in changes)
+            foreach (var watch in _byKey.GetValueOrDefault(key) ?? Enumerable.Empty<Watch>())
             {
-                if (
-                    change.Kind is not (ChangeKind.Check or ChangeKind.Flush)
-                    && !change.IsPrecaution
-                    && _byKey.TryGetValue(change.Key, out var watches)
-                )
-                {
-                    foreach (var watch in watches)
-                    {
-                        watch.IsWritten = true;
-                    }
-                }
+                watch.IsWritten = true;
             }
         }
     }

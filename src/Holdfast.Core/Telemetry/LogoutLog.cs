@@ -1,6 +1,6 @@
 namespace Holdfast.Telemetry;
 
-/// <summary>The log lines of <c>sessions.final_logout</c>.</summary>
+/// <summary>The log lines about the tombstones of logouts.</summary>
 internal static partial class LogoutLog
 {
     [LoggerMessage(
@@ -14,8 +14,8 @@ internal static partial class LogoutLog
     [LoggerMessage(
         701,
         LogLevel.Warning,
-        "A session was deleted, but the storage has no room for the mark of sessions.final_logout. "
-            + "A slow request can bring the session back once there is room. Free some space"
+        "A session was deleted, but its tombstone could not be stored: {Reason}. Until the storage takes writes again, "
+            + "a slow request can bring back a session that was logged out"
     )]
-    public static partial void LogoutUnmarked(this ILogger logger);
+    public static partial void LogoutWithoutTombstone(this ILogger logger, string? reason);
 }

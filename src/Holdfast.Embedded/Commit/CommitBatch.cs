@@ -26,6 +26,9 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     private readonly List<Renewal> _replaced = [];
     private readonly AbsentFences _absent = new();
 
+    /// <summary>No tombstone expires later. So a write reads the tombstone of its key only if some logout has overtaken the write.</summary>
+    private long? _lastTombstoneEndMs;
+
     /// <summary>The batch for the journal, in the memory of its active generation.</summary>
     public List<JournalRecord> Records { get; } = [];
 
@@ -39,6 +42,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     /// <param name="refusesValues">True if there is too little space for values.</param>
     public WriteResult Add(WriteRequest request, long nowMs, bool refusesValues)
     {
+        _lastTombstoneEndMs ??= nowMs + Tombstone.RetentionMs;
         try
         {
             if (FindObstacle(request, nowMs, refusesValues) is { } obstacle)
@@ -60,6 +64,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
                     _entries[change.Key].State.Renewal!.Apply(change);
                     break;
                 case ChangeKind.Put:
+                    _lastTombstoneEndMs = Math.Max(_lastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
                     PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew:
@@ -173,7 +178,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     {
         foreach (ref readonly Change change in request.Changes)
         {
-            if (change.Condition == Condition.Always || _absent.Satisfies(change))
+            if (change.Condition == Condition.Always || change.IgnoresUpToMs >= _lastTombstoneEndMs || _absent.Satisfies(change))
             {
                 continue;
             }

@@ -4,7 +4,16 @@ namespace Holdfast.Postgres.Hosts;
 /// <param name="guessMs">The time at the zero of the steady clock, until the first answer.</param>
 internal sealed class DatabaseClock(double guessMs)
 {
+    /// <summary>Two clocks drift apart by at most this fraction of the time.</summary>
+    private const double Drift = 0.0002;
+
     private double _offsetMs = guessMs;
+
+    /// <summary>The offsets that fit all answers since the last step of the primary's clock.</summary>
+    private (double Least, double Most, TimeSpan At) _bounds = (double.MinValue, double.MaxValue, default);
+
+    /// <summary>How far <see cref="NowMs"/> can be from the primary's time; 0 until the first answer.</summary>
+    public long ErrorMs { get; private set; }
 
     public long NowMs(TimeSpan now) => (long)(Volatile.Read(ref _offsetMs) + now.TotalMilliseconds);
 
@@ -12,9 +21,14 @@ internal sealed class DatabaseClock(double guessMs)
     /// The primary has read its clock between the question and the answer. The estimate moves only as far as that demands, so
     /// a late answer does not disturb it.
     /// </summary>
-    public void Note(double databaseMs, TimeSpan askedAt, TimeSpan now) =>
-        Volatile.Write(
-            ref _offsetMs,
-            Math.Clamp(_offsetMs, databaseMs - now.TotalMilliseconds, databaseMs - askedAt.TotalMilliseconds)
-        );
+    public void Note(double databaseMs, TimeSpan askedAt, TimeSpan now)
+    {
+        (double least, double most) = (databaseMs - now.TotalMilliseconds, databaseMs - askedAt.TotalMilliseconds);
+        double driftMs = (now - _bounds.At).Duration().TotalMilliseconds * Drift;
+        _bounds = (Math.Max(least, _bounds.Least - driftMs), Math.Min(most, _bounds.Most + driftMs), now);
+        _bounds = _bounds.Least <= _bounds.Most ? _bounds : (least, most, now);
+        double offsetMs = Math.Clamp(_offsetMs, least, most);
+        ErrorMs = (long)Math.Ceiling(Math.Max(offsetMs - _bounds.Least, _bounds.Most - offsetMs));
+        Volatile.Write(ref _offsetMs, offsetMs);
+    }
 }

@@ -4,7 +4,11 @@ namespace Holdfast.Postgres.Requests;
 
 /// <summary>A request to apply changes together.</summary>
 internal sealed class Commit(RowChange[] changes, Waiting waiting)
-    : Request<WriteResult>(waiting, changes.Length, changes.Sum(change => (long)change.Key.Length + change.Entry.Length))
+    : Request<WriteResult>(
+        waiting,
+        changes.Count(change => change.NeedsLock),
+        changes.Sum(change => (long)change.Key.Length + change.Entry.Length)
+    )
 {
     private readonly Lock _lock = new();
     private bool _isWithdrawn;

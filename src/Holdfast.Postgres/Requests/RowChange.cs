@@ -11,7 +11,11 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
 {
     public long BasisVersion { get; init; }
 
+    /// <summary>A negative value stands for <see cref="Change.IgnoresUpToMs"/>. Functions before revision 3 ignore it.</summary>
     public long BasisEndsAtMs { get; init; }
+
+    /// <summary>The lock of a session covers its tombstone.</summary>
+    public bool NeedsLock => BasisEndsAtMs >= 0;
 
     public long EndsAtMs { get; init; }
 
@@ -61,7 +65,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
         return new RowChange(change.Kind, RowKeys.Of(change.Key, seal), change.Condition)
         {
             BasisVersion = change.Basis.Version,
-            BasisEndsAtMs = change.Basis.EndsAtMs,
+            BasisEndsAtMs = change.IgnoresUpToMs > 0 ? -change.IgnoresUpToMs : change.Basis.EndsAtMs,
             EndsAtMs = change.EndsAtMs,
             Entry = entry,
         };

@@ -209,7 +209,8 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
     private NpgsqlParameter[] ArgumentsOf(SentBatch batch, List<Commit> commits, Primary primary)
     {
         List<RowChange> changes = [.. commits.SelectMany(commit => commit.Changes)];
-        bool locksDatabases = changes.Count > KeyLocksMax || commits.Exists(commit => commit.Flushes);
+        List<RowChange> locked = changes.FindAll(change => change.NeedsLock);
+        bool locksDatabases = locked.Count > KeyLocksMax || commits.Exists(commit => commit.Flushes);
         long clockAtZeroMs = hosts.NowMs - (long)hosts.Now.TotalMilliseconds;
 
         // The function skips a commit whose deadline stays 0.
@@ -229,9 +230,9 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
             Value(batch.Number),
             Value(primary.Answer.Timeline!.Value),
             Value(nowMs()),
-            Value(changes.Select(change => (int)change.Key[0]).Distinct().Order().ToArray()),
+            Value(locked.Select(change => (int)change.Key[0]).Distinct().Order().ToArray()),
             Value(locksDatabases),
-            Value(locksDatabases ? [] : changes.Select(change => RowKeys.LockOf(change.Key)).Order().ToArray()),
+            Value(locksDatabases ? [] : locked.Select(change => RowKeys.LockOf(change.Key)).Order().ToArray()),
             Value(lastChanges),
             Value(deadlinesMs),
             Column(changes, change => (short)change.Kind),

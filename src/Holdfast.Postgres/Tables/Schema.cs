@@ -10,8 +10,11 @@ internal static partial class Schema
     /// <summary>The one in schema.sql. A change that an older release cannot work with needs a new format, and a migration.</summary>
     public const int Format = 1;
 
-    /// <summary>The revision of the functions in schema.sql. Those of revision 1 fail on a server without timelines.</summary>
-    public const int Revision = 2;
+    /// <summary>The revision of the functions in schema.sql. With older ones, a write after a delete of its key is slower.</summary>
+    public const int Revision = 3;
+
+    /// <summary>Older functions fail on a server without timelines.</summary>
+    public const int RevisionWithoutTimelines = 2;
 
     /// <summary>Instances that start together take turns.</summary>
     private const string LockSql = "SELECT pg_advisory_xact_lock(hashtext('holdfast_format'))";

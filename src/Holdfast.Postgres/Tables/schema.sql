@@ -41,6 +41,7 @@ END $$;
 
 -- Applies a batch of commits in order. Each one is applied whole or not at all.
 -- kinds: 0 check, 1 put, 2 delete, 3 renew, 4 flush. conditions: 0 always, 1 absent, 2 present, 3 same value, 4 unchanged.
+-- With a negative basis end, an entry that ends by that time counts as absent. That skips the tombstones of earlier logouts.
 -- Returns for each commit: 0 done, 1 a condition failed on a live entry, 2 on a missing one, 3 too late.
 CREATE OR REPLACE FUNCTION holdfast_commit(
   writer_id bigint, batch_number bigint, timeline bigint, now_ms bigint,
@@ -88,7 +89,7 @@ BEGIN
     FOR i IN first_change..last_changes[c] LOOP
       CONTINUE WHEN outcome <> 0 OR conditions[i] = 0;
       SELECT version, ends_at_ms INTO live FROM holdfast_entries
-        WHERE key = keys[i] AND (ends_at_ms = 0 OR ends_at_ms > now_ms);
+        WHERE key = keys[i] AND (ends_at_ms = 0 OR ends_at_ms > greatest(now_ms, -basis_ends[i]));
       IF NOT FOUND THEN
         outcome := CASE WHEN conditions[i] = 1 THEN 0 ELSE 2 END;
       ELSIF conditions[i] = 1
@@ -123,7 +124,7 @@ BEGIN
   RETURN results;
 END $$;
 
-COMMENT ON FUNCTION holdfast_commit IS 'revision 2';
+COMMENT ON FUNCTION holdfast_commit IS 'revision 3';
 
 -- Default privileges can have given the new tables to other roles, as to "anon" on Supabase.
 DO $$

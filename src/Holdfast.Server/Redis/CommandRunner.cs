@@ -17,7 +17,7 @@ internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, 
 
     public IRequestCounter Requests => requests;
 
-    public BatchRunner Batches { get; } = new(server.Sessions);
+    public SharedBatches Shared { get; } = new(server.Sessions);
 
     /// <summary>Admits, queues or refuses a command. It throws nothing.</summary>
     public PendingCommand Begin(Call call)

@@ -82,12 +82,6 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     /// <inheritdoc cref="PendingReplies.Tick"/>
     public bool Tick() => _pending.Tick();
 
-    public ValueTask BeginRoundAsync()
-    {
-        Client.Waiting.NoteReceive();
-        return default;
-    }
-
     public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
     {
         if (_pipeline.MustRun)

@@ -70,9 +70,7 @@ internal static partial class SessionsEndpoints
     private static async Task<AdminError?> FlushAsync(SessionService service, EndAllRequest request)
     {
         var databases = request.Database is { } one ? [one] : Enumerable.Range(0, Databases.Count);
-        var outcome = await service.CommitAsync([
-            .. databases.Select(database => new Change(ChangeKind.Flush, Databases.KeyOf(database, default))),
-        ]);
+        var outcome = await service.FlushAsync([.. databases]);
         if (outcome == Outcome.Done)
         {
             return null;

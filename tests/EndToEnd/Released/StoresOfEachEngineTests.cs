@@ -3,7 +3,7 @@ using Holdfast.Acceptance.Postgres;
 using Holdfast.Cassandra;
 using Holdfast.Cql;
 using Holdfast.Embedded;
-using Holdfast.Operations;
+using Holdfast.Operations.Logouts;
 using Holdfast.Sessions;
 using Holdfast.Sessions.Contract;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -137,7 +137,7 @@ public sealed class StoresOfEachEngineTests
         long expiresMs = writtenMs + TimeSpan.MillisecondsPerDay;
         Entry? text = await store.Read(EntryCalls.Key("ttl:string"));
         Entry? hash = await store.Read(EntryCalls.Key("ttl:hash"));
-        Entry? tombstone = await store.Read(FinalLogouts.MarkOf(EntryCalls.Key("sess:ended")));
+        Entry? tombstone = await store.Read(Tombstones.FinalKeyOf(EntryCalls.Key("sess:ended")));
 
         Assert.Equal("text", await store.Text(EntryCalls.Key("ttl:string")));
         Assert.Equal(expiresMs, text?.EndsAtMs);
@@ -153,7 +153,7 @@ public sealed class StoresOfEachEngineTests
         }
 
         Assert.InRange(TimeSpan.FromMilliseconds((tombstone?.EndsAtMs ?? 0) - writtenMs).TotalMinutes, 30, 90);
-        Assert.Null(await store.Read(FinalLogouts.MarkOf(EntryCalls.Key("sess:live"))));
+        Assert.Null(await store.Read(Tombstones.FinalKeyOf(EntryCalls.Key("sess:live"))));
     }
 
     /// <summary>The edits of the hash lie in a table file. The other changes are only in the journal.</summary>

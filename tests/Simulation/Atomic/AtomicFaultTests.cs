@@ -11,7 +11,7 @@ public sealed class AtomicFaultTests
 {
     private const int Keys = 4;
 
-    private int _doubts;
+    private readonly List<string> _doubts = [];
 
     public static TheoryData<string, string, int> Faults { get; } =
         new(
@@ -58,7 +58,7 @@ public sealed class AtomicFaultTests
         Assert.All(counted, count => Assert.InRange(count, 20, int.MaxValue));
 
         // Paxos waits for a silent node whenever the other two disagree. So a write that competes can reach its deadline.
-        Assert.InRange(_doubts, 0, fault is "pause" or "cut" ? 1 : 0);
+        Assert.True(_doubts.Count <= (fault is "pause" or "cut" ? 1 : 0), string.Join('\n', [.. _doubts, site.Log]));
 
         async Task VisitAsync(IEntryStore store, int key)
         {
@@ -95,7 +95,7 @@ public sealed class AtomicFaultTests
         var result = await store.CommitAsync(new[] { change }, default);
         if (result.Resolve is { } resolve)
         {
-            _doubts++;
+            _doubts.Add($"{change.Kind} at {DateTimeOffset.FromUnixTimeMilliseconds(store.NowMs):O}: {result.Reason}");
             result = await resolve(default);
             Assert.Null(result.Resolve);
             return result.Status == StoreStatus.Ok;

@@ -44,8 +44,6 @@ internal sealed class StorageWaits
     /// <summary>A command holds a permit during each retry.</summary>
     public SemaphoreSlim Retries { get; } = new(MaxRetries);
 
-    public WaitingWrites Writes { get; } = new();
-
     public int Waiting => Volatile.Read(ref _waiting);
 
     public void Begin(int commands) => Interlocked.Add(ref _waiting, commands);

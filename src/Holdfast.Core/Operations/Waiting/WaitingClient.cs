@@ -3,25 +3,28 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Operations.Waiting;
 
-/// <summary>What the waits of one connection share: their time, and their end. Thread-safe.</summary>
-/// <param name="requests">Counts a command as failed when it begins to wait, so that alerts do not wait with it.</param>
+/// <summary>What the requests of one connection share: how long they wait for the storage, and what stops them. Thread-safe.</summary>
+/// <param name="requests">Counts the commands that begin to wait. Null for a client that never waits, and that nothing stops.</param>
 /// <param name="hasClosed">Whether the client has closed its side of the connection.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and another thread may cancel it at any time.")]
-internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestCounter requests, Func<bool> hasClosed)
+internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestCounter? requests, Func<bool> hasClosed)
 {
-    private readonly CancellationTokenSource _stopped = new();
-    private long _started;
-    private long _arrived;
-    private volatile bool _hasTimedOut;
+    private readonly CancellationTokenSource? _stopped = requests is null ? null : new();
+
+    /// <summary>The commands that have arrived up to this timestamp have used up their wait.</summary>
+    private long _timedOutUpTo = long.MinValue;
 
     public StorageWaits Waits => waits;
 
     public Limits Limits => limits;
 
-    public IRequestCounter Requests => requests;
+    public IRequestCounter? Requests => requests;
+
+    /// <summary>How long after its arrival a command may wait for the storage.</summary>
+    public TimeSpan Timeout => requests is null ? TimeSpan.Zero : waits.Limit;
 
     /// <summary>Once it is cancelled, no command of this client reaches the storage.</summary>
-    public CancellationToken Stopped => _stopped.Token;
+    public CancellationToken Stopped => _stopped?.Token ?? default;
 
     public bool HasClosed => hasClosed();
 
@@ -35,19 +38,23 @@ internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestC
         init;
     }
 
-    /// <summary>Whether a command of the last receive has used up its wait. The commands behind it have waited as long.</summary>
-    public bool HasTimedOut
+    /// <summary>Whether its fence has stopped a write.</summary>
+    public bool IsFenced => Fence is { IsRaised: true } or { Missed: not null };
+
+    /// <summary>Whether a command with this arrival must not reach the storage any more.</summary>
+    public bool HasGivenUp(long arrivedAt) =>
+        Stopped.IsCancellationRequested || Fence is { IsRaised: true } || arrivedAt <= Volatile.Read(ref _timedOutUpTo);
+
+    /// <summary>Says that a command has waited in vain. Those behind it that have waited as long fail too, without an attempt.</summary>
+    public void NoteTimeout(long arrivedAt)
     {
-        get => _hasTimedOut;
-        set => _hasTimedOut = value;
+        if (Timeout > TimeSpan.Zero)
+        {
+            var oldest = waits.Time.GetTimestamp() - (long)(Timeout.TotalSeconds * waits.Time.TimestampFrequency);
+            Volatile.Write(ref _timedOutUpTo, Math.Max(arrivedAt, oldest));
+        }
     }
 
-    /// <summary>Starts the time of the commands that have just been received. All earlier ones must have been answered.</summary>
-    public void NoteReceive() => (_arrived, _hasTimedOut) = (waits.Time.GetTimestamp(), false);
-
-    /// <summary>The time of the last receive, and the next number on this connection. Writes of one key keep this order.</summary>
-    public (long Time, long Place) NextArrival() => (_arrived, Interlocked.Increment(ref _started));
-
     /// <summary>Ends all waits of this client, for good.</summary>
-    public void Stop() => _stopped.CancelSoon();
+    public void Stop() => _stopped?.CancelSoon();
 }

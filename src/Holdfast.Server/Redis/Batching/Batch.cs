@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Holdfast.Operations;
+using Holdfast.Operations.Running;
 using Holdfast.Operations.Waiting;
 using Holdfast.Redis.Commands;
 using Holdfast.Sessions;
@@ -11,115 +12,201 @@ namespace Holdfast.Redis.Batching;
 /// Commands that run in one transaction, in their order. They take effect together, so no other client and no crash can show them in another
 /// order. A batch may finish only its first commands. The others then run in later batches.
 /// </summary>
-internal sealed class Batch : IKeyWriter, IDisposable
+internal sealed class Batch : IWork, IDisposable
 {
     /// <summary>A batch ends when its replies exceed the values that it has read by so much. They then leave before more are built.</summary>
     private const int MaxExtraReplyBytes = 256 * 1024;
 
-    private const int NoCommand = -1;
-
     private readonly ArraySegment<PendingCommand> _commands;
-    private readonly bool _isShared;
-    private int _running = NoCommand;
+    private readonly Transaction _transaction;
+
+    /// <summary>The index of the command whose method runs or has thrown.</summary>
+    private int? _running;
     private int _replies;
     private long _replyBytes;
-    private bool _isServed;
 
     /// <param name="commands">A single one, or some that a <see cref="BatchPlan"/> has accepted.</param>
     /// <param name="isShared">True for the commands of several connections. Their replies do not use the transaction's memory.</param>
-    public Batch(
-        ArraySegment<PendingCommand> commands,
-        WaitingClient client,
-        (long Time, long Place) arrival,
-        bool isShared = false
-    )
+    public Batch(ArraySegment<PendingCommand> commands, WaitingClient client, bool isShared = false)
     {
-        (_commands, _isShared) = (commands, isShared);
-        var (bytes, isLong, hasWriter) = (0L, false, false);
+        var (first, sessions) = (commands[0], commands[0].Call.Server.Sessions);
+        (_commands, ArrivedAt) = (commands, first.Call.ArrivedAt);
+        var (isLong, deletes) = (false, false);
         foreach (var command in commands)
         {
-            bytes += command.Call.Arguments.Size;
+            Invariant.Check(!command.IsFinished);
+            (Bytes, ArrivedAt) = (Bytes + command.Call.Arguments.Size, Math.Min(ArrivedAt, command.Call.ArrivedAt));
             isLong |= command.Call.IsLong;
-            hasWriter |= command.Operation != Operation.Read;
+            deletes |= (command.Operation & Operation.Delete) != 0;
         }
 
-        var (first, sessions) = (commands[0], commands[0].Call.Server.Sessions);
-        Wait = new StorageWait(client, arrival, commands.Count, bytes) { Writer = hasWriter ? this : null };
-        Transaction = new Transaction(sessions, bytes, Wait)
+        var writesNamedKeys = first.MayWrite && !deletes && BatchPlan.KindOf(first.Call) == BatchKind.Keys;
+        if (isShared || (writesNamedKeys && sessions.Store.Supports(first.Call.Key, Need.Conditions)))
+        {
+            Sharing = isShared ? Sharing.Shared : Sharing.Possible;
+        }
+
+        Runner = new(sessions, client, this);
+        _transaction = new(sessions, Bytes, Runner)
         {
             Relaxation = commands.Count == 1 ? first.Call.Command!.Relaxation : Relaxation.None,
             IsLong = isLong,
             UsesFewItems = commands.Count == 1 && first.Call.UsesFewItems,
             MayWrite = first.MayWrite && first.Call.MayWrite,
-            MayWait = !isShared,
-            WritesNamedKeys =
-                first.MayWrite
-                && BatchPlan.KindOf(first.Call) == BatchKind.Keys
-                && sessions.Store.Supports(first.Call.Key, Need.Conditions),
         };
     }
 
     public ArraySegment<PendingCommand> Commands => _commands;
 
-    public StorageWait Wait { get; }
+    public Runner Runner { get; }
 
-    public Transaction Transaction { get; }
+    public long ArrivedAt { get; }
+
+    public int CommandCount => _commands.Count;
+
+    public long Bytes { get; }
+
+    public Sharing Sharing { get; }
+
+    public IEnumerable<SessionKey> WrittenKeys =>
+        _commands.Where(command => command.MayWrite && command.Call.MayWrite).SelectMany(command => command.Call.NamedKeys());
 
     /// <summary>The batch that these commands of one connection begin with.</summary>
-    public static Batch Next(ArraySegment<PendingCommand> commands)
+    public static Batch Next(ArraySegment<PendingCommand> commands) =>
+        new(commands[..BatchPlan.CountNext(commands[0].Call.Server.Sessions, commands)], commands[0].Call.Client.Waiting);
+
+    /// <summary>Finishes some commands, or makes the next batch smaller. It throws nothing. The replies last until the batch is disposed.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask ServeAsync(SharedBatches shared)
     {
-        var (sessions, waiting) = (commands[0].Call.Server.Sessions, commands[0].Call.Client.Waiting);
-        return new(commands[..BatchPlan.CountNext(sessions, commands)], waiting, waiting.NextArrival());
-    }
-
-    public static IEnumerable<SessionKey> KeysWrittenBy(IEnumerable<PendingCommand> commands) =>
-        commands
-            .Where(command => command.IsAdmitted && command.Operation != Operation.Read)
-            .SelectMany(command => command.Call.NamedKeys());
-
-    public IEnumerable<SessionKey> NamedKeys() => KeysWrittenBy(_commands);
-
-    /// <summary>
-    /// As <see cref="Transaction.TryRunAsync"/>, but it throws nothing. When it is done, it has finished its first command, or has said that
-    /// fewer commands must try together.
-    /// </summary>
-    /// <param name="locks">True to lock the keys of the last conflict first.</param>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<RunResult> TryRunAsync(bool locks = false)
-    {
+        using var runner = Runner;
         if (_commands[0].Span is { } span)
         {
             Activity.Current = span; // the parent of the store's spans
         }
 
-        try
+        if (_transaction.IsLong)
         {
-            if (locks)
-            {
-                await Transaction.LockAsync();
-            }
-            else if (Transaction.IsLong)
-            {
-                await Task.Yield();
-            }
-
-            var result = await Transaction.TryRunAsync(this, static batch => batch.RunCommandsAsync());
-            if (result == RunResult.Done)
-            {
-                Finish();
-            }
-
-            return result;
+            await Task.Yield();
         }
-        catch (Exception failure)
+
+        var result = await runner.RunAsync(_transaction);
+        if (result is RunResult.Contended(var keys))
         {
-            Recover(failure);
-            return RunResult.Done;
+            result = await shared.ShareAsync(this, keys);
+            result ??= _commands.Any(command => command.IsFinished) ? null : await runner.RunAsync(_transaction);
+        }
+
+        switch (result)
+        {
+            case RunResult.Done:
+                Finish();
+                break;
+            case RunResult.Failed failed:
+                Recover(failed);
+                break;
+            case RunResult.Split when Sharing != Sharing.Shared:
+                SplitAt(_commands.Count / 2);
+                break;
+            default: // another batch has run the commands, or each client runs its own
+                Invariant.Check(result is null or RunResult.Split);
+                break;
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    async ValueTask IWork.RunAsync()
+    {
+        (_replies, _replyBytes, _running) = (0, 0, null);
+        foreach (var command in _commands)
+        {
+            // An earlier attempt of an EXEC may have selected another database, or planned a subscription.
+            command.Call.Client.Database = command.Database;
+            command.Call.Client.Inbox.DiscardPlan();
+            command.Call.Transaction = _transaction;
+            if (_commands.Count > 1 || command.Call.KeyCount > 1)
+            {
+                command.Call.ExpectKeys();
+            }
+        }
+
+        for (; _replies < _commands.Count && _replyBytes < _transaction.HeldBytes + MaxExtraReplyBytes; _replies++)
+        {
+            var command = _commands[_replies];
+            (_running, _transaction.ArrivedAt) = (_replies, command.Call.ArrivedAt);
+            try
+            {
+                (command.Reply, command.Failure) = (await command.Call.Command!.RunAsync(command.Call), null);
+                _transaction.CoverReplies(_replyBytes += command.Reply.Size);
+            }
+            catch (CommandException error)
+            {
+                (command.Reply, command.Failure) = (default, error);
+            }
+
+            command.Effect = _transaction.EndCommand();
+        }
+
+        _running = null;
+
+        // The read may have hung in an outage. The commands of a client that has left meanwhile must not be committed.
+        if (Sharing == Sharing.Shared && _commands.Any(command => command.Call.Client.Waiting.HasGivenUp(command.Call.ArrivedAt)))
+        {
+            throw new AttemptException(new Attempt.Abandoned());
+        }
+    }
+
+    public void Dispose() => _transaction.Dispose();
+
+    private static bool HasEdited(PendingCommand command) =>
+        command.Operation.HasFlag(Operation.Write)
+        && command.Effect.Done.HasFlag(Operation.Read)
+        && command.Effect.Done != Operation.Read;
+
+    private void Finish()
+    {
+        foreach (var command in _commands[.._replies])
+        {
+            command.Reserved = _replyBytes > BufferBudget.ExemptBytes ? _transaction.TakeReservation(command.Reply.Size) : 0;
+            command.Reply = Sharing == Sharing.Shared ? command.Reply.Copy() : command.Reply;
+            (command.IsFinished, command.HasWaited) = (true, Runner.HasWaited);
+        }
+    }
+
+    /// <summary>A command fails only for what would also fail it alone, or because it may have taken effect.</summary>
+    private void Recover(RunResult.Failed failed)
+    {
+        if (_commands.Count > 1 && failed.Error.Outcome == Outcome.OutOfSpace)
+        {
+            // A logout alone needs no space. An edit of a value is not repeated, because the failed write may be in the journal.
+            for (var index = 0; index < _commands.Count; index++)
+            {
+                SplitAt(index + 1);
+                if (index < _replies && HasEdited(_commands[index]))
+                {
+                    Fail(_commands[index], failed);
+                }
+            }
+        }
+        else if (_commands.Count == 1 || failed.IsInDoubt || !failed.IsPermanent)
+        {
+            foreach (var command in _commands)
+            {
+                Fail(command, failed);
+            }
+        }
+        else
+        {
+            SplitAt(Math.Max(_running ?? 1, 1));
+            if (_running is { } culprit && failed.Error.Outcome is Outcome.Invalid or Outcome.ValueTooLarge)
+            {
+                Fail(_commands[culprit], failed); // a second attempt would count the refusal twice
+            }
         }
     }
 
     /// <summary>Lets the next batch end before a command.</summary>
-    public void SplitAt(int index)
+    private void SplitAt(int index)
     {
         if (index < _commands.Count)
         {
@@ -127,111 +214,11 @@ internal sealed class Batch : IKeyWriter, IDisposable
         }
     }
 
-    /// <summary>Lets later writes of its keys wait. Returns whether the commands behind it should do the same. Thread-safe.</summary>
-    public bool HoldPlace()
+    private void Fail(PendingCommand command, RunResult.Failed failed)
     {
-        Wait.HoldPlace();
-        return Wait.HoldsPlace || Wait.Writer is null;
-    }
-
-    /// <summary>Releases the place among the waiting writes. The replies stay valid until the batch is disposed.</summary>
-    public void End() => Wait.End(_isServed);
-
-    public void Dispose() => Transaction.Dispose();
-
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private async ValueTask RunCommandsAsync()
-    {
-        (_replies, _replyBytes, _running) = (0, 0, NoCommand);
-        foreach (var command in _commands)
-        {
-            command.Call.Client.Database = command.Database; // an earlier attempt may have selected another
-            command.Call.Transaction = Transaction;
-            if (_commands.Count > 1 || command.Call.KeyCount > 1)
-            {
-                command.Call.ExpectKeys();
-            }
-        }
-
-        for (; _replies < _commands.Count && _replyBytes < Transaction.HeldBytes + MaxExtraReplyBytes; _replies++)
-        {
-            var command = _commands[_running = _replies];
-            try
-            {
-                (command.Reply, command.Failure) = (await command.Call.Command!.RunAsync(command.Call), null);
-                Transaction.CoverReplies(_replyBytes += command.Reply.Size);
-            }
-            catch (CommandException error)
-            {
-                (command.Reply, command.Failure) = (default, error);
-            }
-
-            command.Effect = Transaction.EndCommand();
-        }
-
-        _running = NoCommand;
-
-        // The read may have hung in an outage. The commands of a client that has left meanwhile must not be committed.
-        if (_isShared && _commands.Any(command => command.Call.Client.Waiting.Stopped.IsCancellationRequested))
-        {
-            throw OperationException.Conflict();
-        }
-    }
-
-    private void Finish()
-    {
-        _isServed = true;
-        foreach (var command in _commands[.._replies])
-        {
-            command.Reserved = _replyBytes > BufferBudget.ExemptBytes ? Transaction.TakeReservation(command.Reply.Size) : 0;
-            command.Reply = _isShared ? command.Reply.Copy() : command.Reply;
-            (command.IsFinished, command.HasWaited) = (true, Wait.HasBegun);
-        }
-    }
-
-    /// <summary>A command fails only for what would also fail it alone, or because it may have taken effect.</summary>
-    private void Recover(Exception failure)
-    {
-        var outcome = (failure as OperationException)?.Outcome;
-        if (_commands.Count > 1 && outcome == Outcome.OutOfSpace)
-        {
-            // Alone, a command may need no space, as a logout. One that edits a value is not repeated: the failed write may be in the log.
-            for (var index = 0; index < _commands.Count; index++)
-            {
-                SplitAt(index + 1);
-                if (index < _replies && HasEdited(_commands[index]))
-                {
-                    Fail(_commands[index], failure);
-                }
-            }
-        }
-        else if (_commands.Count == 1 || Transaction.HasSentCommit || (outcome == Outcome.Unavailable && !Wait.HasFailedForGood))
-        {
-            foreach (var command in _commands)
-            {
-                Fail(command, failure);
-            }
-        }
-        else
-        {
-            SplitAt(Math.Max(_running, 1));
-            if (_running != NoCommand && outcome is Outcome.Invalid or Outcome.ValueTooLarge)
-            {
-                Fail(_commands[_running], failure); // a second attempt would count the refusal twice
-            }
-        }
-    }
-
-    private static bool HasEdited(PendingCommand command) =>
-        command.Operation.HasFlag(Operation.Write)
-        && command.Effect.Done.HasFlag(Operation.Read)
-        && command.Effect.Done != Operation.Read;
-
-    private void Fail(PendingCommand command, Exception failure)
-    {
-        command.Fail(failure);
-        command.IsInDoubt = Transaction.HasSentCommit;
-        command.IsHopeless = Wait.HasFailedForGood || failure is not OperationException { Outcome: Outcome.Unavailable };
-        (command.Effect, command.HasWaited) = (new(Transaction.Done, Written: command.Effect.Written), Wait.HasBegun);
+        command.Fail(failed.Error);
+        command.Call.Client.Inbox.DiscardPlan();
+        (command.IsInDoubt, command.IsPermanentFailure) = (failed.IsInDoubt, failed.IsPermanent);
+        (command.Effect, command.HasWaited) = (new(_transaction.Done, Written: command.Effect.Written), Runner.HasWaited);
     }
 }

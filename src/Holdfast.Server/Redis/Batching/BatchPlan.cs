@@ -80,7 +80,8 @@ internal sealed class BatchPlan(SessionService sessions)
 
         KeyUse use = new(
             ReadsValue: call.Reads == Reads.Values,
-            OnlyEdits: call.Reads == Reads.Values && command.Operation is Operation.Write or Operation.Renew
+            OnlyEdits: call.Reads == Reads.Values && command.Operation is Operation.Write or Operation.Renew,
+            SavedAt: command.Operation == Operation.Write && call.Command!.Has(Traits.Idempotent) ? call.ArrivedAt : null
         );
         var (newKeys, newReadKeys) = (0, 0);
         for (var index = 0; index < call.KeyCount; index++)
@@ -88,9 +89,14 @@ internal sealed class BatchPlan(SessionService sessions)
             var key = call.KeyAt(index);
             var isKnown = _keys.TryGetValue(key, out var earlier);
 
-            // A logout drops later writes of its key only at their commits. Until then, other commands would see their values.
-            var isFinal = isKnown && !(earlier.OnlyEdits && use.OnlyEdits) && sessions.Logouts.Covers(key);
-            if (isFinal || (command.Operation != Operation.Read && !sessions.Store.Supports(key, Need.Conditions)))
+            // A logout drops writes of its key only at their commits. Until then, other commands would see their values.
+            var isFinal = isKnown && !(earlier.OnlyEdits && use.OnlyEdits) && sessions.Tombstones.IsFinal(key);
+            var readsEarlierSave = !command.MayWrite && earlier.SavedAt < call.ArrivedAt;
+            if (
+                isFinal
+                || readsEarlierSave
+                || (command.Operation != Operation.Read && !sessions.Store.Supports(key, Need.Conditions))
+            )
             {
                 return false;
             }
@@ -111,12 +117,14 @@ internal sealed class BatchPlan(SessionService sessions)
         for (var index = 0; index < call.KeyCount; index++)
         {
             var key = call.KeyAt(index);
-            _keys[key] = use with { ReadsValue = use.ReadsValue || _keys.GetValueOrDefault(key).ReadsValue };
+            var earlier = _keys.GetValueOrDefault(key);
+            _keys[key] = use with { ReadsValue = use.ReadsValue || earlier.ReadsValue, SavedAt = use.SavedAt ?? earlier.SavedAt };
         }
 
         return true;
     }
 
     /// <param name="OnlyEdits">Whether the commands change a value or its expiry, and show nothing of the value.</param>
-    private readonly record struct KeyUse(bool ReadsValue, bool OnlyEdits);
+    /// <param name="SavedAt">The arrival of the last SET or HSET. A logout may have arrived between it and a later read.</param>
+    private readonly record struct KeyUse(bool ReadsValue, bool OnlyEdits, long? SavedAt);
 }

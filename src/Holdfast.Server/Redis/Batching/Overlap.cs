@@ -7,9 +7,9 @@ namespace Holdfast.Redis.Batching;
 
 /// <summary>
 /// Runs the lanes of an <see cref="OverlapPlan"/> at the same time, each as one batch after the other. It may leave some commands
-/// unfinished. Dispose of it when the whole pipeline has its replies.
+/// unfinished.
 /// </summary>
-internal sealed class Overlap : IDisposable
+internal sealed class Overlap(CommandRunner runner, List<List<PendingCommand>> lanes, long reserved)
 {
     /// <summary>A batch, its transaction and its request to the storage.</summary>
     private const int LaneBytes = 4 * 1024;
@@ -17,17 +17,9 @@ internal sealed class Overlap : IDisposable
     /// <summary>The replies that wait for an earlier one may take this fraction of the budget.</summary>
     private const int BudgetDivisor = 8;
 
-    private readonly CommandRunner _runner;
-    private readonly Client _client;
-    private readonly List<Lane> _lanes;
-    private readonly HeldPlace _behind;
-    private readonly long _reserved;
     private long _replyBytes;
 
-    private Overlap(CommandRunner runner, Client client, List<Lane> lanes, HeldPlace behind, long reserved) =>
-        (_runner, _client, _lanes, _behind, _reserved) = (runner, client, lanes, behind, reserved);
-
-    private Limits Limits => _runner.Server.Sessions.Limits;
+    private Limits Limits => runner.Server.Sessions.Limits;
 
     /// <summary>Returns null if the next commands must run as one batch. Otherwise call <see cref="RunAsync"/>.</summary>
     /// <param name="commands">All that have no reply yet.</param>
@@ -45,66 +37,28 @@ internal sealed class Overlap : IDisposable
             return null;
         }
 
-        var lanes = planned.ConvertAll(lane => new Lane([.. lane], new(client.Waiting, lane)));
-        return new(runner, client, lanes, new(client.Waiting, commands[planned.Sum(lane => lane.Count)..]), reserved);
+        return new(runner, planned, reserved);
     }
 
     /// <summary>Returns when no command is in the storage any more. It throws nothing.</summary>
     public async ValueTask RunAsync()
     {
-        await Task.WhenAll(_lanes.ConvertAll(RunLaneAsync));
-        Limits.Buffers.Release(_reserved);
+        await Task.WhenAll(lanes.ConvertAll(RunLaneAsync));
+        Limits.Buffers.Release(reserved);
     }
 
-    /// <inheritdoc cref="Pipeline.HoldPlaces"/>
-    public void HoldPlaces()
+    /// <summary>A client that takes back a failed command takes back all behind it, too.</summary>
+    private async Task RunLaneAsync(List<PendingCommand> lane)
     {
-        foreach (var lane in _lanes)
+        while (
+            lane.SkipWhile(command => command.IsFinished).ToArray() is [{ MustNotOverlap: false }, ..] rest
+            && !lane.Exists(command => command.Call.Client.Dialect.TakesBack(command.Failure))
+        )
         {
-            if (lane.Running?.HoldPlace() is true)
-            {
-                HoldPlacesBehind(lane);
-            }
-        }
-    }
-
-    public void Dispose()
-    {
-        _lanes.ForEach(lane => lane.Place.Dispose());
-        _behind.Dispose();
-    }
-
-    private async Task RunLaneAsync(Lane lane)
-    {
-        while (lane.Rest is [var next, ..] rest)
-        {
-            if (next.MustNotOverlap || lane.IsTakenBack)
-            {
-                lane.Place.Hold();
-                return;
-            }
-
-            using var batch = lane.Running = Batch.Next(rest);
-            await _runner.Batches.RunAsync(batch);
-
-            // Without a gap, or a logout that has waited for the batch could overtake the commands behind it.
-            if (batch.Wait.HoldsPlace)
-            {
-                HoldPlacesBehind(lane);
-            }
-
-            lane.Running = null;
-            batch.End();
+            using var batch = Batch.Next(rest);
+            await batch.ServeAsync(runner.Shared);
             KeepResults(batch);
         }
-
-        lane.Place.Dispose();
-    }
-
-    private void HoldPlacesBehind(Lane lane)
-    {
-        lane.Place.Hold();
-        _behind.Hold();
     }
 
     /// <summary>A command must not fail for the memory that its neighbours take. So one that finds no room runs again, without them.</summary>
@@ -144,24 +98,5 @@ internal sealed class Overlap : IDisposable
             );
         command.Reserved = reserved;
         return isCovered;
-    }
-
-    private sealed class Lane(PendingCommand[] commands, HeldPlace place)
-    {
-        private volatile Batch? _running;
-
-        public HeldPlace Place => place;
-
-        public bool IsTakenBack => Array.Exists(commands, command => command.Call.Client.Dialect.TakesBack(command.Failure));
-
-        public Batch? Running
-        {
-            get => _running;
-            set => _running = value;
-        }
-
-        /// <summary>The commands from the first unfinished one on.</summary>
-        public ArraySegment<PendingCommand> Rest =>
-            new ArraySegment<PendingCommand>(commands)[commands.TakeWhile(command => command.IsFinished).Count()..];
     }
 }

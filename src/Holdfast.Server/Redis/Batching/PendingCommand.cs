@@ -45,7 +45,7 @@ internal sealed class PendingCommand(Call call, long started, Activity? span)
     public bool MayHaveWritten => IsInDoubt || (IsFinished && Failure is null && (Effect.Done & ~Operation.Read) != 0);
 
     /// <summary>Whether its failure was no outage, so that waiting would not help.</summary>
-    public bool IsHopeless { get; set; }
+    public bool IsPermanentFailure { get; set; }
 
     public CommandEffect Effect { get; set; }
 

@@ -11,15 +11,13 @@ internal sealed class PendingReplies(Client client, Stream stream)
 
     private readonly Lock _lock = new();
     private int? _ticks;
-    private Pipeline? _running;
     private Task _pushing = Task.CompletedTask;
 
-    /// <param name="pipeline">Its commands must not change until the end, and neither must their arguments.</param>
-    public void Begin(Pipeline pipeline)
+    public void Begin()
     {
         lock (_lock)
         {
-            (_ticks, _running) = (0, pipeline);
+            _ticks = 0;
         }
     }
 
@@ -28,12 +26,12 @@ internal sealed class PendingReplies(Client client, Stream stream)
     {
         lock (_lock)
         {
-            (_ticks, _running) = (null, null);
+            _ticks = null;
             return _pushing;
         }
     }
 
-    /// <summary>Returns whether the commands have been running for a whole tick. Later writes of their keys then wait for them.</summary>
+    /// <summary>Returns whether the commands have been running for a whole tick.</summary>
     public bool Tick()
     {
         lock (_lock)
@@ -41,11 +39,6 @@ internal sealed class PendingReplies(Client client, Stream stream)
             if (++_ticks % TicksPerPush == 0 && _pushing.IsCompleted && client.SkipsPushes)
             {
                 _pushing = WaitingPush.SendAsync(stream);
-            }
-
-            if (_ticks > 1)
-            {
-                _running!.HoldPlaces();
             }
 
             return _ticks > 1;

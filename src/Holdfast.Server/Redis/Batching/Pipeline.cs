@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
+using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Batching;
 
@@ -18,15 +19,6 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     private PendingCommand[] _commands = new PendingCommand[1];
     private int _count;
     private int _answered;
-
-    /// <summary>Holds the place of the commands behind a slow batch.</summary>
-    private HeldPlace? _behind;
-
-    /// <summary>Null unless the connection waits for a single batch.</summary>
-    private Batch? _running;
-
-    /// <summary>Those that have run since the pipeline was idle. They hold the places of the commands that they have left.</summary>
-    private List<Overlap>? _overlaps;
 
     public bool IsIdle => _count == 0;
 
@@ -56,37 +48,24 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask RunNextAsync()
     {
-        var overlap = Overlap.TryPlan(runner, client, Unanswered);
-        using var batch = overlap is not null || _commands[_answered].IsFinished ? null : Batch.Next(Unanswered);
-        if (overlap is not null)
+        var running = Start(out var batch);
+        using var memoryOfReplies = batch;
+        if (running.IsCompleted)
         {
-            (_overlaps ??= []).Add(overlap);
-            pending.Begin(this);
-            await overlap.RunAsync();
+            await running;
+        }
+        else
+        {
+            pending.Begin();
+            await running;
             await pending.EndAsync();
         }
-        else if (batch is not null)
+
+        if (client.Inbox.Plan is not null)
         {
-            var running = runner.Batches.RunAsync(batch);
-            var isPending = !running.IsCompleted;
-            if (isPending)
-            {
-                _running = batch;
-                pending.Begin(this);
-            }
-
-            await running;
-            var pushing = isPending ? pending.EndAsync() : Task.CompletedTask;
-            _running = null;
-
-            // Without a gap, or a logout that has waited for the batch could overtake the commands that it has left.
-            if (batch.Wait.HoldsPlace && _commands[_answered.._count].Any(command => !command.IsFinished))
-            {
-                HoldPlaceOfRest();
-            }
-
-            batch.End();
-            await pushing;
+            pending.Begin();
+            await client.Inbox.ApplyPlanAsync();
+            await pending.EndAsync();
         }
 
         if (client.Inbox.Subscriber is { QueuedBeforeChange: > 0 and var due })
@@ -94,7 +73,6 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
             client.Inbox.Write(output, due);
         }
 
-        // The replies may use the memory of the batch.
         for (; _answered < _count && _commands[_answered].IsFinished; _answered++)
         {
             if (client.Dialect.TakesBack(_commands[_answered].Failure))
@@ -110,19 +88,6 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         if (_answered == _count)
         {
             Clear();
-        }
-    }
-
-    /// <summary>Lets later writes of their keys wait for the commands. Another thread calls this while a batch runs.</summary>
-    public void HoldPlaces()
-    {
-        if (_running is null)
-        {
-            _overlaps![^1].HoldPlaces();
-        }
-        else if (_running.HoldPlace() && _answered + _running.Commands.Count < _count)
-        {
-            HoldPlaceOfRest();
         }
     }
 
@@ -151,7 +116,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         var error = client.Dialect.HasCancelledWrites ? default : runner.End(unanswered[0]);
 
         // An instance leaves the pool because another one serves, so the proxy should wait for that one.
-        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsHopeless && !runner.Server.Sessions.HasLeftPool());
+        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsPermanentFailure && !runner.Server.Sessions.HasLeftPool());
         client.Connection.Close();
         DropUnanswered();
     }
@@ -167,13 +132,49 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         Clear();
     }
 
-    private void HoldPlaceOfRest() => (_behind ??= new(client.Waiting, Unanswered)).Hold();
+    /// <param name="batch">Null unless the next commands run as one batch.</param>
+    private ValueTask Start(out Batch? batch)
+    {
+        Invariant.Check(_answered < _count);
+        batch = null;
+        if (_commands[_answered].IsFinished)
+        {
+            return ValueTask.CompletedTask;
+        }
+
+        if (BatchPlan.KindOf(_commands[_answered].Call) == BatchKind.Subscriptions)
+        {
+            return SubscribeAsync();
+        }
+
+        return Overlap.TryPlan(runner, client, Unanswered)?.RunAsync()
+            ?? (batch = Batch.Next(Unanswered)).ServeAsync(runner.Shared);
+    }
+
+    /// <summary>Subscriptions touch no key, so they need no transaction.</summary>
+    private async ValueTask SubscribeAsync()
+    {
+        foreach (var command in Unanswered.Where(command => !command.IsFinished))
+        {
+            if (command.Call.IsLong)
+            {
+                await Task.Yield();
+            }
+
+            try
+            {
+                (command.Reply, command.IsFinished) = (await command.Call.Command!.RunAsync(command.Call), true);
+            }
+            catch (Exception failure)
+            {
+                command.Fail(failure);
+            }
+        }
+    }
 
     private void Clear()
     {
         Array.Clear(_commands, 0, _count);
-        _behind?.Dispose();
-        _overlaps?.ForEach(overlap => overlap.Dispose());
-        (_count, _answered, _behind, _overlaps, MustRun) = (0, 0, null, null, false);
+        (_count, _answered, MustRun) = (0, 0, false);
     }
 }

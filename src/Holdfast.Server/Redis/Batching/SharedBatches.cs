@@ -1,4 +1,5 @@
 using Holdfast.Operations;
+using Holdfast.Operations.Running;
 using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
 
@@ -12,44 +13,34 @@ internal sealed class SharedBatches(SessionService sessions)
 {
     private const int MaxCommands = 1024;
 
-    /// <summary>Only another instance can still cause them.</summary>
-    private const int MaxConflicts = 8;
-
     private readonly Dictionary<SessionKey, Group> _open = [];
 
-    /// <summary>
-    /// Waits for the lock after a conflict, together with others if it can. Afterwards the batch has its lock, or others have run some or
-    /// none of its commands.
-    /// </summary>
-    /// <returns>False at once if the batch cannot share.</returns>
-    public async Task<bool> TryShareAsync(Batch batch)
+    /// <summary>Waits for the locks, together with others if it can. Afterwards some, all or none of the batch's commands are finished.</summary>
+    /// <returns>As <see cref="Runner.LockAsync"/>.</returns>
+    public async Task<RunResult?> ShareAsync(Batch batch, SessionKey[] keys)
     {
-        if (
-            !batch.Transaction.WritesNamedKeys
-            || batch.Wait.HasBegun
-            || FindHotKey(batch) is not { } key
-            || Join(key, batch) is not { } group
-        )
+        var hot = keys.Length == 1 ? 0 : Array.FindIndex(keys, sessions.Locks.IsTaken);
+        if (hot < 0 || Join(keys[hot], batch) is not { } group)
         {
-            return false;
+            return await batch.Runner.LockAsync(keys);
         }
 
         if (group.Leader != batch)
         {
             await group.Ended.Task;
-            return true;
+            return null;
         }
 
         try
         {
-            batch.Wait.Lock = await sessions.Locks.TakeAsync(batch.Transaction.ContendedKeys);
-            Close(key, group);
-            if (group.Members.Count > 1)
+            var failure = await batch.Runner.LockAsync(keys);
+            Close(keys[hot], group);
+            if (failure is null && group.Members.FindAll(member => !member.Runner.IsStopped) is [_, _, ..] members)
             {
-                await RunAsync(group);
+                await RunAsync(batch.Runner, members);
             }
 
-            return true;
+            return failure;
         }
         finally
         {
@@ -57,47 +48,24 @@ internal sealed class SharedBatches(SessionService sessions)
         }
     }
 
-    private static async Task RunAsync(Group group)
+    private async Task RunAsync(Runner leader, List<Batch> members)
     {
-        // No command of a client that has stopped waiting may begin.
-        var members = group.Members.FindAll(member => !member.Wait.IsOver);
-        if (members.Count == 0)
-        {
-            return;
-        }
-
         // A doubt is resolved for as long as any client wants its reply.
-        var leader = group.Leader.Wait;
-        Fence[] fences = [.. members.Select(member => member.Wait.Client.Fence).OfType<Fence>()];
-        WaitingClient clients = new(leader.Client.Waits, leader.Client.Limits, leader.Client.Requests, () =>
-            members.TrueForAll(member => member.Wait.IsOver || member.Wait.Client.HasClosed)
+        Fence[] fences = [.. members.Select(member => member.Runner.Client.Fence).OfType<Fence>()];
+        WaitingClient clients = new(sessions.Waits, sessions.Limits, leader.Client.Requests, () =>
+            members.TrueForAll(member => member.Runner.IsStopped || member.Runner.Client.HasClosed)
         )
         {
             Fences = fences.Length > 0 ? fences : null,
         };
         PendingCommand[] commands = [.. members.SelectMany(member => member.Commands)];
-        using Batch shared = new(commands, clients, members.Min(member => member.Wait.Arrival), isShared: true);
-        (shared.Wait.Lock, leader.Lock) = (leader.Lock, null);
-        var result = await shared.TryRunAsync();
-        while (
-            result == RunResult.Conflict
-            && shared.Transaction.Conflicts < MaxConflicts
-            && !members.Exists(member => member.Wait.IsOver)
-        )
+        using Batch shared = new(commands, clients, isShared: true);
+        leader.PassLockTo(shared.Runner);
+        await shared.ServeAsync(this);
+        foreach (var member in members.Where(member => member.Commands[0].IsInDoubt && shared.Runner.IsStopped))
         {
-            result = await shared.TryRunAsync(locks: true);
+            member.Runner.Client.NoteTimeout(member.ArrivedAt);
         }
-
-        shared.End();
-        members.ForEach(member => member.Wait.Client.HasTimedOut |= clients.HasTimedOut);
-    }
-
-    /// <summary>The only key of the conflict, or one that others have locked.</summary>
-    private SessionKey? FindHotKey(Batch batch)
-    {
-        var keys = batch.Transaction.ContendedKeys;
-        var index = keys.Length == 1 ? 0 : Array.FindIndex(keys, key => sessions.Locks.IsTaken(key));
-        return index >= 0 ? keys[index] : null;
     }
 
     /// <summary>Returns null if the batch must run alone.</summary>

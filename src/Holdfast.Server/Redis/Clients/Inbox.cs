@@ -22,7 +22,23 @@ internal sealed class Inbox(Client client, SessionService sessions) : IDisposabl
 
     public bool IsSubscribed => Subscriber is { Topics.Count: > 0 };
 
-    public Subscriber Open() => Subscriber ??= sessions.Broker.CreateSubscriber(NoteDrop);
+    /// <summary>The changes of subscriptions that the running commands have asked for; null for none.</summary>
+    public SubscriptionPlan? Plan { get; private set; }
+
+    public SubscriptionPlan OpenPlan() => Plan ??= new(Subscriber ??= sessions.Broker.CreateSubscriber(NoteDrop));
+
+    public void DiscardPlan() => Plan = null;
+
+    /// <summary>Call this before the commands get their replies.</summary>
+    public async Task ApplyPlanAsync()
+    {
+        if (Plan is { Changes.Count: > 0 } plan)
+        {
+            await sessions.Broker.ChangeAsync(plan.Subscriber, plan.Changes, client.Waiting.Stopped);
+        }
+
+        Plan = null;
+    }
 
     /// <summary>Writes the next messages, up to a count or until they are large. Returns how many it has taken.</summary>
     public int Write(IBufferWriter<byte> output, int count, long maxBytes = long.MaxValue)

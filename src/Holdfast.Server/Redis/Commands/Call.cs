@@ -34,7 +34,7 @@ internal sealed class Call
     /// <summary>The timestamp at which it reached this instance or its proxy. It is never earlier than the true arrival.</summary>
     public long ArrivedAt { get; init; }
 
-    /// <summary>It is set before the method of the command runs.</summary>
+    /// <summary>It is set before the method of the command runs. A command about subscriptions has none outside MULTI.</summary>
     public Transaction Transaction { get; set; } = null!;
 
     /// <summary>What it needs from the store about its keys.</summary>
@@ -59,7 +59,7 @@ internal sealed class Call
 
     /// <summary>As <see cref="Client.IsOnlySubscriber"/>, after the earlier commands of the transaction.</summary>
     public bool IsFromSubscriber =>
-        Transaction.Subscriptions is { } plan ? !Client.HasAskedForResp3 && plan.HasAny : Client.IsOnlySubscriber;
+        Client.Inbox.Plan is { } plan ? !Client.HasAskedForResp3 && plan.HasAny : Client.IsOnlySubscriber;
 
     public int KeyCount { get; }
 
@@ -144,7 +144,12 @@ internal sealed class Call
 
     /// <summary>Stores a collection that was read and edited. An empty one deletes the key, also if that seemed missing.</summary>
     /// <param name="expiresAtMs">Null to keep the key's expiry.</param>
-    public async ValueTask SaveAsync(SessionKey key, CollectionValue collection, long? expiresAtMs = null)
+    public async ValueTask SaveAsync(
+        SessionKey key,
+        CollectionValue collection,
+        long? expiresAtMs = null,
+        Intent intent = Intent.Edit
+    )
     {
         if (collection.IsEmpty)
         {
@@ -152,7 +157,7 @@ internal sealed class Call
         }
         else
         {
-            Transaction.Put(key, collection, expiresAtMs ?? Transaction.ExpiryOf(key));
+            Transaction.Put(key, collection, expiresAtMs ?? Transaction.ExpiryOf(key), intent);
         }
     }
 

@@ -128,12 +128,13 @@ internal static class HashCommands
             );
         }
 
+        var intent = call.Command!.Has(Traits.Unconditional) ? call.Transaction.IntentOfSet(call.Key) : Intent.Edit;
         var reads = onlyStrings is null || needsCount;
         var hash = reads ? await ReadAsync(call) : new(default, call.Transaction);
         var added = hash.SetAll(given);
         var hasDefaultTtl = isCacheEntry && !call.Server.Sessions.DefaultLife.Life.IsNever;
         var keptExpiry = reads && !hasDefaultTtl ? call.Transaction.ExpiryOf(call.Key) : 0;
-        call.Transaction.Put(call.Key, hash, hasDefaultTtl ? ExpiryOfCacheEntry(call, given) : keptExpiry);
+        call.Transaction.Put(call.Key, hash, hasDefaultTtl ? ExpiryOfCacheEntry(call, given) : keptExpiry, intent);
         if (onlyStrings is not null && reads)
         {
             call.Transaction.ForgetRead(call.Key);
@@ -157,7 +158,7 @@ internal static class HashCommands
         var removed = call.Arguments.From(2).Count(hash.Remove);
         if (removed > 0 || hash.IsEmpty)
         {
-            await call.SaveAsync(call.Key, hash);
+            await call.SaveAsync(call.Key, hash, intent: Intent.None); // it cannot bring a session back
         }
 
         return Reply.Integer(removed);

@@ -110,7 +110,7 @@ internal static class KeyCommands
 
         return Reply.Integer(
             await call.Transaction.ReadAsync(call.Key) is { } value
-                && await TryPutAsync(call, to, value.Copy(), replaces, Intent.None)
+                && await TryPutAsync(call, to, value.Copy(), replaces, Intent.Edit)
         );
     }
 

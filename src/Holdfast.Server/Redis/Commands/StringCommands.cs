@@ -37,7 +37,7 @@ internal static class StringCommands
         new("SETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Seconds), Overwrites) { Reads = Reads.Nothing },
         new("PSETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Millis), Overwrites) { Reads = Reads.Nothing },
         new("GETSET", 3, Keys.First, ReadAndWrite, call => SetAsync(call, new StringOptions { ReturnsOld = true })),
-        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, Intent.None), Overwrites | Traits.KeyByKey)
+        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, creates: false), Overwrites | Traits.KeyByKey)
         {
             Reads = Reads.Nothing,
         },
@@ -126,6 +126,7 @@ internal static class StringCommands
     {
         var key = call.Key;
         var end = options.EndIn(call);
+        var intent = options.ReturnsOld ? Intent.Edit : call.Transaction.IntentOfSet(key);
         var old = options.ReturnsOld ? await call.StringAsync(key) : null;
         var exists = options.ReturnsOld
             ? old is not null
@@ -137,7 +138,7 @@ internal static class StringCommands
                 key,
                 call.Arguments[2],
                 end ?? (options.KeepsEnd && exists ? call.Transaction.ExpiryOf(key) : Lives.DefaultEnd(call)),
-                options.IfAbsent ? Intent.Create : Intent.None
+                options.IfAbsent ? Intent.Create : intent
             );
         }
 
@@ -151,15 +152,21 @@ internal static class StringCommands
 
     private static Reply SetEx(Call call, TimeUnit unit)
     {
-        call.Transaction.Put(call.Key, call.Arguments[3], Lives.EndAt(call, 2, unit, mustBePositive: true));
+        call.Transaction.Put(
+            call.Key,
+            call.Arguments[3],
+            Lives.EndAt(call, 2, unit, mustBePositive: true),
+            call.Transaction.IntentOfSet(call.Key)
+        );
         return Reply.Ok;
     }
 
-    private static Reply SetAll(Call call, Intent intent)
+    private static Reply SetAll(Call call, bool creates)
     {
         CheckPairs(call);
         for (var key = 0; key < call.KeyCount; key++)
         {
+            var intent = creates ? Intent.Create : call.Transaction.IntentOfSet(call.KeyAt(key));
             call.Transaction.Put(call.KeyAt(key), call.Arguments[2 + (2 * key)], Lives.DefaultEnd(call), intent);
         }
 
@@ -177,7 +184,7 @@ internal static class StringCommands
             }
         }
 
-        SetAll(call, Intent.Create);
+        SetAll(call, creates: true);
         return Reply.Integer(1);
     }
 

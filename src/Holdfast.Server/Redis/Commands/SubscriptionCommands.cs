@@ -40,7 +40,7 @@ internal static class SubscriptionCommands
             .Range(1, call.Arguments.Count - 1)
             .Select(index => MessageCommands.TopicAt(call, index, kind, Rights.Read))
             .ToList();
-        var plan = call.Transaction.SubscriptionsOf(call.Client.Inbox.Open());
+        var plan = call.Client.Inbox.OpenPlan();
         Reserve(call, plan, [.. topics.Distinct().Where(topic => !plan.Has(topic))]);
         call.Report(topics.Exists(KeyEvent.IsUnsent) ? s_unsentEvent : null);
         return Change(call, plan, topics, subscribes: true);
@@ -48,7 +48,7 @@ internal static class SubscriptionCommands
 
     private static Reply Unsubscribe(Call call, TopicKind kind)
     {
-        var plan = call.Transaction.SubscriptionsOf(call.Client.Inbox.Open());
+        var plan = call.Client.Inbox.OpenPlan();
         var topics =
             call.Arguments.Count == 1 ? plan.ListOf(kind) : [.. call.Arguments.From(1).Select(name => new Topic(kind, name))];
         return topics.Count == 0

@@ -129,13 +129,13 @@ internal static class ProxyCommands
         };
         if (name == ProxyProtocol.TrialName)
         {
-            return await sessions.CommitAsync([raise]); // always the same entry, so it needs no quota
+            return await sessions.CommitOnceAsync(raise); // always the same entry, so it needs no quota
         }
 
         var mayWrite = caller?.Rights.HasFlag(Rights.Write) is not false;
-        return mayWrite && await sessions.CommitAsync([raise]) is not Outcome.OutOfSpace and var outcome
+        return mayWrite && await sessions.CommitOnceAsync(raise) is not Outcome.OutOfSpace and var outcome
             ? outcome
-            : await server.FenceQuota.StoreAsync(caller, () => sessions.CommitAsync([raise with { IsTombstone = true }]));
+            : await server.FenceQuota.StoreAsync(caller, () => sessions.CommitOnceAsync(raise with { IsTombstone = true }));
     }
 
     private static ProxyLink LinkOf(Call call) =>

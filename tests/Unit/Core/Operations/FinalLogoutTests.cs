@@ -140,7 +140,10 @@ public sealed class FinalLogoutTests
         Assert.Equal(":0", await AskAsync(client, "DEL s:1"));
         Assert.Equal(204, (await server.SendAsync("DELETE", "s:1")).Status);
 
-        await Eventually.TrueAsync(() => server.Log.Contains("no room for the mark", StringComparison.Ordinal), "the warning");
+        await Eventually.TrueAsync(
+            () => server.Log.Contains("its tombstone could not be stored", StringComparison.Ordinal),
+            "the warning"
+        );
     }
 
     [Fact]

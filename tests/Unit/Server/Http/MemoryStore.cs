@@ -33,9 +33,11 @@ internal sealed class MemoryStore(TimeProvider time) : ISessionStore
     /// <summary>How many renewals were asked for.</summary>
     public int Touches { get; private set; }
 
-    public int Count => _entries.Count;
+    public int Count => Keys.Count();
 
-    public IEnumerable<string> Keys => _entries.Keys.Select(key => System.Text.Encoding.UTF8.GetString(Convert.FromHexString(key)));
+    /// <summary>Without the tombstones that every logout leaves.</summary>
+    public IEnumerable<string> Keys => _entries.Keys.Select(key => System.Text.Encoding.UTF8.GetString(Convert.FromHexString(key)))
+        .Where(key => !Tombstone.IsKey(new(System.Text.Encoding.UTF8.GetBytes(key))));
 
     /// <summary>The server reads the state of a move every five seconds, whatever its clients do.</summary>
     private void Report(SessionKey key)

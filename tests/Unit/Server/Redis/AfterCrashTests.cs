@@ -58,12 +58,12 @@ public sealed class AfterCrashTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_delete_of_a_key_that_never_existed_writes_nothing()
+    public async Task A_delete_that_is_no_logout_writes_nothing_for_a_key_that_never_existed()
     {
         await AskAsync("SET other v", "DEL never-written-with-a-long-name");
         var before = LogBytes();
 
-        await AskAsync([.. Enumerable.Range(0, 500).Select(number => $"DEL k{number}")]);
+        await AskAsync([.. Enumerable.Range(0, 500).Select(number => $"HDEL k{number} field")]);
 
         Assert.InRange(LogBytes() - before, 0, 50_000); // each would take 512 bytes, and the canary may write meanwhile
 

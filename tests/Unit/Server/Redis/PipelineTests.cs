@@ -179,7 +179,7 @@ public sealed class PipelineTests
     }
 
     [Fact]
-    public async Task A_logout_does_not_overtake_the_rest_of_a_batch_that_has_waited()
+    public async Task A_logout_is_not_undone_by_the_rest_of_a_batch_that_has_waited()
     {
         await using var server = await StartAsync(options => options.Redis.StorageWait = Eventually.Limit);
         await using var page = await server.ConnectAsync();
@@ -188,17 +188,19 @@ public sealed class PipelineTests
         _recorder.BeforeCommit = changes =>
             Task.FromResult(
                 Volatile.Read(ref isAway) ? WriteResult.Unavailable("away")
-                : changes.Length > 1 ? WriteResult.Exists
+                : changes.Count(change => !Tombstone.IsKey(change.Key)) > 1 ? WriteResult.Exists
                 : WriteResult.Ok
             );
         var writing = page.PipelineAsync("SET a 1", "SET b 1", "SET c 1", "SET session v");
         await WaitingAsync(4);
+        await Task.Delay(2 * Holdfast.Operations.Logouts.LogoutRule.LateAfter, TimeProvider.System);
         var deleting = logout.AskAsync("DEL", "session");
         await WaitingAsync(5);
 
         Volatile.Write(ref isAway, false);
 
-        Assert.Equal(("+OK", ":1\r\n"), ((await writing)[^1], await deleting));
+        Assert.Equal("+OK", (await writing)[^1]);
+        Assert.StartsWith(":", await deleting);
         Assert.Equal(":0\r\n", await page.AskAsync("EXISTS", "session"));
 
         Task WaitingAsync(int commands) =>

@@ -60,7 +60,7 @@ public sealed class PlainKeyTests
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
         await client.AskAsync("SET", "old", "v");
         var calls = 0;
-        server.Store.Intercept = _ => ++calls == 2 ? new(Sessions.WriteResult.Unavailable("away")) : default; // the first is the read
+        server.Store.Intercept = _ => ++calls == 3 ? new(Sessions.WriteResult.Unavailable("away")) : default; // after the read and the tombstone
 
         Assert.StartsWith("-LOADING storage unavailable", await client.AskAsync("RENAME", "old", "new"));
 

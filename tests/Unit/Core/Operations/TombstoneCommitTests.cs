@@ -3,7 +3,6 @@ using Holdfast.Configuration;
 using Holdfast.Embedded;
 using Holdfast.Embedded.Tests;
 using Holdfast.Operations;
-using Holdfast.Operations.Waiting;
 using Holdfast.Sessions;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
@@ -14,7 +13,7 @@ using Xunit;
 namespace Holdfast.Tests.Operations;
 
 /// <summary>Two instances on one store, whose calls meet in a chosen order. A plain store stands for Kask's table.</summary>
-public sealed class MarkedCommitTests : IAsyncDisposable
+public sealed class TombstoneCommitTests : IAsyncDisposable
 {
     private static readonly SessionKey s_key = new("s:secret"u8.ToArray());
     private static readonly ReadOnlySequence<byte> s_value = new([1]);
@@ -25,7 +24,7 @@ public sealed class MarkedCommitTests : IAsyncDisposable
     private readonly MemoryStore _table;
     private EmbeddedSessionStore? _embedded;
 
-    public MarkedCommitTests() => _table = new MemoryStore(_time);
+    public TombstoneCommitTests() => _table = new MemoryStore(_time);
 
     /// <summary>Each letter lets the writer or the logout make one call. These are all orders of their three and two calls.</summary>
     [Theory]
@@ -140,32 +139,6 @@ public sealed class MarkedCommitTests : IAsyncDisposable
 
         Assert.Equal(Outcome.Done, await WriteAsync(service));
         Assert.True(await ExistsAsync(service));
-    }
-
-    [Fact]
-    public async Task A_move_runs_again_if_its_new_key_is_deleted_before_the_commit()
-    {
-        var (service, _) = Instance(isPlain: false);
-        WaitingClient client = new(service.Waits, service.Limits, requests: null!, hasClosed: () => false);
-        using StorageWait wait = new(client, client.NextArrival(), commands: 1, bytes: 0);
-        using Transaction transaction = new(service, 0, wait);
-        var (other, isRefused) = (Instance(isPlain: false).Service, false);
-
-        Assert.Equal(RunResult.Conflict, await transaction.TryRunAsync(other, MoveAsync));
-        Assert.Equal(RunResult.Done, await transaction.TryRunAsync(other, MoveAsync));
-
-        async ValueTask MoveAsync(SessionService other)
-        {
-            isRefused = await transaction.IsLoggedOutAsync(s_key);
-            if (!isRefused)
-            {
-                transaction.Put(s_key, new byte[1], 0, Intent.MoveTo);
-                await other.DeleteAsync(s_key, Condition.Always);
-            }
-        }
-
-        Assert.True(isRefused);
-        Assert.False(await ExistsAsync(service));
     }
 
     [Theory]

@@ -1,0 +1,143 @@
+using Holdfast.Operations.Running;
+using Holdfast.Sessions;
+
+namespace Holdfast.Operations.Logouts;
+
+/// <summary>The commit of Cassandra, and of a move that forwards: tombstones and sessions in separate calls.</summary>
+/// <remarks>
+/// A logout writes its tombstone, and then deletes. A late write takes its timestamp or its row's version, and then looks for the
+/// tombstone. If it finds none, the delete is still to come, and wins.
+/// </remarks>
+internal sealed class StepwiseCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
+    : Commit(service, runner, slots, flushed)
+{
+    public override ValueTask<WriteResult> SendAsync(bool afterConflict)
+    {
+        foreach (var slot in Slots)
+        {
+            Plan(slot, checksWrite: afterConflict && slot.IsPlainWrite && IsLate(slot));
+        }
+
+        return Tombstones.Count == 0 ? SendSessionsAsync() : SendInStepsAsync();
+    }
+
+    private async ValueTask<WriteResult> SendInStepsAsync()
+    {
+        if (!await TryObeyAsync(Tombstones.FindAll(slot => slot.Writes.Length > 0)))
+        {
+            return WriteResult.Exists;
+        }
+
+        if (await SendAsync(slot => slot is { IsRemoved: true, Found: not null }) is { Status: not StoreStatus.Ok } notRemoved)
+        {
+            return notRemoved;
+        }
+
+        var isFinal = Tombstones.Exists(slot => slot.Leaves == TombstoneKind.Final);
+        var left = await SendAsync(slot => slot.Leaves is not null);
+        if (left.IsOutage() && Runner.MayWait)
+        {
+            // Other replicas hold the tombstone than the session. If only those are down, the logout does not wait for them.
+            if (isFinal || (await ReadAsync(Slots[0].Key)).IsOutage())
+            {
+                return left;
+            }
+
+            left = await SendAsync(slot => slot.Leaves is not null);
+        }
+
+        var result = await UndoAfterFinalLogoutAsync(await SendSessionsAsync());
+        if (result.Status != StoreStatus.Ok || left.Status == StoreStatus.Ok)
+        {
+            return result;
+        }
+
+        Service.Tombstones.ReportMissing(left);
+        return isFinal && left.Status != StoreStatus.OutOfSpace ? left with { IsPermanent = true } : result;
+    }
+
+    /// <summary>A tombstone can be written twice, so a failure leaves nothing in doubt.</summary>
+    private async ValueTask<WriteResult> SendAsync(Predicate<TombstoneSlot> isDue)
+    {
+        var changes = Tombstones
+            .FindAll(isDue)
+            .Select(slot => slot.ToChange(Service.Tombstones.FinalTtl) with { Condition = Condition.Always });
+        return changes.ToArray() is [_, ..] due ? await Runner.Calls.CommitAsync(due) with { Resolve = null } : WriteResult.Ok;
+    }
+
+    private ValueTask<WriteResult> SendSessionsAsync()
+    {
+        var changes = BuildChanges();
+        for (var index = 1; index <= Slots.Length; index++)
+        {
+            if (Slots[^index] is { IsPlainWrite: true, DroppedBy: null } write && Service.Tombstones.AreLeft)
+            {
+                changes[^index] = changes[^index] with
+                {
+                    LastCheck = (store, key, token) => FindLogoutAsync(write, store, key, token),
+                };
+            }
+        }
+
+        return Runner.Calls.CommitAsync(changes);
+    }
+
+    /// <summary>Returns a conflict if a logout has overtaken the write. The next attempt then drops the write.</summary>
+    private async ValueTask<WriteResult> FindLogoutAsync(
+        KeySlot write,
+        IEntryStore store,
+        SessionKey key,
+        CancellationToken token
+    )
+    {
+        if (!IsLate(write))
+        {
+            return WriteResult.Ok;
+        }
+
+        var read = await store.ReadAsync(Service.Tombstones.KeyOf(key), token).ConfigureAwait(false);
+        using var value = read.Entry?.Value;
+        if (value is null)
+        {
+            return read.Status == StoreStatus.NotFound ? WriteResult.Ok : read.Result;
+        }
+
+        var arrival = Arrival.Of(write.ArrivedAt, Service.Time, Service.Store);
+        return LogoutRule.Drops(Tombstone.Decode(value.ToMemory().Span), arrival) ? WriteResult.Exists : WriteResult.Ok;
+    }
+
+    /// <summary>A final logout must hold whatever the clocks say. So a write looks for that tombstone again, and then deletes its value.</summary>
+    /// <param name="written">The result of the writes. Even a failed one may have taken effect.</param>
+    private async ValueTask<WriteResult> UndoAfterFinalLogoutAsync(WriteResult written)
+    {
+        foreach (
+            var slot in written.IsConflict()
+                ? []
+                : Tombstones.FindAll(slot => slot is { IsFinal: true, Writes: [{ DroppedBy: null }] })
+        )
+        {
+            var step = await ReadAsync(slot.Key);
+            if (step.Status == StoreStatus.Ok)
+            {
+                step = await Runner.Calls.CommitAsync([new(ChangeKind.Delete, slot.Writes[0].Key)]);
+                slot.Writes[0].DroppedBy = step.Status == StoreStatus.Ok && written.Resolve is null ? TombstoneKind.Final : null;
+            }
+
+            if (written.Status == StoreStatus.Ok && step.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
+            {
+                return step.InDoubt(_ => UndoAfterFinalLogoutAsync(written));
+            }
+        }
+
+        return written.Resolve is { } resolve
+            ? written.InDoubt(async token => await UndoAfterFinalLogoutAsync(await resolve(token)))
+            : written;
+    }
+
+    private async ValueTask<WriteResult> ReadAsync(SessionKey key)
+    {
+        var read = await Runner.Calls.ReadAsync(key);
+        read.Entry?.Value.Dispose();
+        return read.Result;
+    }
+}
