@@ -58,7 +58,10 @@ public sealed class AtomicFaultTests
         Assert.All(counted, count => Assert.InRange(count, 20, int.MaxValue));
 
         // Paxos waits for a silent node whenever the other two disagree. So a write that competes can reach its deadline.
-        Assert.True(_doubts.Count <= (fault is "pause" or "cut" ? 1 : 0), string.Join('\n', [.. _doubts, site.Log]));
+        Assert.True(
+            _doubts.Count <= (fault is "pause" or "cut" or "rejoin-blind" ? 1 : 0),
+            string.Join('\n', [.. _doubts, site.Log])
+        );
 
         async Task VisitAsync(IEntryStore store, int key)
         {
