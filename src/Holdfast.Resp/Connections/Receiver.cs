@@ -51,7 +51,7 @@ internal sealed class Receiver(ClientConnection connection, Backlog backlog, Tim
                 }
 
                 var array = ArrayPool<byte>.Shared.Rent(_chunkBytes);
-                var count = await stream.ReadAsync(array);
+                var count = connection.State == ConnectionState.Closed ? 0 : await stream.ReadAsync(array);
                 if (count == 0)
                 {
                     ArrayPool<byte>.Shared.Return(array);

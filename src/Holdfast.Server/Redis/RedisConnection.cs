@@ -31,7 +31,7 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
         var certificate = AccessList.CredentialOf((connection.Wire.Stream as SslStream)?.RemoteCertificate as X509Certificate2);
         WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, runner.Requests, connection.Wire.HasClosed);
         Client = new Client(runner.Server.Clients, connection, new Login(access, certificate), _sessions, waiting);
-        _pending = new PendingReplies(Client, connection.Wire.Stream);
+        _pending = new PendingReplies(Client);
         _pipeline = new Pipeline(runner, Client, _pending, connection.Output);
     }
 

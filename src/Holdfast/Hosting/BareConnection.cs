@@ -10,7 +10,7 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Holdfast.Hosting;
 
 /// <summary>A connection that Kestrel counts and stops, but does not read.</summary>
-internal sealed class BareConnection : DefaultConnectionContext, IConnectionSocketFeature
+internal sealed class BareConnection : DefaultConnectionContext
 {
     private static readonly TimeSpan s_handshakePatience = TimeSpan.FromSeconds(10);
     private static long s_lastId;
@@ -23,7 +23,6 @@ internal sealed class BareConnection : DefaultConnectionContext, IConnectionSock
         Socket = socket;
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
-        Features.Set<IConnectionSocketFeature>(this);
     }
 
     public Socket Socket { get; }

@@ -105,6 +105,36 @@ public sealed class ReadingTests
             Assert.InRange((site.Now - sent).TotalSeconds, 0, 0.2);
         });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Behind_a_waiting_read_a_logout_drops_the_earlier_write_and_not_the_later_one(bool hasProxy) =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            await site.StartAsync();
+            var (cutOff, logout) = (site.Instances[0], site.Instances[1].Connect());
+            var proxy = await site.UntilAllServeAsync(site.StartProxy(options => options.Proxy.To = [$"{cutOff.Address}"]));
+            var page = hasProxy ? proxy.Connect() : cutOff.Connect();
+            await page.ExpectAsync("MSET early in late in -> +OK");
+            cutOff.Storage.Cut();
+
+            await page.SendAsync("GET x\r\n");
+            await site.PassAsync(0.02);
+            await page.SendAsync("SET early stale\r\n");
+            await site.PassAsync(0.02);
+            await logout.ExpectAsync("DEL early late -> :2");
+            await page.SendAsync("SET late new\r\n");
+            await site.PassAsync(1);
+            cutOff.Storage.Mend();
+
+            foreach (var reply in (string[])["$-1\r\n", "+OK\r\n", "+OK\r\n"])
+            {
+                Assert.Equal(reply, await page.ReadReplyAsync());
+            }
+
+            await logout.ExpectAsync("GET early -> $-1", "GET late -> $3 new");
+        });
+
     private static void Run(Func<ProxySite, RedisSocket, Handler, Task> test) =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
         {

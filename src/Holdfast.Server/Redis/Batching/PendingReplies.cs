@@ -1,17 +1,15 @@
 using Holdfast.Redis.Clients;
-using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Redis.Batching;
 
 /// <summary>Knows for how many ticks a connection has waited for its commands, and keeps its client from giving up. Thread-safe.</summary>
-/// <param name="stream">The connection writes nothing to it between <see cref="Begin"/> and <see cref="EndAsync"/>.</param>
-internal sealed class PendingReplies(Client client, Stream stream)
+/// <remarks>The connection sends no replies between <see cref="Begin"/> and <see cref="End"/>.</remarks>
+internal sealed class PendingReplies(Client client)
 {
     private const int TicksPerPush = 10;
 
     private readonly Lock _lock = new();
     private int? _ticks;
-    private Task _pushing = Task.CompletedTask;
 
     public void Begin()
     {
@@ -21,13 +19,11 @@ internal sealed class PendingReplies(Client client, Stream stream)
         }
     }
 
-    /// <summary>Completes when the connection may write again. It never fails.</summary>
-    public Task EndAsync()
+    public void End()
     {
         lock (_lock)
         {
             _ticks = null;
-            return _pushing;
         }
     }
 
@@ -36,9 +32,9 @@ internal sealed class PendingReplies(Client client, Stream stream)
     {
         lock (_lock)
         {
-            if (++_ticks % TicksPerPush == 0 && _pushing.IsCompleted && client.SkipsPushes)
+            if (++_ticks % TicksPerPush == 0 && client.SkipsPushes)
             {
-                _pushing = WaitingPush.SendAsync(stream);
+                client.Connection.Push();
             }
 
             return _ticks > 1;

@@ -58,14 +58,14 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         {
             pending.Begin();
             await running;
-            await pending.EndAsync();
+            pending.End();
         }
 
         if (client.Inbox.Plan is not null)
         {
             pending.Begin();
             await client.Inbox.ApplyPlanAsync();
-            await pending.EndAsync();
+            pending.End();
         }
 
         if (client.Inbox.Subscriber is { QueuedBeforeChange: > 0 and var due })
