@@ -15,11 +15,13 @@ internal sealed class HistoryClient(Uri[] instances, Random random, bool hasProx
     /// <summary>The number in an integer reply, or in a string.</summary>
     public static long NumberIn(string reply) => long.Parse(reply.Split("\r\n")[^1].TrimStart(':'), CultureInfo.InvariantCulture);
 
+    public Task ConnectAsync() => Eventually.TrueAsync(TryConnectAsync, "an instance that serves");
+
     /// <summary>Returns null if a reply is lost. Any first part of the commands may then take effect, now or later.</summary>
     /// <param name="commands">They are sent together. None of them may get an error.</param>
     public async Task<string[]?> TryAsync(params string[] commands)
     {
-        await Eventually.TrueAsync(TryConnectAsync, "an instance that serves");
+        await ConnectAsync();
         try
         {
             var replies = await _socket!.PipelineAsync(commands);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.History;
 
-/// <summary>Clients race on registers, counters, transfers, pipelines and renewals while instances are killed. Their history must be possible.</summary>
+/// <summary>Clients race on registers, counters, transfers, pipelines, renewals and logouts while instances are killed. Their history must be possible.</summary>
 /// <remarks>The seed decides the requests of each client and the kills. The machine decides how they interleave.</remarks>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
@@ -63,7 +63,7 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
         Assert.Equal(isImpossible, Register.FindViolation(writes, reads, repeats) is not null);
     }
 
-    /// <param name="hasProxy">With a proxy, instances also freeze.</param>
+    /// <param name="hasProxy">True for two proxies. Instances then also freeze.</param>
     private static async Task RaceAsync(bool hasProxy, params KillableHoldfast[] instances)
     {
         TestContext.Current.TestOutputHelper!.WriteLine(TestRun.Replay);
@@ -71,7 +71,9 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
         Uri[] addresses = [.. instances.Select(instance => instance.Address)];
         await Task.WhenAll(instances.Select(instance => instance.StartAsync()));
         await using var proxy = hasProxy ? await ProxyProcess.StartAsync(addresses, Redis.Waits.Longest) : null;
-        addresses = proxy is null ? addresses : [proxy.Redis];
+        await using var otherProxy = hasProxy ? await ProxyProcess.StartAsync(addresses, Redis.Waits.Longest) : null;
+        ProxyProcess[] proxies = hasProxy ? [proxy!, otherProxy!] : [];
+        addresses = hasProxy ? [.. proxies.Select(one => one.Redis)] : addresses;
         IWorkload[] workloads =
         [
             new Register("first", CountRepeatsAsync),
@@ -80,6 +82,7 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
             new Transfers(),
             new OrderedPipelines(),
             new Renewals(),
+            new Logouts(addresses, hasProxy),
         ];
         await using HistoryClient checker = new(addresses, new Random(random.Next()), hasProxy);
         foreach (var workload in workloads)
@@ -93,7 +96,7 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
         for (var round = 0; round <= Kills && !Array.Exists(clients, client => client.IsCompleted); round++)
         {
             var victim = instances[random.Next(instances.Length)];
-            if (proxy is not null && instances.Length > 1 && round % 2 == 1)
+            if (hasProxy && instances.Length > 1 && round % 2 == 1)
             {
                 victim.Freeze();
                 await WaitForStepsAsync();
@@ -106,7 +109,7 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
             }
 
             await WaitForStepsAsync();
-            await (proxy?.UntilAllServeAsync() ?? Task.CompletedTask);
+            await Task.WhenAll(proxies.Select(one => one.UntilAllServeAsync()));
         }
 
         await done.CancelAsync();
@@ -125,7 +128,8 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
             );
         }
 
-        async Task<long> CountRepeatsAsync() => proxy is null ? 0 : (await proxy.ReadStatusAsync()).Counts.Repeated;
+        async Task<long> CountRepeatsAsync() =>
+            (await Task.WhenAll(proxies.Select(one => one.ReadStatusAsync()))).Sum(status => status.Counts.Repeated);
 
         async Task StepAsync(Random own)
         {

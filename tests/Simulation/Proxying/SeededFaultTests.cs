@@ -66,6 +66,37 @@ public sealed class SeededFaultTests
     [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_seed_decides_the_course(StorageKind kind) => Assert.Equal(Storm(kind, TestRun.Seed), Storm(kind, TestRun.Seed));
 
+    /// <summary>The clocks are right, because the order on Cassandra depends on them.</summary>
+    [Theory]
+    [MemberData(nameof(Storms))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public void While_all_instances_fail_at_random_each_logout_holds_and_the_next_login_is_stored(StorageKind kind, int seed) =>
+        ProxySite.Run(kind, seed, async site =>
+        {
+            SimulatedProxy[] proxies = [await site.StartAsync(), await site.UntilAllServeAsync(site.StartProxy())];
+            LogoutRaces races = new(site, proxies);
+            var until = site.Now + TimeSpan.FromSeconds(30);
+
+            await Task.WhenAll([races.RunAsync(until), .. site.Instances.Select(instance => HauntAsync(site, instance, until))]);
+
+            await Task.WhenAll(proxies.Select(site.UntilAllServeAsync));
+            await site.PassAsync(5);
+            await races.CheckAtEndAsync();
+        });
+
+    private static async Task HauntAsync(ProxySite site, SimulatedInstance instance, TimeSpan until)
+    {
+        while (site.Now < until)
+        {
+            await site.PassAsync(site.Random.Exponential(TimeSpan.FromSeconds(2)));
+            await site.SufferAsync(
+                instance,
+                site.Random.Pick(Enum.GetValues<Fault>()),
+                site.Random.Exponential(TimeSpan.FromSeconds(2))
+            );
+        }
+    }
+
     /// <summary>Returns the log.</summary>
     private static string Storm(StorageKind kind, int seed)
     {
@@ -73,22 +104,9 @@ public sealed class SeededFaultTests
         ProxySite.Run(kind, seed, async site =>
         {
             var visitors = await VisitAsync(site, seconds: 40, (_, until) =>
-                Task.WhenAll(site.Instances.Select(instance => HauntAsync(instance, until)))
+                Task.WhenAll(site.Instances.Select(instance => HauntAsync(site, instance, until)))
             );
             log = $"{site.Log}\n{visitors.Sum(visitor => visitor.Replies)} replies";
-
-            async Task HauntAsync(SimulatedInstance instance, TimeSpan until)
-            {
-                while (site.Now < until)
-                {
-                    await site.PassAsync(site.Random.Exponential(TimeSpan.FromSeconds(2)));
-                    await site.SufferAsync(
-                        instance,
-                        site.Random.Pick(Enum.GetValues<Fault>()),
-                        site.Random.Exponential(TimeSpan.FromSeconds(2))
-                    );
-                }
-            }
         });
         return log;
     }

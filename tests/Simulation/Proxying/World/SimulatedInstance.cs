@@ -48,7 +48,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
     /// <summary>Whether it closes each new connection, as a port with TLS does to a client without.</summary>
     public bool RejectsHandshakes { get; set; }
 
-    public HoldfastOptions Options { get; } = new();
+    public HoldfastOptions Options { get; } = new() { Redis = { ListenPort = 6379 } };
 
     public SimulatedProcess Process => _running!.Process;
 
