@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Holdfast.Configuration;
 using Holdfast.Operations;
-using Holdfast.Operations.Waiting;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Proxy.Relaying;
@@ -66,8 +65,6 @@ internal sealed class ProxyServices
     public ProxyMetrics Metrics { get; }
 
     public KnownScripts Scripts { get; } = new();
-
-    public WaitingWrites Writes { get; } = new();
 
     public AbandonedLinks Abandoned { get; }
 

@@ -1,6 +1,5 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Protocol;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Proxy.Relaying;
@@ -20,8 +19,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
 
     /// <param name="name">That of the link's fence.</param>
     /// <param name="handshake">The client's login. A fence needs the right to write, and the proxy has no token.</param>
-    /// <param name="place">Later writes of the same keys wait behind it. This class disposes of it.</param>
-    public void Add(string name, Handshake handshake, IDisposable? place) => Add(new Abandoned(name, handshake, place));
+    public void Add(string name, Handshake handshake) => Add(new Abandoned(name, handshake));
 
     /// <summary>Runs until the proxy stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
@@ -36,11 +34,6 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
             }
             else
             {
-                if (pool.Best.CanServe() && pool.Choose(CanRaise) is null)
-                {
-                    ReleasePlaces();
-                }
-
                 await Task.Delay(failed.Count > 0 ? s_afterFailure : HangWatch.TickInterval, time, stopping);
                 failed.Clear();
             }
@@ -48,18 +41,6 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
     }
 
     private static bool CanRaise(Instance instance) => instance.CanFence && instance.State.CanServe();
-
-    /// <summary>Only instances without fences serve, perhaps for days. The fences stay due, but later writes no longer wait for them.</summary>
-    private void ReleasePlaces()
-    {
-        List<IDisposable> places;
-        lock (_links)
-        {
-            places = [.. _links.Select(link => link.TakePlace()).OfType<IDisposable>()];
-        }
-
-        places.ForEach(place => place.Dispose());
-    }
 
     private void Add(Abandoned link)
     {
@@ -72,7 +53,6 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
             }
         }
 
-        link.TakePlace()?.Dispose();
         if (_fullLine.TryTake())
         {
             logger.TooManyAbandonedWrites(MaxLinks);
@@ -99,14 +79,10 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
             _ =
                 await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, subscribed: null, either.Token)
                 && await Fencing.TryRaiseAsync(link, lost.Name, either.Token);
-            lost.TakePlace()?.Dispose();
             return true;
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
-            // If waiting would not help, later writes must get their own error at once.
-            var isHopeless = link?.Goodbye?.Reason == GoodbyeReason.Failure;
-            (isHopeless ? lost.TakePlace() : null)?.Dispose();
             Add(lost);
             return false;
         }
@@ -119,14 +95,5 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         }
     }
 
-    private sealed class Abandoned(string name, Handshake handshake, IDisposable? place)
-    {
-        private IDisposable? _place = place;
-
-        public string Name => name;
-
-        public Handshake Handshake => handshake;
-
-        public IDisposable? TakePlace() => Interlocked.Exchange(ref _place, null);
-    }
+    private sealed record Abandoned(string Name, Handshake Handshake);
 }

@@ -115,7 +115,6 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
             Fencing.NoteLate(goodbye.Timestamp);
         }
 
-        context.Order.HoldPlace();
         NoteFailure(instance, goodbye);
     }
 
@@ -154,7 +153,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
     {
         if (Fencing.Abandon() is { } name)
         {
-            _services.Abandoned.Add(name, context.Client.Handshake, context.Order.HandOverPlace());
+            _services.Abandoned.Add(name, context.Client.Handshake);
         }
 
         Fencing.EndBurst();
@@ -189,8 +188,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
             return false;
         }
 
-        context.Order.HoldPlace();
-        await watch.PauseAsync(Task.Delay(s_pause, _services.Time));
+        await watch.PauseAsync(s_pause);
         context.Attempts.StartOver();
         return !context.HasClosed();
     }
@@ -225,7 +223,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
             {
                 if (!instance.CanFence && Fencing.Abandon() is { } name)
                 {
-                    _services.Abandoned.Add(name, context.Client.Handshake, place: null);
+                    _services.Abandoned.Add(name, context.Client.Handshake);
                 }
 
                 (mayRepeat, wait) = await Fencing.RaiseLostAsync(Link, instance, abandoned.Token);
@@ -241,7 +239,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         if (wait > TimeSpan.Zero)
         {
             // This wait is the proxy's own, so it must not count as a hang of the instance.
-            await watch.PauseAsync(Task.Delay(wait, _services.Time));
+            await watch.PauseAsync(wait);
         }
 
         if (!mayRepeat)

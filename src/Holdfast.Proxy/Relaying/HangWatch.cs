@@ -1,4 +1,3 @@
-using Holdfast.Operations;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Sessions;
@@ -40,11 +39,11 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     public void BeginPreparing(Instance instance, CancellationTokenSource abandoned, bool raisesFence) =>
         Begin(new(instance, Preparing: abandoned, RaisesFence: raisesFence));
 
-    /// <summary>Waits for something that ends by itself, and ignores how it ends.</summary>
-    public async Task PauseAsync(Task pause)
+    /// <summary>A wait that counts against no instance.</summary>
+    public async Task PauseAsync(TimeSpan pause)
     {
         Begin(new(Instance: null));
-        await pause.ConfigureAwait(Continuations.Quietly);
+        await Task.Delay(pause, context.Services.Time);
         End();
     }
 
@@ -103,10 +102,9 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
                 context.Output.Push();
             }
 
-            if (wait.Instance is not null && _remedy == Remedy.Wait && Waited > TimeSpan.Zero)
+            if (wait.Instance is not null && _remedy == Remedy.Wait && !WasQuick)
             {
-                context.Order.HoldPlace();
-                remedy = WasQuick ? null : ChooseRemedy(wait);
+                remedy = ChooseRemedy(wait);
             }
         }
 

@@ -75,7 +75,7 @@ internal sealed class Relay : IDisposable
             }
             else
             {
-                Route(OwnReplies.IsForProxy(_burst.First) || IsReady() ? Preparation.Ready : await GetReadyAsync());
+                Route(OwnReplies.IsForProxy(_burst.First) || IsReady() ? Preparation.Ready : await _failover.PrepareLinkAsync());
             }
 
             await (_context.Output.IsLarge ? _context.Output.SendAsync() : default);
@@ -128,35 +128,7 @@ internal sealed class Relay : IDisposable
         _context.Dispose();
     }
 
-    private bool IsReady() => _context.State == RelayState.Routing && !MustFollow() && _failover.TryKeepLink();
-
-    private bool MustFollow() => _context.State == RelayState.Routing && _context.Order.IsBehind && !_context.IsLate;
-
-    private async Task<Preparation> GetReadyAsync()
-    {
-        Preparation result;
-        do
-        {
-            while (MustFollow())
-            {
-                if (!_context.Services.Pool.Best.CanServe())
-                {
-                    _context.Order.HoldPlace();
-                }
-
-                using CancellationTokenSource timeout = new(_context.TimeLeft.Duration(), _context.Services.Time);
-                await _watch.PauseAsync(_context.Order.FollowAsync(timeout.Token));
-                if (_context.HasClosed() && !_context.Services.Pool.Best.CanServe())
-                {
-                    _context.Become(RelayState.GivingUp);
-                }
-            }
-
-            result = IsReady() ? Preparation.Ready : await _failover.PrepareLinkAsync();
-        } while (result == Preparation.Ready && MustFollow());
-
-        return result;
-    }
+    private bool IsReady() => _context.State == RelayState.Routing && _failover.TryKeepLink();
 
     /// <summary>Answers the first command, or gives it to the link.</summary>
     private void Route(Preparation preparation)
@@ -399,7 +371,6 @@ internal sealed class Relay : IDisposable
         _failover.Link?.Rest();
         _failover.EndBurst();
         _watch.EndBurst();
-        _context.Order.Dispose();
         _context.Attempts.EndBurst();
         _burst.Clear();
         _context.Become(RelayState.Idle);

@@ -18,7 +18,6 @@ internal sealed class RelayContext : IDisposable
         (Services, Output, HasClosed) = (services, output, hasClosed);
         Client = new(services.Limits.Buffers);
         Attempts = new(services.Pool);
-        Order = new(services.Writes, Burst, Client);
     }
 
     public RelayState State => _state;
@@ -34,8 +33,6 @@ internal sealed class RelayContext : IDisposable
     public ClientState Client { get; }
 
     public Attempts Attempts { get; }
-
-    public WriteOrder Order { get; }
 
     /// <summary>What is left of the time that the pending commands may wait.</summary>
     public TimeSpan TimeLeft => Services.StorageWait - Services.Time.GetElapsedTime(Burst.ArrivedAt);
@@ -74,9 +71,5 @@ internal sealed class RelayContext : IDisposable
     /// <summary>Lets the messages of a link go to the client.</summary>
     public void Listen(Link link) => link.OnMessage ??= push => Output.AddMessage(push.Span, Client.Handshake.IsResp3);
 
-    public void Dispose()
-    {
-        Order.Dispose();
-        Client.Dispose();
-    }
+    public void Dispose() => Client.Dispose();
 }
