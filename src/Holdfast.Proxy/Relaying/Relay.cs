@@ -26,7 +26,7 @@ internal sealed class Relay : IDisposable
     private readonly HangWatch _watch;
     private readonly Failover _failover;
     private readonly OwnReplies _own;
-    private readonly WriteAges _ages = new();
+    private readonly WriteAges _ages;
 
     /// <summary>The commands that the link has got, and not answered.</summary>
     private int _underWay;
@@ -37,6 +37,7 @@ internal sealed class Relay : IDisposable
     {
         _context = new(services, output, hasClosed);
         _burst = _context.Burst;
+        _ages = new(services.Time);
         _watch = new(_context);
         _failover = new(_context, _watch);
         _own = new(_context, _failover, client);
@@ -48,8 +49,6 @@ internal sealed class Relay : IDisposable
     public bool HasToken => _context.Client.Handshake.Token is not null;
 
     public bool IsSubscribed => _context.Client.IsSubscribed;
-
-    private TimeSpan Now => _context.Services.Time.GetElapsedTime(0);
 
     /// <inheritdoc cref="HangWatch.Tick"/>
     public bool Tick() => _watch.Tick();
@@ -192,8 +191,6 @@ internal sealed class Relay : IDisposable
         link.Add(bytes);
     }
 
-    private TimeSpan ArrivalOf(Request request) => _context.Services.Time.GetElapsedTime(0, request.ArrivedAt);
-
     private void AddToLink(Link link)
     {
         Request? announced = null;
@@ -203,17 +200,16 @@ internal sealed class Relay : IDisposable
             if (_failover.Instance.ClockOf(link) is { } clock)
             {
                 announced = _burst.First;
-                var now = Now;
-                AddHeader(link, _ages.Next(_underWay, now - ArrivalOf(announced), clock, now));
+                AddHeader(link, _ages.BeginAttempt(_burst.Pending[.._underWay], clock));
             }
         }
 
         foreach (var request in _burst.Pending[.._underWay])
         {
-            if (request.ArrivedAt > announced?.ArrivedAt)
+            if (request.AgeFrom > announced?.AgeFrom)
             {
                 announced = request;
-                AddHeader(link, new(Commands: 0, _ages.AgeOf(ArrivalOf(request)), Deadline: default));
+                AddHeader(link, new(Commands: 0, _ages.AgeOf(request), Deadline: default));
             }
 
             if (_context.Services.Scripts.Expand(request, link) is { } expanded)
@@ -332,18 +328,10 @@ internal sealed class Relay : IDisposable
     /// <param name="mayHaveRun">The number of them that may have taken effect.</param>
     private void Settle(int commands, int mayHaveRun)
     {
-        foreach (var request in _burst.Pending[..mayHaveRun])
-        {
-            if (request.MayDelete)
-            {
-                _ages.NoteDelete(ArrivalOf(request), Now);
-            }
-        }
-
+        _ages.NoteRun(_burst.Pending[..mayHaveRun]);
         _underWay -= commands;
         if (_underWay == 0)
         {
-            _ages.EndAttempt();
             _context.Become(RelayState.Routing);
         }
     }
@@ -352,6 +340,7 @@ internal sealed class Relay : IDisposable
 
     private void Advance()
     {
+        _ages.NoteAnswered(_burst.First);
         _burst.Advance();
         _context.Attempts.Forget();
     }

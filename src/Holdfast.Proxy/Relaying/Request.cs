@@ -25,6 +25,12 @@ internal sealed class Request
     /// <summary>The timestamp at which it reached the proxy.</summary>
     public long ArrivedAt { get; init; }
 
+    /// <summary>The timestamp from which its age counts. A write must not look older than a delete before it on its connection.</summary>
+    public long AgeFrom { get; set; }
+
+    /// <summary>For a delete that may have run: the latest arrival that an instance can have computed, which includes the transit.</summary>
+    public long DeletedAt { get; set; } = long.MinValue;
+
     /// <summary>Null if the table has no such command.</summary>
     public CommandSpec? Command { get; }
 

@@ -7,7 +7,7 @@ namespace Holdfast.Proxy.Relaying;
 /// An age is never too great, or a logout could drop the login that follows it. So it comes from the proxy's clock alone. A wrong estimate of
 /// the instance's clock changes only the deadline.
 /// </remarks>
-internal sealed class WriteAges
+internal sealed class WriteAges(TimeProvider time)
 {
     /// <summary>Two clocks may differ in speed by a thousandth.</summary>
     private const double SlowestClock = 0.999;
@@ -16,40 +16,46 @@ internal sealed class WriteAges
     private static readonly TimeSpan s_transit = TimeSpan.FromMilliseconds(10);
 
     private int _missedDeadlines;
-    private (TimeSpan SentAt, TimeSpan Age, TimeSpan MaxTransit) _last;
+    private (long SentAt, TimeSpan MaxTransit) _attempt;
 
-    /// <summary>The latest arrival that an instance can have given to a delete of this client; null before the first.</summary>
-    private TimeSpan? _deletedAt;
+    /// <summary>The latest <see cref="Request.DeletedAt"/> of the commands that have their replies.</summary>
+    private long _deletedAt = long.MinValue;
 
-    /// <param name="waited">Since the first command has arrived.</param>
+    /// <summary>Sets <see cref="Request.AgeFrom"/> of each command, and returns the first header.</summary>
     /// <param name="instance">The estimate of its clock, and its usual round trip.</param>
-    public AgeHeader Next(int commands, TimeSpan waited, (TimeSpan Uptime, TimeSpan RoundTrip) instance, TimeSpan now)
+    public AgeHeader BeginAttempt(ReadOnlySpan<Request> requests, (TimeSpan Uptime, TimeSpan RoundTrip) instance)
     {
-        var age = waited * SlowestClock;
-        if (now - _deletedAt is { } sinceDelete && sinceDelete < age)
+        var deletedAt = _deletedAt;
+        foreach (var request in requests)
         {
-            age = sinceDelete;
+            request.AgeFrom = Math.Max(request.ArrivedAt, deletedAt);
+            deletedAt = Math.Max(deletedAt, request.DeletedAt);
         }
 
-        var maxTransit = (s_transit + (2 * instance.RoundTrip)) * Math.Pow(2, _missedDeadlines);
-        _last = (now, age, maxTransit);
-        return new(commands, age, instance.Uptime + maxTransit);
+        _attempt = (time.GetTimestamp(), (s_transit + (2 * instance.RoundTrip)) * Math.Pow(2, _missedDeadlines));
+        return new(requests.Length, AgeOf(requests[0]), instance.Uptime + _attempt.MaxTransit);
     }
 
-    /// <summary>The age of any command of the last attempt.</summary>
-    public TimeSpan AgeOf(TimeSpan arrivedAt) =>
-        new(Math.Min(((_last.SentAt - arrivedAt) * SlowestClock).Ticks, _last.Age.Ticks));
+    public TimeSpan AgeOf(Request request) => time.GetElapsedTime(request.AgeFrom, _attempt.SentAt) * SlowestClock;
 
     /// <summary>Doubles the time for the next attempt, so that it gets through to a busy instance, and after a pause of the proxy's clock.</summary>
     public void NoteMissedDeadline() => _missedDeadlines++;
 
-    /// <summary>Keeps the client's later writes from looking older than a delete that may have run in the last attempt.</summary>
-    public void NoteDelete(TimeSpan arrivedAt, TimeSpan now)
+    /// <summary>Notes the commands that the link has answered, or has left in doubt.</summary>
+    public void NoteRun(ReadOnlySpan<Request> requests)
     {
-        var transit = now - _last.SentAt < _last.MaxTransit ? now - _last.SentAt : _last.MaxTransit;
-        _deletedAt = _last.SentAt + transit - AgeOf(arrivedAt);
+        _missedDeadlines = 0;
+        foreach (var request in requests)
+        {
+            if (request.MayDelete)
+            {
+                var maxTransit = (long)(_attempt.MaxTransit.TotalSeconds * time.TimestampFrequency);
+                var transit = Math.Min(time.GetTimestamp() - _attempt.SentAt, maxTransit);
+                request.DeletedAt = Math.Max(request.DeletedAt, request.AgeFrom + transit);
+            }
+        }
     }
 
-    /// <summary>Call this when the link has answered, or is lost.</summary>
-    public void EndAttempt() => _missedDeadlines = 0;
+    /// <summary>Call this when a command leaves its burst.</summary>
+    public void NoteAnswered(Request request) => _deletedAt = Math.Max(_deletedAt, request.DeletedAt);
 }

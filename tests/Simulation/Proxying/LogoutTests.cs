@@ -94,6 +94,35 @@ public sealed class LogoutTests
             await page.ExpectAsync("EXISTS key -> :0");
         });
 
+    [Fact]
+    public void A_write_keeps_its_age_when_it_is_repeated_together_with_a_later_delete() =>
+        Apart(StorageKind.Shared, async (site, proxy, logout) =>
+        {
+            var (page, instance) = (proxy.Connect(), site.Instances[0]);
+            await page.ExpectAsync("SET key in -> +OK");
+            instance.Network.Cut();
+            await page.SendAsync("PING\r\n");
+            await site.PassAsync(0.3);
+            await page.SendAsync("SET key late\r\n");
+            await site.PassAsync(0.3);
+            await logout.ExpectAsync("DEL key -> :1");
+            await site.PassAsync(0.3);
+            await page.SendAsync("DEL other\r\n");
+            await site.PassAsync(0.3);
+            instance.Route.CommitDelay = TimeSpan.FromSeconds(1);
+            instance.Network.Mend();
+            await site.PassAsync(0.1);
+
+            await site.SufferAsync(instance, Fault.Kill, TimeSpan.FromSeconds(1));
+
+            Assert.Equal(
+                "+PONG\r\n+OK\r\n:0\r\n",
+                await page.ReadReplyAsync() + await page.ReadReplyAsync() + await page.ReadReplyAsync()
+            );
+            Assert.Equal(2, proxy.Services.Metrics.Repeats);
+            await page.ExpectAsync("GET key -> $-1");
+        });
+
     [Theory]
     [MemberData(nameof(Places))]
     public void A_login_is_stored_after_a_pause_in_which_the_clock_of_its_proxy_stood_still(StorageKind kind, string key) =>
