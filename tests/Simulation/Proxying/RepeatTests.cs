@@ -148,7 +148,7 @@ public sealed class RepeatTests
         });
 
     [Fact]
-    public void A_write_that_waits_stays_ahead_of_the_logout_that_another_client_has_sent_later() =>
+    public void A_write_that_waits_does_not_undo_a_logout_that_has_found_no_key() =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
             var proxy = await site.StartAsync();
@@ -157,7 +157,7 @@ public sealed class RepeatTests
             var saving = page.ExpectAsync("SET a user -> +OK");
             await site.PassAsync(0.15);
 
-            await proxy.Connect().ExpectAsync("DEL a -> :1");
+            await proxy.Connect().ExpectAsync("DEL a -> :0");
 
             await Task.WhenAll(saving, suffering);
             await page.ExpectAsync("GET a -> $-1");

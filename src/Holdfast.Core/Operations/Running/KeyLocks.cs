@@ -64,6 +64,9 @@ internal sealed class KeyLocks
             }
         }
 
+        /// <summary>As <see cref="Granted"/>, but completes in the caller's context. A wait with a timeout then stays within a simulation.</summary>
+        public async Task WhenGrantedAsync() => await Granted;
+
         public bool Covers(SessionKey key) => _places.ContainsKey(key.GetHashCode());
 
         public void Dispose()

@@ -116,6 +116,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             _ticket = new(service.Locks, keys);
         }
 
+        var granted = _ticket.WhenGrantedAsync();
         while (!HoldsLock)
         {
             _outage?.ReleasePermit();
@@ -131,7 +132,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             }
 
             var timeout = HasWaited ? Timeout.InfiniteTimeSpan : s_lockCheckInterval;
-            await _ticket.Granted.WaitAsync(timeout, service.Time, Token).ConfigureAwait(Continuations.Quietly);
+            await granted.WaitAsync(timeout, service.Time, Token).ConfigureAwait(Continuations.Quietly);
         }
 
         await Task.Yield(); // a conflict ends on the store's writing thread
