@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
-using Holdfast.Proxy;
 using Holdfast.Proxying;
 using Spectre.Console;
 

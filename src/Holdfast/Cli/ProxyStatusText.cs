@@ -1,4 +1,3 @@
-using Holdfast.Proxy;
 using Holdfast.Proxying;
 using Spectre.Console;
 using static System.FormattableString;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Health;
-using Holdfast.Proxy;
 using Holdfast.Proxying;
 using Spectre.Console;
 using static System.FormattableString;

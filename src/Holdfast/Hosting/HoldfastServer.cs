@@ -9,7 +9,6 @@ using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Peers;
-using Holdfast.Redis;
 using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;

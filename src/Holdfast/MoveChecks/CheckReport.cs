@@ -1,5 +1,3 @@
-using Holdfast.Move;
-
 namespace Holdfast.MoveChecks;
 
 /// <summary>What <c>holdfast move check</c> has found.</summary>

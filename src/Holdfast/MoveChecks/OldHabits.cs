@@ -1,4 +1,3 @@
-using Holdfast.Move;
 using Holdfast.Move.Old;
 
 namespace Holdfast.MoveChecks;

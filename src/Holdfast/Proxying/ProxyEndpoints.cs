@@ -1,6 +1,5 @@
 using Holdfast.Admin;
 using Holdfast.Http;
-using Holdfast.Proxy;
 
 namespace Holdfast.Proxying;
 
