@@ -63,10 +63,8 @@ internal sealed class ClusterEntries(
             return Fence.Late;
         }
 
-        return
-            await put.RunLastCheckAsync(this, cancellationToken).ConfigureAwait(false) is { Status: not StoreStatus.Ok } obstacle
-            ? obstacle
-            : await SetAtAsync(put.Key, put.Value, ttl, timestamp, cancellationToken).ConfigureAwait(false);
+        return await put.RunLastCheckAsync(this, cancellationToken).ConfigureAwait(false)
+            ?? await SetAtAsync(put.Key, put.Value, ttl, timestamp, cancellationToken).ConfigureAwait(false);
     }
 
     protected override ValueTask<WriteResult> DeleteAsync(SessionKey key, Fence? fence, CancellationToken cancellationToken) =>

@@ -120,9 +120,9 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             foreach (var change in forwarded)
             {
                 // Only a logout stops the write. Sessions in the old store do not depend on the new one.
-                if (await change.RunLastCheckAsync(store, cancellationToken) is { Status: StoreStatus.Exists } loggedOut)
+                if (await change.RunLastCheckAsync(store, cancellationToken) is { Status: StoreStatus.Ok or StoreStatus.Exists })
                 {
-                    return loggedOut;
+                    return WriteResult.Exists;
                 }
             }
 

@@ -89,12 +89,12 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
 
     /// <summary>
     /// For a put on a store that cannot check a tombstone in the same commit. The store calls it with itself and the key, after it has
-    /// chosen the write's timestamp or read the row's version. Any result but Ok becomes that of the put.
+    /// chosen the write's timestamp or read the row's version. Any result but null ends the put, which then stores nothing.
     /// </summary>
-    internal Func<IEntryStore, SessionKey, CancellationToken, ValueTask<WriteResult>>? LastCheck { get; init; }
+    internal Func<IEntryStore, SessionKey, CancellationToken, ValueTask<WriteResult?>>? LastCheck { get; init; }
 
-    internal ValueTask<WriteResult> RunLastCheckAsync(IEntryStore store, CancellationToken cancellationToken) =>
-        LastCheck?.Invoke(store, Key, cancellationToken) ?? new(WriteResult.Ok);
+    internal ValueTask<WriteResult?> RunLastCheckAsync(IEntryStore store, CancellationToken cancellationToken) =>
+        LastCheck?.Invoke(store, Key, cancellationToken) ?? default;
 
     /// <summary>Whether the condition holds for a live entry.</summary>
     public bool Accepts(long version, long endsAtMs) =>

@@ -51,9 +51,8 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
         where TFeature : class => sessions as TFeature;
 
     private async ValueTask<WriteResult> SetAsync(Change put, SessionTtl ttl, CancellationToken cancellationToken) =>
-        await put.RunLastCheckAsync(this, cancellationToken).ConfigureAwait(false) is { Status: not StoreStatus.Ok } obstacle
-            ? obstacle
-            : await sessions.SetAsync(put.Key, put.Value, ttl, cancellationToken).ConfigureAwait(false);
+        await put.RunLastCheckAsync(this, cancellationToken).ConfigureAwait(false)
+        ?? await sessions.SetAsync(put.Key, put.Value, ttl, cancellationToken).ConfigureAwait(false);
 
     private ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
     {

@@ -57,9 +57,9 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
                     return WriteResult.Exists;
                 }
 
-                if (await change.RunLastCheckAsync(plain.Adapted, cancellationToken) is { Status: not StoreStatus.Ok } obstacle)
+                if (await change.RunLastCheckAsync(plain.Adapted, cancellationToken) is { } ended)
                 {
-                    return obstacle;
+                    return ended;
                 }
 
                 AtomicRow next = row.After(change);

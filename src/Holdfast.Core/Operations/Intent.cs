@@ -15,9 +15,12 @@ internal enum Intent : byte
     /// <summary>It has moved an entry to the key.</summary>
     MoveTo = 4,
 
-    /// <summary>It has set a string or some fields without a look at the old value, as a page saves its session.</summary>
+    /// <summary>It has set a string or some fields, as a page saves its session.</summary>
     Save = 8,
 
     /// <summary>Any other write, such as that of a counter or a list.</summary>
     Edit = 16,
+
+    /// <summary>Its script or MULTI has read or watched the key before any write, as some locks do.</summary>
+    Look = 32,
 }

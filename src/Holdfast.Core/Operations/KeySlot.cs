@@ -1,5 +1,4 @@
 using System.Buffers;
-using Holdfast.Operations.Logouts;
 using Holdfast.Sessions;
 using Holdfast.Values;
 
@@ -54,11 +53,8 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>The bytes that an HTTP request puts, in place of a <see cref="Value"/>.</summary>
     public ReadOnlySequence<byte> Body { get; set; }
 
-    /// <summary>The number of the last command that has looked at the stored entry; 0 for none.</summary>
-    public int ReadBy { get; set; }
-
-    /// <summary>The timestamp at which the key's latest write or logout reached Holdfast.</summary>
-    public long ArrivedAt { get; set; } = long.MinValue;
+    /// <summary>The timestamp at which the key's last logout, or else its first write, reached Holdfast.</summary>
+    public long ArrivedAt { get; set; } = long.MaxValue;
 
     /// <summary>The tombstone that its logout leaves; null for none.</summary>
     public TombstoneKind? Leaves { get; set; }
@@ -69,8 +65,7 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether the key is logged out, and not written again.</summary>
     public bool IsLogout => Change != ChangeKind.Put && (Intent & Intent.LogOut) != 0;
 
-    /// <inheritdoc cref="LogoutRule.IsPlainWrite"/>
-    public bool IsPlainWrite => Change == ChangeKind.Put && LogoutRule.IsPlainWrite(Intent);
+    public bool Deletes => Change == ChangeKind.Delete || StaysMissing;
 
     /// <summary>Whether its change needs space.</summary>
     public bool Stores => Change is ChangeKind.Put or ChangeKind.Renew && DroppedBy is null;
@@ -82,7 +77,7 @@ internal sealed class KeySlot(SessionKey key)
     public bool? IsMissing => IsRead || Change != ChangeKind.Check ? !Exists : null;
 
     /// <summary>False for a key that was only expected. It is no part of the commit.</summary>
-    public bool IsUsed => Change != ChangeKind.Check || Dependency != Dependency.None || StaysMissing || Intent != Intent.None;
+    public bool IsUsed => Change != ChangeKind.Check || Dependency != Dependency.None || StaysMissing || IsLogout;
 
     private Condition Condition =>
         Dependency switch

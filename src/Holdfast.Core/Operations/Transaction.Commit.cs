@@ -16,15 +16,18 @@ internal sealed partial class Transaction
     /// <summary>Null until the attempt commits.</summary>
     private Commit? _commit;
 
+    /// <summary>Whether the store has refused the commit of an earlier attempt.</summary>
+    private bool _hadConflict;
+
+    /// <summary>Whether the store may have got the changes of this attempt.</summary>
     public bool HasSentCommit => _commit is not null;
 
     /// <summary>The keys that the commit changes or depends on.</summary>
     public KeySlot[] UsedSlots() =>
         _slots.All is [{ IsUsed: true } only] ? [only] : Array.FindAll(_slots.All.ToArray(), slot => slot.IsUsed);
 
-    /// <inheritdoc cref="Commit.SendAsync" path="/param"/>
-    public ValueTask<Attempt> EndAsync(bool afterConflict) =>
-        Broker.Events.Classes.SendsExpired ? SendExpiredEventsAndCommitAsync(afterConflict) : CommitAsync(afterConflict);
+    public ValueTask<Attempt> EndAsync() =>
+        Broker.Events.Classes.SendsExpired ? SendExpiredEventsAndCommitAsync() : CommitAsync();
 
     /// <summary>Turns the store's answer to the commit into the result of the attempt.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -35,7 +38,7 @@ internal sealed partial class Transaction
         await YieldIfLongAsync(hasWaited: true);
         if (result.IsConflict())
         {
-            _commit = null;
+            (_commit, _hadConflict) = (null, true);
             await FencedChanges.NoteRaisedAsync(service.Store, runner.Client.Fences ?? [], runner.Token);
             return Conflict();
         }
@@ -58,13 +61,13 @@ internal sealed partial class Transaction
 
     private Attempt.Conflict Conflict() => new([.. _slots.Keys]);
 
-    private async ValueTask<Attempt> SendExpiredEventsAndCommitAsync(bool afterConflict)
+    private async ValueTask<Attempt> SendExpiredEventsAndCommitAsync()
     {
         await SendExpiredEventsAsync();
-        return await CommitAsync(afterConflict);
+        return await CommitAsync();
     }
 
-    private ValueTask<Attempt> CommitAsync(bool afterConflict)
+    private ValueTask<Attempt> CommitAsync()
     {
         Invariant.Check(_commit is null);
         if (_isStale)
@@ -81,7 +84,7 @@ internal sealed partial class Transaction
         CommitNeeds.Check(service.Store, slots, Relaxation);
         if (
             service.Time.GetElapsedTime(runner.ArrivedAt).TotalMilliseconds > Tombstone.RetentionMs
-            && slots.Any(slot => slot.IsPlainWrite)
+            && slots.Any(slot => LogoutRule.MayDrop(slot, runner.IsBatch))
         )
         {
             return new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld)));
@@ -91,7 +94,7 @@ internal sealed partial class Transaction
         _commit = service.Tombstones.AreAtomic
             ? new AtomicCommit(service, runner, slots, flushed)
             : new StepwiseCommit(service, runner, slots, flushed);
-        return ConcludeAsync(_commit.SendAsync(afterConflict));
+        return ConcludeAsync(_commit.SendAsync(_hadConflict));
     }
 
     /// <summary>If one snapshot shows all that the commands have seen, they took effect at its moment. That needs no write.</summary>

@@ -54,7 +54,8 @@ internal sealed partial class Transaction
     /// A missing key gets its tombstone too, because the first write of a session can be the slow one. It gets its delete too, if its
     /// write can still be on the way from another data centre.
     /// </remarks>
-    public async ValueTask<bool> LogOutAsync(SessionKey key, bool isRenamed = false)
+    /// <param name="returnsString">True if the client gets the string that it deletes.</param>
+    public async ValueTask<bool> LogOutAsync(SessionKey key, bool isRenamed = false, bool returnsString = false)
     {
         if (IsTooLong(key))
         {
@@ -62,16 +63,15 @@ internal sealed partial class Transaction
         }
 
         var slot = SlotOf(key);
-        var (readBy, kind) = (slot.ReadBy, slot.Value?.Kind ?? EntryKind.Bytes);
-        var hasReadValue = readBy == _command && slot.Dependency >= Dependency.Value;
+        var valueRead = slot.Value?.Kind ?? (returnsString ? EntryKind.Bytes : null);
+        var hasRead = returnsString || isRenamed || (slot.Intent.HasFlag(Intent.Look) && slot.Dependency >= Dependency.Value);
         var existed = await DeleteAsync(key, isRenamed);
         if (!existed && service.Store.Capabilities.MayLag)
         {
             Delete(slot);
         }
 
-        slot.ReadBy = readBy;
-        NoteLogout(slot, LogoutRule.TombstoneOfDelete(hasReadValue, existed ? kind : null));
+        NoteLogout(slot, LogoutRule.TombstoneOfDelete(existed, hasRead, valueRead));
         return existed;
     }
 

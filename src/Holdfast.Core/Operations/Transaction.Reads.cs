@@ -120,7 +120,6 @@ internal sealed partial class Transaction
             }
 
             DependOn(slot, reads == Reads.Values ? Dependency.Value : Dependency.Existence);
-            slot.ReadBy = slot.Change == ChangeKind.Put ? slot.ReadBy : _command;
         }
 
         if (slot is not { Exists: true })

@@ -28,9 +28,6 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private CommandEffect _effect;
     private Operation _doneBefore;
 
-    /// <summary>The number of the running command, from 1. A script or an EXEC counts as one.</summary>
-    private int _command = 1;
-
     public SessionService Service => service;
 
     public StoreCalls Calls => runner.Calls;
@@ -66,7 +63,6 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     {
         var effect = _effect;
         (_doneBefore, _effect) = (Done, default);
-        _command++;
         return effect;
     }
 
@@ -98,8 +94,14 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         Change(slot, ChangeKind.Put, value: null, expiresAtMs, Changes.Writes);
     }
 
-    /// <summary>Ask before SET or HSET reads its key. If its script or MULTI has read the key, the write may be that of a lock.</summary>
-    public Intent IntentOfSet(SessionKey key) => _slots.Find(key)?.ReadBy == _command ? Intent.Edit : Intent.Save;
+    /// <summary>Says that a script or MULTI has read or watched a key. What it then does to the key may depend on what it saw.</summary>
+    public void NoteSeen(SessionKey key)
+    {
+        if (_slots.Find(key) is { Change: not ChangeKind.Put } slot)
+        {
+            slot.Intent |= Intent.Look;
+        }
+    }
 
     /// <summary>Gives another expiry to an entry that <see cref="ReadAsync"/> has found. One in the past deletes it.</summary>
     /// <param name="isOptional">True if the client must get the value that it read, even if the renewal fails.</param>
@@ -183,8 +185,8 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _effect.Done |= Operation.Write;
         CreatesWithoutCondition |= intent == Intent.Create && !service.Store.Supports(key, Need.Conditions);
         var slot = SlotOf(key);
-        (slot.Intent, slot.ArrivedAt) = (slot.Intent | intent, Math.Max(slot.ArrivedAt, ArrivedAt));
-        slot.ReadBy = intent is Intent.Save or Intent.None ? 0 : slot.ReadBy; // that read was part of the write
+        slot.Intent |= intent;
+        slot.ArrivedAt = Math.Min(slot.ArrivedAt, ArrivedAt);
         return slot;
     }
 

@@ -11,7 +11,7 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
     {
         foreach (var slot in Slots)
         {
-            Plan(slot, checksWrite: slot.IsPlainWrite);
+            Plan(slot, checksWrite: MayDrop(slot));
         }
 
         PlanFlushes();
@@ -33,9 +33,7 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
 
         if (Tombstones.Count > 0 && ArrivalOf(arrivedAt).AgeMs >= LogoutRule.LateAfter.TotalMilliseconds)
         {
-            var byDatabase = Slots
-                .Where(slot => slot.IsPlainWrite)
-                .GroupBy(slot => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
+            var byDatabase = Slots.Where(slot => MayDrop(slot)).GroupBy(slot => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
             foreach (var writes in byDatabase.Where(writes => !Flushed.Contains(writes.Key)))
             {
                 Tombstones.Add(new(Logouts.Tombstones.KeyOfFlush(writes.Key), [.. writes], ArrivalOf(arrivedAt)));

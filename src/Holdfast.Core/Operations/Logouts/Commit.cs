@@ -34,6 +34,8 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
         return _lastArrival.Value.Arrival;
     }
 
+    protected bool MayDrop(KeySlot slot) => LogoutRule.MayDrop(slot, runner.IsBatch);
+
     protected bool IsLate(KeySlot slot) =>
         runner.HasWaited || service.Time.GetElapsedTime(slot.ArrivedAt) >= LogoutRule.LateAfter;
 
@@ -73,6 +75,12 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
                 var (tombstone, arrival) = (slot.Found!.Value, Arrival.Of(write.ArrivedAt, service.Time, service.Store));
                 write.DroppedBy = LogoutRule.Drops(tombstone, arrival) ? tombstone.Kind : write.DroppedBy;
             }
+        }
+
+        // The commands of a batch have different arrivals, and see each other's writes. So only a single command is dropped.
+        if (runner.IsBatch && Array.Exists(slots, slot => slot.DroppedBy is not (null or TombstoneKind.Final)))
+        {
+            throw new AttemptException(new Attempt.MustSplit());
         }
 
         // To drop the new name of a key would lose its value. In the next attempt, the command finds the tombstone and fails.

@@ -13,17 +13,19 @@ internal static class LogoutRule
 
     /// <summary>Returns the tombstone that a delete leaves, or null if the delete is no logout.</summary>
     /// <param name="hasRead">Whether the same command, script or MULTI has read the key first.</param>
-    /// <param name="found">What the key had; null for nothing.</param>
-    public static TombstoneKind? TombstoneOfDelete(bool hasRead, EntryKind? found) =>
-        (hasRead, found) switch
+    /// <param name="valueRead">The kind of value that it has read; null if that is unknown.</param>
+    public static TombstoneKind? TombstoneOfDelete(bool existed, bool hasRead, EntryKind? valueRead) =>
+        (hasRead, valueRead) switch
         {
-            (false, not null) => TombstoneKind.Logout,
-            (false, null) or (true, EntryKind.Bytes) => TombstoneKind.Observed,
+            (false, _) => existed ? TombstoneKind.Logout : TombstoneKind.Observed,
+            (true, EntryKind.Bytes) => TombstoneKind.Observed,
             _ => null, // it drains a collection, and an item that is still on its way must not be lost
         };
 
-    /// <summary>Whether a key has only plain writes. To drop a lock, a counter or a moved value would make its reply false.</summary>
-    public static bool IsPlainWrite(Intent intent) => (intent & ~Intent.LogOut) == Intent.Save;
+    /// <summary>Whether a later logout drops the write of a key. To drop a lock, a counter or a moved value would make its reply false.</summary>
+    /// <param name="isBatch">True if the slot may hold the writes of several commands. It is then enough that one of them is plain.</param>
+    public static bool MayDrop(KeySlot slot, bool isBatch) =>
+        slot.Change == ChangeKind.Put && (slot.Intent & (isBatch ? Intent.Save : ~Intent.LogOut)) == Intent.Save;
 
     /// <summary>Whether a write is acknowledged and not stored.</summary>
     public static bool Drops(Tombstone tombstone, Arrival write) =>

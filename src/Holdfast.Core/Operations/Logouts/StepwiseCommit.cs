@@ -11,11 +11,13 @@ namespace Holdfast.Operations.Logouts;
 internal sealed class StepwiseCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
     : Commit(service, runner, slots, flushed)
 {
+    private bool IsFinalLogout => Tombstones.Exists(slot => slot.Leaves == TombstoneKind.Final);
+
     public override ValueTask<WriteResult> SendAsync(bool afterConflict)
     {
         foreach (var slot in Slots)
         {
-            Plan(slot, checksWrite: afterConflict && slot.IsPlainWrite && IsLate(slot));
+            Plan(slot, checksWrite: afterConflict && MayDrop(slot) && IsLate(slot));
         }
 
         return Tombstones.Count == 0 ? SendSessionsAsync() : SendInStepsAsync();
@@ -33,12 +35,21 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
             return notRemoved;
         }
 
-        var isFinal = Tombstones.Exists(slot => slot.Leaves == TombstoneKind.Final);
+        // A script or MULTI that has read its keys may decide otherwise after a conflict. So its tombstones follow its commit.
+        if (Array.Exists(Slots, slot => slot.Intent.HasFlag(Intent.Look)))
+        {
+            var committed = await UndoAfterFinalLogoutAsync(await SendSessionsAsync());
+            return await committed.ThenAsync(
+                async _ => ResultOfLogout(await SendAsync(slot => slot.Leaves is not null)),
+                Runner.Token
+            );
+        }
+
         var left = await SendAsync(slot => slot.Leaves is not null);
         if (left.IsOutage() && Runner.MayWait)
         {
             // Other replicas hold the tombstone than the session. If only those are down, the logout does not wait for them.
-            if (isFinal || (await ReadAsync(Slots[0].Key)).IsOutage())
+            if (IsFinalLogout || (await ReadAsync(Slots[0].Key)).IsOutage())
             {
                 return left;
             }
@@ -47,13 +58,18 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         }
 
         var result = await UndoAfterFinalLogoutAsync(await SendSessionsAsync());
-        if (result.Status != StoreStatus.Ok || left.Status == StoreStatus.Ok)
+        return await result.ThenAsync(_ => new(ResultOfLogout(left)), Runner.Token);
+    }
+
+    /// <summary>The result of a logout whose delete has succeeded. Only a final one fails for its tombstone, and not on a full disk.</summary>
+    private WriteResult ResultOfLogout(WriteResult tombstone)
+    {
+        if (tombstone.Status != StoreStatus.Ok)
         {
-            return result;
+            Service.Tombstones.ReportMissing(tombstone);
         }
 
-        Service.Tombstones.ReportMissing(left);
-        return isFinal && left.Status != StoreStatus.OutOfSpace ? left with { IsPermanent = true } : result;
+        return IsFinalLogout && tombstone.Status != StoreStatus.OutOfSpace ? tombstone : WriteResult.Ok;
     }
 
     /// <summary>A tombstone can be written twice, so a failure leaves nothing in doubt.</summary>
@@ -70,7 +86,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         var changes = BuildChanges();
         for (var index = 1; index <= Slots.Length; index++)
         {
-            if (Slots[^index] is { IsPlainWrite: true, DroppedBy: null } write && Service.Tombstones.AreLeft)
+            if (Slots[^index] is { DroppedBy: null } write && MayDrop(write) && Service.Tombstones.AreLeft)
             {
                 changes[^index] = changes[^index] with
                 {
@@ -82,8 +98,8 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         return Runner.Calls.CommitAsync(changes);
     }
 
-    /// <summary>Returns a conflict if a logout has overtaken the write. The next attempt then drops the write.</summary>
-    private async ValueTask<WriteResult> FindLogoutAsync(
+    /// <summary>Returns null unless a logout has overtaken the write. A batch then gets a conflict, after which it is split.</summary>
+    private async ValueTask<WriteResult?> FindLogoutAsync(
         KeySlot write,
         IEntryStore store,
         SessionKey key,
@@ -92,18 +108,24 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
     {
         if (!IsLate(write))
         {
-            return WriteResult.Ok;
+            return null;
         }
 
         var read = await store.ReadAsync(Service.Tombstones.KeyOf(key), token).ConfigureAwait(false);
         using var value = read.Entry?.Value;
         if (value is null)
         {
-            return read.Status == StoreStatus.NotFound ? WriteResult.Ok : read.Result;
+            return read.Status == StoreStatus.NotFound ? null : read.Result;
         }
 
-        var arrival = Arrival.Of(write.ArrivedAt, Service.Time, Service.Store);
-        return LogoutRule.Drops(Tombstone.Decode(value.ToMemory().Span), arrival) ? WriteResult.Exists : WriteResult.Ok;
+        var tombstone = Tombstone.Decode(value.ToMemory().Span);
+        if (!LogoutRule.Drops(tombstone, Arrival.Of(write.ArrivedAt, Service.Time, Service.Store)))
+        {
+            return null;
+        }
+
+        write.DroppedBy = tombstone.Kind;
+        return Runner.IsBatch ? WriteResult.Exists : WriteResult.Ok;
     }
 
     /// <summary>A final logout must hold whatever the clocks say. So a write looks for that tombstone again, and then deletes its value.</summary>

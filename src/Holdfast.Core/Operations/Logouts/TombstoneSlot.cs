@@ -54,7 +54,15 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
         var timeMs = Leaves is null ? arrival.LatestMs : arrival.EarliestMs;
         if (Found is { } found && LogoutRule.IsAfter(found, timeMs, _readAtMs))
         {
-            return new(ChangeKind.Check, key); // the later tombstone stays, and has decided about the writes
+            // The later tombstone stays. A write that it has spared must still notice the next logout.
+            return new(
+                ChangeKind.Check,
+                key,
+                Array.Exists(writes, write => write.Stores) ? Condition.SameValue : Condition.Always
+            )
+            {
+                Basis = _basis,
+            };
         }
 
         return new(

@@ -33,8 +33,8 @@ internal abstract record Attempt
     /// <summary>The work has met a limit, or a bug.</summary>
     public sealed record Threw(OperationException Error) : Attempt;
 
-    /// <summary>One of several clients that share the work has stopped waiting. Nothing was applied.</summary>
-    public sealed record Abandoned : Attempt;
+    /// <summary>A logout or a disconnect concerns only some commands of a batch. Nothing was applied.</summary>
+    public sealed record MustSplit : Attempt;
 
     public static Attempt Of(StorageError error) =>
         error.Result switch

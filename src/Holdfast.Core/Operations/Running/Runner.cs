@@ -12,7 +12,7 @@ namespace Holdfast.Operations.Running;
 /// </summary>
 internal sealed class Runner(SessionService service, WaitingClient client, IWork work) : IDisposable
 {
-    /// <summary>After so many conflicts, a batch is split, and a logout queues up. Either could otherwise lose for ever.</summary>
+    /// <summary>After so many conflicts, a batch is split, and even a read or a logout takes the locks. Each could otherwise lose for ever.</summary>
     private const int FewConflicts = 4;
 
     /// <summary>A transaction fails only after this many conflicts and <see cref="s_conflictTimeout"/>.</summary>
@@ -34,6 +34,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     public WaitingClient Client => client;
 
     public long ArrivedAt => work.ArrivedAt;
+
+    public bool IsBatch => work.CommandCount > 1;
 
     public StoreCalls Calls => new(service, this);
 
@@ -72,7 +74,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 {
                     transaction.Begin();
                     await work.RunAsync();
-                    attempt = FindLock(transaction) ?? await transaction.EndAsync(afterConflict: _conflicts > 0);
+                    attempt = FindLock(transaction) ?? await transaction.EndAsync();
                 }
             }
             catch (Exception exception)
@@ -108,9 +110,10 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     }
 
     /// <summary>Waits for the locks of some keys. Returns null once it has them, or else the end of the work.</summary>
-    public async Task<RunResult?> LockAsync(SessionKey[] keys)
+    /// <param name="skipsOutage">True to go on without the locks if their holder waits for the storage, as reads and logouts do.</param>
+    public async Task<RunResult?> LockAsync(SessionKey[] keys, bool skipsOutage = false)
     {
-        if (_ticket is null || !keys.All(_ticket.Covers))
+        if (_ticket is null || !(HasWaited || keys.All(_ticket.Covers))) // a work keeps its place from an outage
         {
             Unlock();
             _ticket = new(service.Locks, keys);
@@ -121,6 +124,11 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
         {
             _outage?.ReleasePermit();
             var isBehindOutage = _ticket.IsBehindOutage;
+            if (isBehindOutage && skipsOutage)
+            {
+                break;
+            }
+
             if (IsStopped || (isBehindOutage && !MayWait && Age >= s_lockTimeout))
             {
                 return GiveUp(WriteError("an earlier write of the key waits for the storage"), isInDoubt: false);
@@ -158,7 +166,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     /// <summary>Decides what follows an attempt that has not succeeded. Returns null when the next one may begin.</summary>
     private async Task<RunResult?> RecoverAsync(Attempt attempt, Transaction transaction)
     {
-        var (hasSentCommit, passesLocks) = (transaction.HasSentCommit, PassesLocks(transaction));
+        var (hasSentCommit, mustQueue) = (transaction.HasSentCommit, KeysToQueueFor(transaction).Length > 0);
+        var skipsOutage = transaction.Changes == Changes.OptionalRenewals || (attempt is Attempt.Conflict && !mustQueue);
         Invariant.Check(hasSentCommit || attempt is not Attempt.InDoubt);
         if (hasSentCommit && transaction.Changes == Changes.OptionalRenewals)
         {
@@ -177,9 +186,10 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
         return attempt switch
         {
-            Attempt.Conflict(var keys) => CountConflict() ?? (passesLocks ? null : await QueueUpAsync(keys)),
+            Attempt.Conflict(var keys) => CountConflict()
+                ?? (mustQueue || _conflicts >= FewConflicts ? await QueueUpAsync(keys, skipsOutage) : null),
             Attempt.Locked when work is { Sharing: Sharing.Never, CommandCount: > 1 } => new RunResult.Split(), // its logouts go on
-            Attempt.Locked(var keys) => await QueueUpAsync(keys),
+            Attempt.Locked(var keys) => await QueueUpAsync(keys, skipsOutage),
             Attempt.Outage(var error) => await WaitForStorageAsync(
                 error,
                 transaction.Done,
@@ -196,7 +206,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 hasSentCommit,
                 IsPermanent: error.Outcome != Outcome.Unavailable
             ),
-            Attempt.Abandoned => new RunResult.Split(),
+            Attempt.MustSplit => new RunResult.Split(),
             _ => throw new UnreachableException(),
         };
     }
@@ -215,14 +225,9 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
         };
     }
 
-    /// <summary>A logout never waits for another client. A read with an optional renewal does not wait for one that is in an outage.</summary>
-    private bool PassesLocks(Transaction transaction) =>
-        transaction.Changes switch
-        {
-            Changes.Writes => false,
-            Changes.Deletes when _conflicts < FewConflicts => true,
-            _ => service.Waits.Waiting > 0,
-        };
+    /// <summary>The keys whose locks an attempt respects. A logout never waits for another client, because its tombstone keeps the order.</summary>
+    private static SessionKey[] KeysToQueueFor(Transaction transaction) =>
+        [.. transaction.UsedSlots().Where(slot => slot.Stores || (slot.Deletes && slot.Leaves is null)).Select(slot => slot.Key)];
 
     /// <summary>A write of a hot key does not even read the value while another writer has the lock.</summary>
     private Attempt.Locked? FindLockOfNamedKeys() =>
@@ -235,23 +240,22 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     {
         var mustLock = transaction.CreatesWithoutCondition;
         if (
-            !(mustLock || service.Locks.IsAnyTaken)
-            || HoldsLock
-            || transaction.Changes == Changes.None
-            || PassesLocks(transaction)
+            HoldsLock
+            || !(mustLock || service.Locks.IsAnyTaken)
+            || (transaction.Changes < Changes.Deletes && service.Waits.Waiting > 0)
         )
         {
             return null;
         }
 
-        SessionKey[] keys = [.. transaction.UsedSlots().Where(slot => !slot.IsLogout).Select(slot => slot.Key)];
+        var keys = KeysToQueueFor(transaction);
         return mustLock || keys.Any(service.Locks.IsTaken) ? new(keys) : null;
     }
 
     private RunResult? CountConflict()
     {
         _firstConflictAt = _conflicts++ == 0 ? service.Time.GetTimestamp() : _firstConflictAt;
-        if (work.CommandCount > 1 && _conflicts >= (work.Sharing == Sharing.Shared ? MaxConflicts : FewConflicts))
+        if (IsBatch && _conflicts >= (work.Sharing == Sharing.Shared ? MaxConflicts : FewConflicts))
         {
             return new RunResult.Split();
         }
@@ -261,11 +265,11 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             : null;
     }
 
-    private async Task<RunResult?> QueueUpAsync(SessionKey[] keys)
+    private async Task<RunResult?> QueueUpAsync(SessionKey[] keys, bool skipsOutage)
     {
         var mayShare = work.Sharing == Sharing.Possible && !_hasOfferedToShare && service.Waits.Waiting == 0;
         _hasOfferedToShare = true;
-        return mayShare ? new RunResult.Contended(keys) : await LockAsync(keys);
+        return mayShare ? new RunResult.Contended(keys) : await LockAsync(keys, skipsOutage);
     }
 
     /// <param name="operation">What has failed, for the metrics.</param>

@@ -52,7 +52,7 @@ internal sealed class Batch : IWork, IDisposable
             Relaxation = commands.Count == 1 ? first.Call.Command!.Relaxation : Relaxation.None,
             IsLong = isLong,
             UsesFewItems = commands.Count == 1 && first.Call.UsesFewItems,
-            MayWrite = first.MayWrite && first.Call.MayWrite,
+            MayWrite = first.MayWrite && first.Call.MayWrite && first.Operation != (Operation.Read | Operation.Delete),
         };
     }
 
@@ -152,7 +152,7 @@ internal sealed class Batch : IWork, IDisposable
         // The read may have hung in an outage. The commands of a client that has left meanwhile must not be committed.
         if (Sharing == Sharing.Shared && _commands.Any(command => command.Call.Client.Waiting.HasGivenUp(command.Call.ArrivedAt)))
         {
-            throw new AttemptException(new Attempt.Abandoned());
+            throw new AttemptException(new Attempt.MustSplit());
         }
     }
 

@@ -80,8 +80,7 @@ internal sealed class BatchPlan(SessionService sessions)
 
         KeyUse use = new(
             ReadsValue: call.Reads == Reads.Values,
-            OnlyEdits: call.Reads == Reads.Values && command.Operation is Operation.Write or Operation.Renew,
-            SavedAt: command.Operation == Operation.Write && call.Command!.Has(Traits.Idempotent) ? call.ArrivedAt : null
+            OnlyEdits: call.Reads == Reads.Values && command.Operation is Operation.Write or Operation.Renew
         );
         var (newKeys, newReadKeys) = (0, 0);
         for (var index = 0; index < call.KeyCount; index++)
@@ -89,14 +88,9 @@ internal sealed class BatchPlan(SessionService sessions)
             var key = call.KeyAt(index);
             var isKnown = _keys.TryGetValue(key, out var earlier);
 
-            // A logout drops writes of its key only at their commits. Until then, other commands would see their values.
+            // A logout drops later writes of its key only at their commits. Until then, other commands would see their values.
             var isFinal = isKnown && !(earlier.OnlyEdits && use.OnlyEdits) && sessions.Tombstones.IsFinal(key);
-            var readsEarlierSave = !command.MayWrite && earlier.SavedAt < call.ArrivedAt;
-            if (
-                isFinal
-                || readsEarlierSave
-                || (command.Operation != Operation.Read && !sessions.Store.Supports(key, Need.Conditions))
-            )
+            if (isFinal || (command.Operation != Operation.Read && !sessions.Store.Supports(key, Need.Conditions)))
             {
                 return false;
             }
@@ -117,14 +111,12 @@ internal sealed class BatchPlan(SessionService sessions)
         for (var index = 0; index < call.KeyCount; index++)
         {
             var key = call.KeyAt(index);
-            var earlier = _keys.GetValueOrDefault(key);
-            _keys[key] = use with { ReadsValue = use.ReadsValue || earlier.ReadsValue, SavedAt = use.SavedAt ?? earlier.SavedAt };
+            _keys[key] = use with { ReadsValue = use.ReadsValue || _keys.GetValueOrDefault(key).ReadsValue };
         }
 
         return true;
     }
 
     /// <param name="OnlyEdits">Whether the commands change a value or its expiry, and show nothing of the value.</param>
-    /// <param name="SavedAt">The arrival of the last SET or HSET. A logout may have arrived between it and a later read.</param>
-    private readonly record struct KeyUse(bool ReadsValue, bool OnlyEdits, long? SavedAt);
+    private readonly record struct KeyUse(bool ReadsValue, bool OnlyEdits);
 }

@@ -198,7 +198,13 @@ internal sealed class Call
                 nested.ExpectKeys();
             }
 
-            return await nested.Command!.RunAsync(nested);
+            var reply = await nested.Command!.RunAsync(nested);
+            for (var key = 0; key < nested.KeyCount && operation.HasFlag(Operation.Read); key++)
+            {
+                Transaction.NoteSeen(nested.KeyAt(key));
+            }
+
+            return reply;
         }
         catch (CommandException error)
         {

@@ -128,7 +128,7 @@ internal static class HashCommands
             );
         }
 
-        var intent = call.Command!.Has(Traits.Unconditional) ? call.Transaction.IntentOfSet(call.Key) : Intent.Edit;
+        var intent = call.Command!.Has(Traits.Unconditional) ? Intent.Save : Intent.Edit;
         var reads = onlyStrings is null || needsCount;
         var hash = reads ? await ReadAsync(call) : new(default, call.Transaction);
         var added = hash.SetAll(given);

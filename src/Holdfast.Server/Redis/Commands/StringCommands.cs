@@ -37,7 +37,7 @@ internal static class StringCommands
         new("SETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Seconds), Overwrites) { Reads = Reads.Nothing },
         new("PSETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Millis), Overwrites) { Reads = Reads.Nothing },
         new("GETSET", 3, Keys.First, ReadAndWrite, call => SetAsync(call, new StringOptions { ReturnsOld = true })),
-        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, creates: false), Overwrites | Traits.KeyByKey)
+        new("MSET", -3, Keys.Pairs, Operation.Write, call => SetAll(call, Intent.Save), Overwrites | Traits.KeyByKey)
         {
             Reads = Reads.Nothing,
         },
@@ -67,7 +67,7 @@ internal static class StringCommands
     private static async ValueTask<Reply> GetDelAsync(Call call)
     {
         var value = await GetAsync(call);
-        await call.Transaction.LogOutAsync(call.Key);
+        await call.Transaction.LogOutAsync(call.Key, returnsString: true);
         return value;
     }
 
@@ -126,7 +126,7 @@ internal static class StringCommands
     {
         var key = call.Key;
         var end = options.EndIn(call);
-        var intent = options.ReturnsOld ? Intent.Edit : call.Transaction.IntentOfSet(key);
+        var intent = options.ReturnsOld ? Intent.Edit : Intent.Save;
         var old = options.ReturnsOld ? await call.StringAsync(key) : null;
         var exists = options.ReturnsOld
             ? old is not null
@@ -152,21 +152,15 @@ internal static class StringCommands
 
     private static Reply SetEx(Call call, TimeUnit unit)
     {
-        call.Transaction.Put(
-            call.Key,
-            call.Arguments[3],
-            Lives.EndAt(call, 2, unit, mustBePositive: true),
-            call.Transaction.IntentOfSet(call.Key)
-        );
+        call.Transaction.Put(call.Key, call.Arguments[3], Lives.EndAt(call, 2, unit, mustBePositive: true), Intent.Save);
         return Reply.Ok;
     }
 
-    private static Reply SetAll(Call call, bool creates)
+    private static Reply SetAll(Call call, Intent intent)
     {
         CheckPairs(call);
         for (var key = 0; key < call.KeyCount; key++)
         {
-            var intent = creates ? Intent.Create : call.Transaction.IntentOfSet(call.KeyAt(key));
             call.Transaction.Put(call.KeyAt(key), call.Arguments[2 + (2 * key)], Lives.DefaultEnd(call), intent);
         }
 
@@ -184,7 +178,7 @@ internal static class StringCommands
             }
         }
 
-        SetAll(call, creates: true);
+        SetAll(call, Intent.Create);
         return Reply.Integer(1);
     }
 

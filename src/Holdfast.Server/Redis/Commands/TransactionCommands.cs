@@ -62,6 +62,8 @@ internal static class TransactionCommands
             {
                 return Reply.NullArray;
             }
+
+            call.Transaction.NoteSeen(watch.Key);
         }
 
         var replies = new Reply[queued.Count];
