@@ -24,8 +24,8 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
         _folder = folder;
     }
 
-    /// <summary>With this variable, a paused machine makes requests late instead of failing them.</summary>
-    public static (string Name, string Value) LongDeadline => ("HOLDFAST_TEST_DEADLINE_SECONDS", "59");
+    /// <summary>With this setting, a paused machine makes requests late instead of failing them.</summary>
+    public static (string Name, string Value) LongDeadline => ("HOLDFAST__LIMITS__CLIENT_TIMEOUT", "59s");
 
     /// <summary>For tests that reach PostgreSQL over HTTP or by a command. A Redis command waits long enough by default.</summary>
     public static (string Name, string Value) LongPostgresTimeout => ("HOLDFAST__POSTGRES__TIMEOUT", "59s");

@@ -12,4 +12,7 @@ internal sealed class LimitsOptions
     public long MaxBufferedBytes = 192 * 1024 * 1024;
     public int MaxConnections = 16_384;
     public int MaxConnectionsPerClient = 8_192;
+
+    /// <summary>MediaWiki gives up after three seconds.</summary>
+    public TimeSpan ClientTimeout = TimeSpan.FromSeconds(3);
 }

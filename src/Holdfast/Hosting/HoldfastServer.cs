@@ -71,7 +71,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _depooling = new Depooling(Path.Combine(options.Admin.StateFolder, $"holdfast-depooled-{options.Service.ListenPort}"));
         _health = new ServiceHealth(options.RequireBackend, _depooling, time, _logger);
         _endpoints = new ServiceEndpoints(options, _health, _depooling, context => _kestrel.IsAdmin(context));
-        _gate = new RequestGate(options.Admin, _endpoints, _health, _kestrel.IsAdmin, time);
+        _gate = new RequestGate(options.Admin, options.Limits.ClientTimeout, _endpoints, _health, _kestrel.IsAdmin, time);
     }
 
     /// <summary>Where sessions are served, with the real port and without a path: over HTTP, unless that is off. Known once started.</summary>

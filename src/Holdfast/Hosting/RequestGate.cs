@@ -13,14 +13,14 @@ namespace Holdfast.Hosting;
 /// <param name="isOnAdmin">Whether a request came through the admin port or the Unix socket.</param>
 internal sealed class RequestGate(
     AdminOptions admin,
+    TimeSpan clientTimeout,
     ServiceEndpoints endpoints,
     ServiceHealth health,
     Func<HttpContext, bool> isOnAdmin,
     TimeProvider time
 )
 {
-    /// <summary>MediaWiki gives up after three seconds.</summary>
-    private static readonly TimeSpan s_openingPatience = TestDeadline.Value ?? TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan s_timeToServe = TimeSpan.FromMilliseconds(500);
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private RequestDelegate? _handler;
@@ -63,7 +63,9 @@ internal sealed class RequestGate(
             : null;
         if (answer is null && !isAdmin)
         {
-            await _opened.Task.WaitAsync(s_openingPatience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _opened
+                .Task.WaitAsync(clientTimeout - s_timeToServe, time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         answer ??= Volatile.Read(ref _handler);

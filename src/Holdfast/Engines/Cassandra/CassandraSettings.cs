@@ -10,6 +10,8 @@ namespace Holdfast.Engines.Cassandra;
 /// <summary>Turns the settings into the options of the store and of its client.</summary>
 internal static class CassandraSettings
 {
+    private static readonly TimeSpan s_timeToReply = TimeSpan.FromMilliseconds(200);
+
     public static CassandraStoreOptions Sessions(HoldfastOptions options, CassandraOptions cassandra) =>
         new()
         {
@@ -27,7 +29,7 @@ internal static class CassandraSettings
 
     public static CqlClusterOptions Cluster(HoldfastOptions options, CassandraOptions cassandra)
     {
-        var longest = TestDeadline.Value ?? new CqlClusterOptions { ContactPoints = [], Keyspace = cassandra.Keyspace }.Deadline;
+        var longest = options.Limits.ClientTimeout - s_timeToReply;
         CqlClusterOptions cluster = new()
         {
             ContactPoints = cassandra.Hosts,
@@ -49,7 +51,7 @@ internal static class CassandraSettings
                 },
             ConnectTimeout = cassandra.ConnectTimeout,
 
-            // MediaWiki gives up after three seconds, so a longer timeout does not help. A shorter timeout is used.
+            // Kask's default of 12 s is longer than clients wait, so that setting can only shorten the deadline.
             Deadline = cassandra.QueryTimeout < longest ? cassandra.QueryTimeout : longest,
             Health = new HealthOptions { Observe = options.HealthMode == HealthMode.Observe },
             RemoteFallback = cassandra.RemoteFallback,

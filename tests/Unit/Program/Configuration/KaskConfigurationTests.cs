@@ -90,6 +90,14 @@ public sealed class KaskConfigurationTests
     }
 
     [Fact]
+    public void Clients_that_wait_longer_get_a_longer_deadline()
+    {
+        var options = Reading.Options("limits.client_timeout: 10s\ncassandra.query_timeout_ms: 12000\n");
+
+        Assert.Equal(TimeSpan.FromMilliseconds(9_800), CassandraSettings.Cluster(options, options.Cassandra!).Deadline);
+    }
+
+    [Fact]
     public void What_the_file_says_of_the_cluster_is_what_the_client_is_made_with()
     {
         var options = Reading.Options(s_sample);
