@@ -116,18 +116,19 @@ public abstract partial class EntryStoreContract
     [Fact]
     public void The_released_members_repeat_the_capabilities()
     {
-        var can = Store.Capabilities;
+        var store = Store;
+        var can = store.Capabilities;
 
         Assert.Equal(
             (can.KeepsDefaultTtl, can.MayReadUnconfirmed, can.MayLag),
-            (Store.KeepsDefaultLife, Store.MayReadUnconfirmed, Store.MayLag)
+            (store.KeepsDefaultLife, store.MayReadUnconfirmed, store.MayLag)
         );
-        Assert.Same(can.Listing, Store.GetFeature<IKeyListing>());
-        Assert.Same(can.SlowListing, Store.GetFeature<ISlowListing>());
-        Assert.Same(can.Truncation, Store.GetFeature<ITruncation>());
-        Assert.Same(can.SealedExport, Store.GetFeature<ISealedExport>());
-        Assert.Same(can.SealedImport, Store.GetFeature<ISealedImport>());
-        Assert.Same(can.BackdatedWrites, Store.GetFeature<IBackdatedWrites>());
+        Assert.Same(can.Listing, store.GetFeature<IKeyListing>());
+        Assert.Same(can.SlowListing, store.GetFeature<ISlowListing>());
+        Assert.Same(can.Truncation, store.GetFeature<ITruncation>());
+        Assert.Same(can.SealedExport, store.GetFeature<ISealedExport>());
+        Assert.Same(can.SealedImport, store.GetFeature<ISealedImport>());
+        Assert.Same(can.BackdatedWrites, store.GetFeature<IBackdatedWrites>());
     }
 
     private static string? TextOf(Entry? entry) => entry is { } found ? Encoding.Latin1.GetString(found.Value.Copy()) : null;
