@@ -110,7 +110,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     }
 
     /// <summary>Waits for the locks of some keys. Returns null once it has them, or else the end of the work.</summary>
-    /// <param name="skipsOutage">True to go on without the locks if their holder waits for the storage, as reads and logouts do.</param>
+    /// <param name="skipsOutage">True to go on without the locks if their holder waits for the storage.</param>
     public async Task<RunResult?> LockAsync(SessionKey[] keys, bool skipsOutage = false)
     {
         if (_ticket is null || !(HasWaited || keys.All(_ticket.Covers))) // a work keeps its place from an outage

@@ -33,9 +33,14 @@ internal sealed class SharedBatches(SessionService sessions)
 
         try
         {
-            var failure = await batch.Runner.LockAsync(keys);
+            // Behind an outage the group dissolves, because each client has its own timeout.
+            var failure = await batch.Runner.LockAsync(keys, skipsOutage: true);
             Close(keys[hot], group);
-            if (failure is null && group.Members.FindAll(member => !member.Runner.IsStopped) is [_, _, ..] members)
+            if (
+                failure is null
+                && batch.Runner.HoldsLock
+                && group.Members.FindAll(member => !member.Runner.IsStopped) is [_, _, ..] members
+            )
             {
                 await RunAsync(batch.Runner, members);
             }
