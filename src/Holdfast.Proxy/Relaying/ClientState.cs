@@ -75,6 +75,8 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
     /// <summary>Notes that the proxy has answered WATCH with an error. As at an instance, the next EXEC then answers as after a conflict.</summary>
     public void FailWatch() => (_isWatching, IsTransactionLost) = (true, true);
 
+    public void LoseDatabase() => Handshake = Handshake with { Database = RefusedSelect.NoDatabase };
+
     /// <summary>Notes that the proxy has answered a command with an error, which the instance knows nothing of.</summary>
     public void Spoil()
     {

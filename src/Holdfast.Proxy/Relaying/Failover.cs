@@ -215,7 +215,8 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
                     state.Queued,
                     _services.Scripts,
                     state.Subscribed,
-                    abandoned.Token
+                    abandoned.Token,
+                    state.LoseDatabase
                 );
             }
 

@@ -16,7 +16,7 @@ internal sealed record Handshake
 
     public bool IsResp3 { get; private init; }
 
-    public int Database { get; private init; }
+    public int Database { get; init; }
 
     public bool SkipsPushes => IsResp3 && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 

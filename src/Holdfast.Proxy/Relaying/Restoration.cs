@@ -1,5 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Proxy.Links;
+using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
@@ -11,6 +12,7 @@ internal static class Restoration
 
     /// <summary>Returns false if the instance refuses the login, or something that needs it.</summary>
     /// <param name="queued">Null outside a transaction. If the instance refuses one of them, it spoils the transaction itself.</param>
+    /// <param name="loseDatabase">Called if the store lacks a database that the proxy has granted during an outage.</param>
     /// <exception cref="IOException">The link has ended.</exception>
     public static async Task<bool> TryRestoreAsync(
         this Link link,
@@ -18,7 +20,8 @@ internal static class Restoration
         IReadOnlyList<Request>? queued,
         KnownScripts scripts,
         Subscribed? subscribed,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        Action? loseDatabase = null
     )
     {
         // Each command that subscribes is a part of its own, because it is large.
@@ -31,7 +34,26 @@ internal static class Restoration
         foreach (var part in parts)
         {
             Array.ForEach(part, link.Add);
-            if (!await AreAcceptedAsync(link, part.Length, cancellationToken))
+            var areAccepted = true;
+            foreach (var command in part)
+            {
+                var reply = await link.ReadAsync(cancellationToken);
+                if (
+                    loseDatabase is not null
+                    && queued is null
+                    && RefusedSelect.IsSelect(command)
+                    && reply.Span.StartsWith("-ERR"u8)
+                )
+                {
+                    loseDatabase();
+                }
+                else
+                {
+                    areAccepted &= reply.Span[0] != '-';
+                }
+            }
+
+            if (!areAccepted)
             {
                 return false;
             }
@@ -45,20 +67,12 @@ internal static class Restoration
                 link.Add(scripts.Expand(queued[next], link) ?? queued[next].Arguments);
             }
 
-            await AreAcceptedAsync(link, added, cancellationToken);
+            for (; added > 0; added--)
+            {
+                await link.ReadAsync(cancellationToken);
+            }
         }
 
         return true;
-    }
-
-    private static async Task<bool> AreAcceptedAsync(Link link, int count, CancellationToken cancellationToken)
-    {
-        var areAccepted = true;
-        for (var index = 0; index < count; index++)
-        {
-            areAccepted &= (await link.ReadAsync(cancellationToken)).Span[0] != '-';
-        }
-
-        return areAccepted;
     }
 }

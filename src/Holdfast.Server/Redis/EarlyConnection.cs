@@ -15,6 +15,8 @@ internal sealed class EarlyConnection(ClientConnection connection, Task<ServeCli
     /// <summary>Most stores open within this time, and a client that pings first must not fail in each restart.</summary>
     private static readonly TimeSpan s_usualOpening = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan s_longestOpening = TimeSpan.FromHours(1);
+
     private int _database;
 
     /// <summary>Passes the connection on as soon as the store is open, unless its client has given up by then.</summary>
@@ -38,7 +40,10 @@ internal sealed class EarlyConnection(ClientConnection connection, Task<ServeCli
             var isOne = TryReadOne(input.Unread, out var command);
             if (!isOne || !command.Is(0, "PING"u8))
             {
-                await WaitForStoreAsync(limit - time.GetElapsedTime(input.ArrivedAt));
+                // After a refused SELECT the connection must stay open, because phpredis would reconnect into database 0.
+                await WaitForStoreAsync(
+                    _database == RefusedSelect.NoDatabase ? s_longestOpening : limit - time.GetElapsedTime(input.ArrivedAt)
+                );
                 if (opened.IsCompleted || !isOne || !RefusedSelect.IsSelect(command))
                 {
                     break;

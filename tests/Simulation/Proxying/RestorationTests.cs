@@ -228,6 +228,26 @@ public sealed class RestorationTests : IDisposable
         );
 
     [Fact]
+    public void A_database_that_the_proxy_grants_in_an_outage_and_the_store_lacks_leaves_none() =>
+        Run(
+            async (site, proxy) =>
+            {
+                var redis = proxy.Connect();
+                await redis.ExpectAsync("AUTH web-token -> +OK");
+                site.Instances[0].Kill();
+                await redis.ExpectAsync("SELECT 1 -> +OK");
+
+                site.Instances[0].Start();
+                site.Instances[0].Route.Capabilities = new()
+                {
+                    WhyUnsupported = (key, need) => Cassandra.CassandraLimits.WhyUnsupported(key, need, _ => true),
+                };
+
+                await redis.ExpectAsync("GET web:a -> -NODB", "SELECT 0 -> +OK", "GET web:a -> $-1");
+            }
+        );
+
+    [Fact]
     public void A_SELECT_before_the_login_leaves_no_database_unless_it_names_the_current_one() =>
         Run(
             async (site, proxy) =>

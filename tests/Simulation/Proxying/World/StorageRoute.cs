@@ -15,7 +15,7 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
 
     public long NowMs => store.NowMs;
 
-    public Capabilities Capabilities => store.Capabilities;
+    public Capabilities Capabilities { get; set; } = store.Capabilities;
 
     /// <summary>Whether a call for a client's key fails at once. Probes do not notice that.</summary>
     public bool FailsClients { get; set; }

@@ -72,6 +72,8 @@ public sealed class RefusedSelectTests
         )(connection);
 
         Assert.StartsWith("-LOADING", await client.AskAsync("SELECT", "1"), StringComparison.Ordinal);
+        await client.SendAsync(RedisSocket.Encode("GET", "a"));
+        await Task.Delay(TimeSpan.FromMilliseconds(200), time);
         opened.SetResult((_, database) => Task.FromResult(passedOn = database));
         await serving;
 
