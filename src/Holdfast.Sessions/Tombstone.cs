@@ -12,7 +12,7 @@ internal enum TombstoneKind : byte
     /// <summary>A logout or a flush.</summary>
     Logout = (byte)'2',
 
-    /// <summary>A logout whose reply shows that it came before all unfinished writes: it found no key, or it returned the value.</summary>
+    /// <summary>A logout that found no key, or returned the value. Its client has seen which writes came before.</summary>
     Observed = (byte)'3',
 }
 

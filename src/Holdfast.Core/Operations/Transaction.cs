@@ -94,7 +94,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         Change(slot, ChangeKind.Put, value: null, expiresAtMs, Changes.Writes);
     }
 
-    /// <summary>Says that a script or MULTI has read or watched a key. What it then does to the key may depend on what it saw.</summary>
+    /// <summary>Says that a script or MULTI has read or watched a key. Later changes of the key may depend on that read.</summary>
     public void NoteSeen(SessionKey key)
     {
         if (_slots.Find(key) is { Change: not ChangeKind.Put } slot)

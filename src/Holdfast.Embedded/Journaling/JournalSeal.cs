@@ -4,8 +4,8 @@ using Holdfast.Embedded.Files;
 namespace Holdfast.Embedded.Journaling;
 
 /// <summary>
-/// Where the journal ended at a clean stop. It is an empty file with both numbers in its name, so it fits on a full disk, cannot be torn,
-/// and no copying tool takes it for unchanged. It is only a lower bound, so a seal that is left over hides no write.
+/// Where the journal ended at a clean stop. A seal is an empty file with both numbers in its name. Such a file fits on a full disk and
+/// cannot be torn, and every copying tool notices a new name. The end is only a lower bound, so a leftover seal hides no write.
 /// </summary>
 internal readonly record struct JournalSeal(long Generation, long End)
 {

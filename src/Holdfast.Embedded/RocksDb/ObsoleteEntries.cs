@@ -1,8 +1,8 @@
 namespace Holdfast.Embedded.RocksDb;
 
 /// <summary>
-/// Lets the rewrite of one table file drop the entries that another file deletes or overwrites. By itself, RocksDB drops them only when
-/// it compacts both files together with all that they overlap, and a full disk has no room for that.
+/// Lets the rewrite of one table file drop the entries that another file deletes or overwrites. RocksDB itself would have to compact
+/// both files and all overlapping files together. A full disk has no room for such a compaction.
 /// </summary>
 /// <remarks>RocksDB rewrites a file on the calling thread. Its own compactions run on other threads, and pay for no lookups.</remarks>
 internal sealed class ObsoleteEntries : IDisposable

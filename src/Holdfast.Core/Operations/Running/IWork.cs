@@ -7,7 +7,7 @@ internal enum Sharing
 {
     Never,
 
-    /// <summary>It writes the keys that it names, and logs none of them out.</summary>
+    /// <summary>The work writes only named keys, and has no logout.</summary>
     Possible,
 
     /// <summary>It has the commands of several clients, each of which has its own timeout.</summary>

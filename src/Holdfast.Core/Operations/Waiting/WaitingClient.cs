@@ -3,7 +3,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Operations.Waiting;
 
-/// <summary>What the requests of one connection share: how long they wait for the storage, and what stops them. Thread-safe.</summary>
+/// <summary>The timeout, the cancellation and the fence for all requests of one connection. Thread-safe.</summary>
 /// <param name="requests">Counts the commands that begin to wait. Null for a client that never waits, and that nothing stops.</param>
 /// <param name="hasClosed">Whether the client has closed its side of the connection.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and another thread may cancel it at any time.")]
