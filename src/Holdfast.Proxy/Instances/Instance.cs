@@ -1,6 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 

@@ -1,5 +1,5 @@
 using Holdfast.Health;
-using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 

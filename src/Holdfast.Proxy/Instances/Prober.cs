@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Operations;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 

@@ -1,5 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 
 namespace Holdfast.Proxy.Links;
 

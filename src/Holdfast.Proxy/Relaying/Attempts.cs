@@ -1,5 +1,5 @@
 using Holdfast.Proxy.Instances;
-using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Proxy.Instances;
 using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 

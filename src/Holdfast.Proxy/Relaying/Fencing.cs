@@ -1,6 +1,6 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 

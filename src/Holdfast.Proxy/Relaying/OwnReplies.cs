@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 using Holdfast.Sessions;
 using Holdfast.Values;
 

@@ -4,6 +4,7 @@ using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 using Holdfast.Sessions;
 
 namespace Holdfast.Proxy.Relaying;

@@ -7,6 +7,14 @@ namespace Holdfast.Tests.Architecture;
 /// <summary>Inside a project, folders are parts too: their names are true, and their arrows go one way.</summary>
 public sealed partial class NamespaceTests
 {
+    /// <summary>The types of the program, by their namespace.</summary>
+    private static readonly ILookup<string, (string Project, string Name)> s_types = (
+        from project in SourceTree.Program
+        from source in SourceTree.Files(project, "*.cs")
+        from type in TypeName().Matches(SourceTree.Read(source))
+        select (Namespace: NamespaceOf(source) ?? "", Type: (project, type.Groups[1].Value))
+    ).ToLookup(found => found.Namespace, found => found.Type);
+
     [Fact]
     public void Namespaces_match_folders()
     {
@@ -64,8 +72,13 @@ public sealed partial class NamespaceTests
         foreach (var (name, text) in sources)
         {
             uses.TryAdd(name!, []);
-            uses[name!].UnionWith(Using().Matches(text).Select(match => match.Groups[1].Value));
+            uses[name!].UnionWith(Using().Matches(text).Select(match => match.Groups[1].Value).Where(used => !IsForLowerProject(used, text)));
         }
+
+        // A namespace can span projects. A file that names only the types of a lower project needs nothing of this one.
+        bool IsForLowerProject(string used, string text) =>
+            s_types[used].Where(type => Names(text, type.Name)).ToList() is [_, ..] named
+            && named.TrueForAll(type => type.Project != folder);
 
         var reaches = uses.Keys.ToDictionary(name => name, name => Reach(name, uses), StringComparer.Ordinal);
         return
@@ -92,6 +105,8 @@ public sealed partial class NamespaceTests
         return reached;
     }
 
+    private static bool Names(string text, string type) => text.Contains(type, StringComparison.Ordinal) && Regex.IsMatch(text, $@"\b{type}\b");
+
     private static string RootNamespaceOf(string source)
     {
         var path = source.Split('/');
@@ -104,6 +119,9 @@ public sealed partial class NamespaceTests
 
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex Declaration();
+
+    [GeneratedRegex(@"^internal [a-z ]*(?:class|struct|record|enum|interface) ([A-Z]\w*)", RegexOptions.Multiline)]
+    private static partial Regex TypeName();
 
     [GeneratedRegex(@"^using (?:static )?(?:\w+ = )?(Holdfast[\w.]*);", RegexOptions.Multiline)]
     private static partial Regex Using();

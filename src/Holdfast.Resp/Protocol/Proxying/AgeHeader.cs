@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Redis.Protocol.Proxying;
 
 /// <summary><c>PROXY AGE bytes</c> tells an instance how long the next commands have waited at the proxy.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Redis.Protocol.Proxying;
 
 /// <summary>Why an instance ends its connection to a proxy. The numbers go over the wire.</summary>
 internal enum GoodbyeReason

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Redis.Protocol.Proxying;
 
 /// <summary>The answer to <c>PROXY PROBE</c>, as JSON. Proxies and instances of different releases meet, so fields are only added.</summary>
 /// <param name="Process">Random, and new with each start. Empty for a server without the command.</param>

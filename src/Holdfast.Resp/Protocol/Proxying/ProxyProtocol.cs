@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Redis.Protocol.Proxying;
 
 /// <summary>This folder: what a proxy and an instance send each other. docs/internals/decisions/proxy.md describes the exchange.</summary>
 internal static class ProxyProtocol

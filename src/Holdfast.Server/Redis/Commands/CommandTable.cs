@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using System.Text;
-using Holdfast.Redis.Proxies;
 
 namespace Holdfast.Redis.Commands;
 

@@ -1,7 +1,6 @@
 using Holdfast.Health;
 using Holdfast.Operations;
 using Holdfast.Redis.Protocol;
-using Holdfast.Redis.Proxies;
 
 namespace Holdfast.Redis.Commands;
 

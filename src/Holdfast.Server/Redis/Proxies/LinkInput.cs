@@ -1,13 +1,14 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 
 namespace Holdfast.Redis.Proxies;
 
 /// <summary>Decides which commands from a proxy run, and when they have reached the proxy.</summary>
 /// <param name="started">The timestamp from which <see cref="InstanceReport.Uptime"/> counts.</param>
 /// <param name="hasClosed">Whether the proxy has closed the link. This is a system call, which a busy link skips.</param>
-internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasClosed)
+internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasClosed, CommandLookup findCommand)
 {
     /// <summary>A proxy waits longer than this before it gives up on a command.</summary>
     private static readonly TimeSpan s_shortPause = TimeSpan.FromMilliseconds(200);
@@ -79,8 +80,8 @@ internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasC
         return admits;
     }
 
-    private static bool CouldUndoLogout(Arguments arguments) =>
-        CommandTable.Find(arguments[0].Span) is { Operation: not Operation.Delete } command
+    private bool CouldUndoLogout(Arguments arguments) =>
+        findCommand(arguments[0].Span) is { Operation: not Operation.Delete } command
         && (command.Name == "EXEC" || command.RepeatOf(arguments) != Repeat.Freely);
 
     private void Announce(AgeHeader header, long receivedAt)

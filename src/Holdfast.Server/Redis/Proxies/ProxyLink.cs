@@ -5,6 +5,7 @@ using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Connections;
 using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
 

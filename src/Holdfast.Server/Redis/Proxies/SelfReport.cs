@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Health;
 using Holdfast.Operations;
-using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
 using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Proxies;

@@ -2,11 +2,12 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Operations;
-using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
+using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
 
-namespace Holdfast.Redis.Proxies;
+namespace Holdfast.Redis.Commands;
 
 /// <summary>What <c>holdfast proxy</c> asks of an instance. docs/internals/decisions/proxy.md describes the exchange.</summary>
 internal static class ProxyCommands
@@ -52,7 +53,7 @@ internal static class ProxyCommands
             throw Errors.Syntax();
         }
 
-        ProxyLink link = new(NameAt(call, 2), new(time, report.Started, () => client.Waiting.HasClosed));
+        ProxyLink link = new(NameAt(call, 2), new(time, report.Started, () => client.Waiting.HasClosed, CommandTable.Find));
         (client.Dialect, client.Waiting.Fence) = (link, link.Fence);
         return Reply.String(report.Process);
     }
