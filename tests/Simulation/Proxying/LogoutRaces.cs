@@ -6,6 +6,9 @@ namespace Holdfast.Simulation.Tests.Proxying;
 /// <summary>Users who log out while a page still saves their session. Some log in again at once. Each step takes a random proxy.</summary>
 internal sealed class LogoutRaces(ProxySite site, IReadOnlyList<SimulatedProxy> proxies)
 {
+    /// <summary>Beyond 64 waiting commands, an instance blocks on a semaphore, which leaves the simulation's thread.</summary>
+    private const int MaxUsers = 16;
+
     /// <summary>The instances cannot order two arrivals that are closer together.</summary>
     private static readonly TimeSpan s_precision = TimeSpan.FromMilliseconds(50);
 
@@ -18,6 +21,7 @@ internal sealed class LogoutRaces(ProxySite site, IReadOnlyList<SimulatedProxy> 
         {
             races.Add(RaceAsync($"{site.Random.Pick(["atomic", "session"])}-race:{races.Count}"));
             await site.PassAsync(site.Random.Exponential(TimeSpan.FromMilliseconds(200)));
+            await site.UntilAsync(() => races.Count(race => !race.IsCompleted) < MaxUsers);
         }
 
         await Task.WhenAll(races);

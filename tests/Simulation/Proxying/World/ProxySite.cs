@@ -162,7 +162,8 @@ internal sealed class ProxySite : IDisposable
             hasEnded = true;
         });
         Scheduler.RunUntil(() => hasEnded, TimeSpan.FromMinutes(30));
-        Assert.False(_processes.Exists(process => process.HasEscaped), "A continuation has left the simulation's thread.");
+        var escape = _processes.Find(process => process.Escape is not null)?.Escape;
+        Assert.True(escape is null, $"A continuation has left the simulation's thread:\n{escape}");
         Assert.True(hasEnded, "The test hangs.");
     }
 }

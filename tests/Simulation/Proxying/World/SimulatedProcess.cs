@@ -23,8 +23,8 @@ internal sealed class SimulatedProcess : SynchronizationContext
 
     public bool IsDead { get; private set; }
 
-    /// <summary>Whether work has gone through the thread pool. The seed then no longer decides the course.</summary>
-    public bool HasEscaped { get; private set; }
+    /// <summary>The stack of work that has gone through the thread pool; null for none. The seed then no longer decides the course.</summary>
+    public string? Escape { get; private set; }
 
     /// <summary>Calls a library that leaves the context. Within one, its continuations would go to the thread pool.</summary>
     public static T Outside<T>(Func<T> call)
@@ -53,7 +53,7 @@ internal sealed class SimulatedProcess : SynchronizationContext
     {
         if (Environment.CurrentManagedThreadId != _thread)
         {
-            HasEscaped = true;
+            Escape ??= Environment.StackTrace;
             return;
         }
 
