@@ -20,6 +20,7 @@ internal static class Doubts
         result.IsOutage() ? result with { Resolve = resolve } : result;
 
     /// <summary>Runs the second step of a commit once the first has succeeded, now or when its doubt is resolved.</summary>
+    /// <remarks>It keeps the context of its caller, because a simulation must not reach the thread pool.</remarks>
     /// <param name="second">Must be safe to repeat.</param>
     public static async ValueTask<WriteResult> ThenAsync(
         this WriteResult first,
@@ -30,12 +31,12 @@ internal static class Doubts
         if (first.Resolve is { } resolve)
         {
             return first.InDoubt(async later =>
-                await (await resolve(later).ConfigureAwait(false)).ThenAsync(second, later).ConfigureAwait(false)
+                await (await resolve(later).ConfigureAwait(true)).ThenAsync(second, later).ConfigureAwait(true)
             );
         }
 
         return first.Status == StoreStatus.Ok
-            ? (await second(cancellationToken).ConfigureAwait(false)).InDoubt(later => first.ThenAsync(second, later))
+            ? (await second(cancellationToken).ConfigureAwait(true)).InDoubt(later => first.ThenAsync(second, later))
             : first;
     }
 }
