@@ -60,6 +60,6 @@ internal sealed class PairedRounds
     private static IEnumerable<Contestant> Order(IReadOnlyList<Contestant> contestants, int round)
     {
         var rotated = contestants.Skip(round % contestants.Count).Concat(contestants.Take(round % contestants.Count));
-        return round % 2 == 0 ? rotated : rotated.Reverse();
+        return round % 2 == 0 || contestants.Count == 2 ? rotated : rotated.Reverse(); // two alternate by rotation
     }
 }
