@@ -131,5 +131,20 @@ public abstract partial class EntryStoreContract
         Assert.Same(can.BackdatedWrites, store.GetFeature<IBackdatedWrites>());
     }
 
+    [Fact]
+    public async Task Only_the_tombstone_of_a_later_logout_fails_a_check()
+    {
+        Assert.SkipUnless(Store.Supports(Need.MultiKeyCommits), "The store checks tombstones in a step of their own.");
+        SessionKey tombstone = new((byte[])[.. Tombstone.KeyPrefix, .. Key("ended").Utf8.Span]);
+        var endsAtMs = Store.NowMs + Tombstone.RetentionMs + 1000;
+        Change check = new(ChangeKind.Check, tombstone, Condition.Absent) { IgnoresUpToMs = endsAtMs - 1 };
+        Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(Key("ended"), "first"), check));
+
+        await Store.Commit(new(ChangeKind.Delete, Key("ended")), Put(tombstone, "2") with { EndsAtMs = endsAtMs });
+
+        Assert.Equal(StoreStatus.Exists, await Store.Commit(Put(Key("ended"), "earlier"), check));
+        Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(Key("ended"), "later"), check with { IgnoresUpToMs = endsAtMs }));
+    }
+
     private static string? TextOf(Entry? entry) => entry is { } found ? Encoding.Latin1.GetString(found.Value.Copy()) : null;
 }

@@ -55,15 +55,12 @@ internal sealed partial class Transaction
     }
 
     /// <summary>Call this after the commit. Returns an error if the transaction has done nothing but publish, and that may have failed.</summary>
-    public async ValueTask<StorageError?> SendMessagesAsync()
-    {
-        var sending = _messages is null ? null : Broker.SendAsync(_messages);
-        if (!_hasPublished)
-        {
-            return null;
-        }
+    public ValueTask<StorageError?> SendMessagesAsync() =>
+        _messages is not null && Broker.SendAsync(_messages) is var sending && _hasPublished ? AwaitSendAsync(sending) : default;
 
-        await ((Task)sending!.WaitAsync(runner.Client.Stopped)).ConfigureAwait(Continuations.Quietly);
+    private async ValueTask<StorageError?> AwaitSendAsync(Task<WriteResult> sending)
+    {
+        await ((Task)sending.WaitAsync(runner.Client.Stopped)).ConfigureAwait(Continuations.Quietly);
         var result = sending.IsCompleted ? await sending : StoreCalls.Stopped;
 
         // After a commit, the client needs its replies more than an error. The broker tells the operator of the loss.

@@ -56,6 +56,8 @@ DECLARE
   outcome smallint;
   first_change integer := 1;
   live record;
+  own_keys constant bytea := decode('10', 'hex');
+  own_end_ms bigint;  -- no fence or tombstone of this batch ends later; null if that is unknown
 BEGIN
   IF timeline <> 0 THEN
     IF ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint <> timeline THEN
@@ -82,12 +84,19 @@ BEGIN
     PERFORM pg_advisory_xact_lock(number) FROM unnest(key_locks) number;
   END IF;
 
+  -- Nearly every write checks that a fence or a tombstone is absent. One query usually answers that for the whole batch.
+  IF 1 = ANY (conditions) THEN
+      SELECT CASE WHEN min(ends_at_ms) = 0 THEN NULL ELSE coalesce(max(ends_at_ms), 0) END INTO own_end_ms
+      FROM holdfast_entries WHERE key = ANY (keys) AND key > own_keys;
+  END IF;
+
   FOR c IN 1..cardinality(last_changes) LOOP
     -- Its client has got an error, and may have logged out since.
     outcome := CASE WHEN date_part('epoch', clock_timestamp()) * 1000 > deadlines_ms[c] THEN 3 ELSE 0 END;
 
     FOR i IN first_change..last_changes[c] LOOP
-      CONTINUE WHEN outcome <> 0 OR conditions[i] = 0;
+      CONTINUE WHEN outcome <> 0 OR conditions[i] = 0
+          OR (conditions[i] = 1 AND keys[i] > own_keys AND own_end_ms <= greatest(now_ms, -basis_ends[i]));
       SELECT version, ends_at_ms INTO live FROM holdfast_entries
         WHERE key = keys[i] AND (ends_at_ms = 0 OR ends_at_ms > greatest(now_ms, -basis_ends[i]));
       IF NOT FOUND THEN
@@ -100,7 +109,10 @@ BEGIN
     END LOOP;
 
     FOR i IN first_change..last_changes[c] LOOP
-      EXIT WHEN outcome <> 0;
+      CONTINUE WHEN outcome <> 0 OR kinds[i] = 0;
+      IF keys[i] > own_keys AND own_end_ms IS NOT NULL THEN
+          own_end_ms := CASE WHEN ends[i] <> 0 THEN greatest(own_end_ms, ends[i]) END;
+      END IF;
       IF kinds[i] = 1 THEN
         INSERT INTO holdfast_entries AS e VALUES (keys[i], ends[i], nullif(ends[i], 0), versions[i], entries[i])
           ON CONFLICT (key) DO UPDATE SET ends_at_ms = excluded.ends_at_ms, version = excluded.version,
