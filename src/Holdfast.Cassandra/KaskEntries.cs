@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
 using Holdfast.Cql;
 using Holdfast.Sessions;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Operations;
-using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;

@@ -1,5 +1,4 @@
 using Holdfast.Messaging;
-using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
 

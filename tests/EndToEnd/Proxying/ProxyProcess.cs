@@ -1,5 +1,4 @@
 using System.Net.Http.Json;
-using Holdfast.Proxy;
 using Holdfast.Proxying;
 using Xunit;
 

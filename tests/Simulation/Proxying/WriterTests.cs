@@ -1,4 +1,3 @@
-using Holdfast.Proxy;
 using Holdfast.Proxying;
 using Holdfast.Simulation.Tests.Proxying.World;
 using Xunit;

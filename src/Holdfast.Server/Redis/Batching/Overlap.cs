@@ -1,6 +1,5 @@
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
-using Holdfast.Redis.Commands;
 using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Batching;

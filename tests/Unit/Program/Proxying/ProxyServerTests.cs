@@ -2,7 +2,6 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Holdfast.Configuration;
 using Holdfast.Cql.Tests.Transport;
-using Holdfast.Proxy;
 using Holdfast.Proxying;
 using Holdfast.Tests.Configuration;
 using Holdfast.Tests.Http;

@@ -1,4 +1,3 @@
-using Holdfast.Scripting;
 using Holdfast.Tests.Access;
 using Holdfast.Values;
 using Xunit;

@@ -3,7 +3,6 @@ using System.Net;
 using System.Text;
 using Holdfast.Health;
 using Holdfast.Operations;
-using Holdfast.Proxy;
 using Holdfast.Proxying;
 using Holdfast.Redis.Protocol;
 using Holdfast.Redis.Sentinel;
