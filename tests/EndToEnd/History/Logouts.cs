@@ -43,7 +43,11 @@ internal sealed class Logouts(Uri[] addresses, bool hasProxy) : IWorkload
     /// <summary>Returns when the write has its reply, or the proxies have run for a while since it was sent. They answer QUIT themselves.</summary>
     private async Task UntilArrivedAsync(Task saving)
     {
-        for (var round = 0; round < 4 && await Task.WhenAny(saving, Task.Delay(50)) != saving; round++)
+        for (
+            var round = 0;
+            round < 4 && await Task.WhenAny(saving, Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System)) != saving;
+            round++
+        )
         {
             foreach (var address in addresses)
             {

@@ -184,7 +184,9 @@ public sealed class ReadingTests
             await Task.Delay(TimeSpan.FromSeconds(SecondsPerRun), time);
             foreach (var (arguments, arrivedAt) in _added)
             {
-                Answered.Add((Encoding.Latin1.GetString(arguments[0].Span), time.GetElapsedTime(_began, arrivedAt).Seconds));
+                Answered.Add(
+                    (Encoding.Latin1.GetString(arguments[0].Span), (int)((arrivedAt - _began) / time.TimestampFrequency))
+                );
             }
 
             _added.Clear();

@@ -35,7 +35,7 @@ public sealed class ArrivalClockTests
             var arrived = clock.Read();
 
             Assert.InRange(arrived, sent, clock.Read());
-            return time.GetElapsedTime(arrived, resumed) > TimeSpan.FromMilliseconds(100);
+            return arrived < resumed;
         }
     }
 }
