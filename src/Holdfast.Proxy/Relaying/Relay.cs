@@ -307,7 +307,7 @@ internal sealed class Relay : IDisposable
             _context.Listen(_failover.Link);
         }
 
-        Settle(1, mayHaveRun: 1);
+        Settle(1);
         Advance();
     }
 
@@ -316,7 +316,7 @@ internal sealed class Relay : IDisposable
         var hadNoRoom = _failover.Link!.HadNoRoom;
         _context.CloseIf(goodbye?.Reason == GoodbyeReason.Dropped);
         var inDoubt = Math.Min(goodbye?.InDoubt ?? _underWay, _underWay);
-        Settle(_underWay, inDoubt);
+        Settle(_underWay);
         _failover.Lose(inDoubt, goodbye);
         if (hadNoRoom && _burst.First.Error is null)
         {
@@ -325,10 +325,9 @@ internal sealed class Relay : IDisposable
     }
 
     /// <summary>Notes that the first commands are no longer under way.</summary>
-    /// <param name="mayHaveRun">The number of them that may have taken effect.</param>
-    private void Settle(int commands, int mayHaveRun)
+    private void Settle(int commands)
     {
-        _ages.NoteRun(_burst.Pending[..mayHaveRun]);
+        _ages.NoteRun(_burst.Pending[..commands]);
         _underWay -= commands;
         if (_underWay == 0)
         {

@@ -41,7 +41,7 @@ internal sealed class WriteAges(TimeProvider time)
     /// <summary>Doubles the time for the next attempt, so that it gets through to a busy instance, and after a pause of the proxy's clock.</summary>
     public void NoteMissedDeadline() => _missedDeadlines++;
 
-    /// <summary>Notes the commands that the link has answered, or has left in doubt.</summary>
+    /// <summary>Notes the commands that the link has answered or lost. Even a delete that is handed back may have left its tombstone.</summary>
     public void NoteRun(ReadOnlySpan<Request> requests)
     {
         _missedDeadlines = 0;

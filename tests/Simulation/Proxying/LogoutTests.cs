@@ -158,6 +158,38 @@ public sealed class LogoutTests
             await redis.ExpectAsync("GET key -> $3 new");
         });
 
+    [Fact]
+    public void A_write_is_stored_behind_its_own_delete_that_has_left_only_its_tombstone() =>
+        ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site =>
+        {
+            var redis = (await site.StartAsync()).Connect();
+            site.Instances.ForEach(instance => instance.Network.Delay = TimeSpan.FromMilliseconds(40));
+            await site.PassAsync(5);
+            site.Instances.ForEach(instance => instance.Route.CommitDelay = TimeSpan.FromSeconds(0.15)); // the delete misses its window
+
+            var sending = redis.PipelineAsync("DEL key", "SET key new");
+            await site.PassAsync(0.1);
+            site.Instances.ForEach(instance => instance.Network.Delay = TimeSpan.Zero);
+
+            await sending;
+            await redis.ExpectAsync("GET key -> $3 new");
+        });
+
+    [Fact]
+    public void A_write_is_stored_behind_its_own_delete_that_runs_late_on_an_abandoned_link() =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            var redis = (await site.StartAsync()).Connect();
+            var frozen = await site.InstanceOfAsync(redis);
+            site.Instances.First(other => other != frozen).Route.CommitDelay = TimeSpan.FromSeconds(1); // the fence comes late
+            var suffering = site.SufferAsync(frozen, Fault.Freeze, TimeSpan.FromSeconds(1));
+
+            await redis.PipelineAsync("DEL key", "SET key new");
+
+            await suffering;
+            await redis.ExpectAsync("GET key -> $3 new");
+        });
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -86,8 +86,10 @@ internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasC
 
     private void Announce(AgeHeader header, long receivedAt)
     {
-        _announced = (header.Commands, receivedAt, header.Age);
-        if (_state == State.Open && time.GetElapsedTime(started, receivedAt) > header.Deadline)
+        // A delete on an abandoned link runs late. Its tombstone must not be later than the proxy dates the writes behind it.
+        var deadline = long.CreateSaturating(started + (header.Deadline.TotalSeconds * time.TimestampFrequency));
+        _announced = (header.Commands, Math.Min(receivedAt, deadline), header.Age);
+        if (_state == State.Open && receivedAt > deadline)
         {
             _state = hasClosed() ? State.Abandoned : State.Late;
         }
