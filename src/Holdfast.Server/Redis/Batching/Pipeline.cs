@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Protocol;
@@ -154,7 +155,8 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     /// <summary>Subscriptions touch no key, so they need no transaction.</summary>
     private async ValueTask SubscribeAsync()
     {
-        foreach (var command in Unanswered.Where(command => !command.IsFinished))
+        var (commands, limits) = (Unanswered.Where(command => !command.IsFinished).ToList(), runner.Server.Sessions.Limits);
+        foreach (var command in commands)
         {
             if (command.Call.IsLong)
             {
@@ -170,6 +172,15 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
                 command.Fail(failure);
             }
         }
+
+        var reserved = 0L;
+        if (!limits.Buffers.TryCover(ref reserved, commands.Sum(command => command.Reply.Size)))
+        {
+            client.Inbox.DiscardPlan();
+            commands.ForEach(command => command.Fail(OperationException.Busy(limits.BufferedBytes)));
+        }
+
+        Reserved += reserved;
     }
 
     private void Clear()

@@ -108,6 +108,20 @@ public sealed class LargeWorkTests
     }
 
     [Fact]
+    public async Task The_confirmations_of_many_subscriptions_count_in_the_budget()
+    {
+        await using var server = await EmbeddedServer.StartAsync(options => options.Limits.MaxBufferedBytes = 1);
+        await using var client = await server.ConnectAsync();
+        for (var channel = 0; channel < 200; channel++)
+        {
+            await client.AskAsync("SUBSCRIBE", $"{channel:D200}");
+        }
+
+        Assert.StartsWith("-LOADING limits.max_buffered_bytes", await client.AskAsync("UNSUBSCRIBE"));
+        Assert.EndsWith(":201\r\n", await client.AskAsync("SUBSCRIBE", "one-more"));
+    }
+
+    [Fact]
     public async Task Commands_that_shared_a_rewrite_wait_each_for_itself_when_the_storage_goes_away()
     {
         await using var server = await EmbeddedServer.StartAsync(
