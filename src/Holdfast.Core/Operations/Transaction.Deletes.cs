@@ -112,7 +112,11 @@ internal sealed partial class Transaction
     private void NoteLogout(KeySlot slot, TombstoneKind? tombstone)
     {
         (slot.Intent, slot.ArrivedAt) = (slot.Intent | Intent.LogOut, ArrivedAt);
-        slot.Leaves ??= service.Tombstones.AreLeft ? tombstone : null;
+        if (service.Tombstones.AreLeft && slot.Leaves != TombstoneKind.Logout)
+        {
+            slot.Leaves = tombstone ?? slot.Leaves;
+        }
+
         Require(Changes.Deletes);
     }
 

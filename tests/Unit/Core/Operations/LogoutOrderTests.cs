@@ -67,6 +67,7 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [InlineData("HSET s f v", "HSET s user alice; HINCRBY s hits 1", "DEL s", 900, "HKEYS s", "*1 $4 hits")]
     [InlineData("SET s in", "SET s late; EXPIRE s 3600", "DEL s; PING; SET s new EX 10", 900, "GET s; TTL s", "$3 new; :3600")]
     [InlineData("SET s in", "SET x 1; WATCH s; MULTI; SET s mine; EXEC", "DEL s", 900, "GET s", "$4 mine")]
+    [InlineData("PING", "SET s late", "DEL s; SET s in; DEL s", 1, "EXISTS s", ":0")]
     [InlineData("SET s 5", "INCR s", "DEL s", 900, "GET s", "$1 1")]
     [InlineData("HSET s f v", "HSET s g w", "MULTI; HGETALL s; DEL s; EXEC", 900, "HGET s g", "$1 w")]
     [InlineData("SET s in", "DEL s; PING; SET s again", "PING", 900, "GET s", "$5 again")]
