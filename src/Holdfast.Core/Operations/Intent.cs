@@ -18,7 +18,7 @@ internal enum Intent : byte
     /// <summary>It has set a string or some fields, as a page saves its session.</summary>
     Save = 8,
 
-    /// <summary>Any other write, such as that of a counter or a list.</summary>
+    /// <summary>Any other write, for example to a counter or a list.</summary>
     Edit = 16,
 
     /// <summary>Its script or MULTI has read or watched the key before any write, as some locks do.</summary>

@@ -2,7 +2,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Operations.Logouts;
 
-/// <summary>One tombstone in a commit: what the store has, and what the commit does with it. It does no I/O.</summary>
+/// <summary>The stored state and the planned change of one tombstone. This class does no I/O.</summary>
 /// <param name="writes">The writes that the tombstone may drop.</param>
 internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival arrival)
 {
