@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Holdfast.Messaging;
 using Holdfast.Move.Old;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using StackExchange.Redis;

@@ -1,9 +1,10 @@
+using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Proxy.Relaying;
-using Holdfast.Redis;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Connections;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Connections;
+using Holdfast.Resp.Protocol;
 using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Proxy;

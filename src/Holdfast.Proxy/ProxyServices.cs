@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Holdfast.Configuration;
-using Holdfast.Operations;
+using Holdfast.Limiting;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Proxy.Relaying;
-using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
 

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Holdfast.Systems;
 
-namespace Holdfast.Redis;
+namespace Holdfast.Resp;
 
 /// <summary>What an instance and a proxy do with the socket of a Redis client.</summary>
 internal static class ClientSockets

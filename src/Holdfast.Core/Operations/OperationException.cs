@@ -1,3 +1,5 @@
+using Holdfast.Limiting;
+
 namespace Holdfast.Operations;
 
 /// <summary>Ends a whole transaction, because of a limit or a failure of the storage. No script can catch it.</summary>

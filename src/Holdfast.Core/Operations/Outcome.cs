@@ -1,3 +1,5 @@
+using Holdfast.Limiting;
+
 namespace Holdfast.Operations;
 
 /// <summary>How a request ended. Each door says it in its own protocol.</summary>

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 using Holdfast.Messaging;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Move.Old;
 

@@ -1,6 +1,6 @@
-using Holdfast.Operations;
+using Holdfast.Limiting;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 

@@ -1,5 +1,5 @@
 using Holdfast.Health;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 

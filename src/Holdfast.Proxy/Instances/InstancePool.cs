@@ -1,5 +1,6 @@
-using Holdfast.Operations;
+using Holdfast.Limiting;
 using Holdfast.Proxy.Links;
+using Holdfast.Threading;
 
 namespace Holdfast.Proxy.Instances;
 

@@ -1,4 +1,4 @@
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Holdfast.Operations;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Protocol;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Proxying;
+using Holdfast.Threading;
 
 namespace Holdfast.Proxy.Instances;
 

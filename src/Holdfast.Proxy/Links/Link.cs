@@ -1,6 +1,6 @@
-using Holdfast.Operations;
-using Holdfast.Redis.Protocol;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Limiting;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Links;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Configuration;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Proxy.Links;
 

@@ -1,5 +1,5 @@
 using Holdfast.Proxy.Instances;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 

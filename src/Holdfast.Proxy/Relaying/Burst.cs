@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
 
 namespace Holdfast.Proxy.Relaying;
 

@@ -1,6 +1,7 @@
+using Holdfast.Limiting;
 using Holdfast.Operations;
-using Holdfast.Redis.Connections;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Connections;
+using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Proxy.Instances;
-using Holdfast.Redis.Protocol;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 

@@ -1,7 +1,7 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Proxying;
 using Holdfast.Sessions;
 
 namespace Holdfast.Proxy.Relaying;

@@ -1,6 +1,6 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
 using Holdfast.Values;
 
 namespace Holdfast.Proxy.Relaying;

@@ -1,5 +1,5 @@
 using Holdfast.Proxy.Instances;
-using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
 
 namespace Holdfast.Proxy.Relaying;
 

@@ -1,7 +1,7 @@
 using Holdfast.Health;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
 
 namespace Holdfast.Proxy.Relaying;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 using Holdfast.Values;
 
 namespace Holdfast.Proxy.Relaying;

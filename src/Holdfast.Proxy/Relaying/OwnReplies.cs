@@ -1,7 +1,7 @@
 using System.Text;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Proxying;
 using Holdfast.Sessions;
 using Holdfast.Values;
 

@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
-using Holdfast.Redis.Protocol.Proxying;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Proxying;
 using Holdfast.Sessions;
 
 namespace Holdfast.Proxy.Relaying;

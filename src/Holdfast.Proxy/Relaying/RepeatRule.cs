@@ -1,5 +1,5 @@
 using Holdfast.Operations;
-using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
 using Holdfast.Values;
 
 namespace Holdfast.Proxy.Relaying;

@@ -1,6 +1,6 @@
 using Holdfast.Operations;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 

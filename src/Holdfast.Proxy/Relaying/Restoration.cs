@@ -1,7 +1,7 @@
-using Holdfast.Operations;
+using Holdfast.Limiting;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 

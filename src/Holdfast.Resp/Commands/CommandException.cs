@@ -1,6 +1,7 @@
+using Holdfast.Limiting;
 using Holdfast.Operations;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>Ends one command with an error reply. The other commands of its transaction go on, as in Redis.</summary>
 /// <param name="message">The reply. It starts with a code, such as <c>ERR</c>, and never contains a key or a value.</param>

@@ -1,7 +1,7 @@
 using Holdfast.Operations;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>Returns null if no command has this name, in any case.</summary>
 internal delegate CommandSpec? CommandLookup(ReadOnlySpan<byte> name);

@@ -1,9 +1,10 @@
 using Holdfast.Access;
+using Holdfast.Limiting;
 using Holdfast.Operations;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>The errors that several commands have. Where Redis has the error, the text is its text, because clients compare it.</summary>
 internal static class Errors

@@ -1,7 +1,7 @@
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 using Holdfast.Values;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>Which arguments of a command are keys, as Redis describes it.</summary>
 /// <param name="From">The index of the first key; 0 if there is none.</param>

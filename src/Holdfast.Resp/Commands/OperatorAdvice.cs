@@ -1,4 +1,4 @@
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>What an operator does in Holdfast instead of a command with which they manage Redis.</summary>
 internal static class OperatorAdvice

@@ -1,6 +1,6 @@
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>What client libraries send by themselves, and work without. The error is no refusal: an alert for it would never end.</summary>
 internal static class Probes

@@ -1,8 +1,9 @@
+using Holdfast.Limiting;
 using Holdfast.Operations;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 using Holdfast.Values;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>
 /// After a refused SELECT, a connection has no database until another SELECT succeeds. phpredis ignores the error, and a pipeline has sent

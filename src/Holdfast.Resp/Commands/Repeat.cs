@@ -1,4 +1,4 @@
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>Whether a proxy may send a command again that may have run already. Each value is stricter than the one before.</summary>
 internal enum Repeat

@@ -1,6 +1,6 @@
 using Holdfast.Messaging;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 internal static class SubscriptionNames
 {

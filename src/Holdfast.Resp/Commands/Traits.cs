@@ -1,4 +1,4 @@
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>Where a command may run, if that differs from the usual.</summary>
 [Flags]

@@ -1,8 +1,8 @@
 using System.Text;
-using Holdfast.Operations;
-using Holdfast.Redis.Protocol;
+using Holdfast.Limiting;
+using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>The commands of Redis that Holdfast does not offer. The log may name only these: any other first word could be a credential.</summary>
 internal static class UnknownCommands

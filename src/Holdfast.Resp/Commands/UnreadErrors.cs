@@ -1,8 +1,8 @@
 using System.Text;
 using Holdfast.Operations;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Redis.Commands;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>
 /// phpredis 5 reads only the first byte of an error to some commands. Its later replies then shift by one, and on a persistent connection

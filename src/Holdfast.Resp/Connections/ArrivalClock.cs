@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Holdfast.Systems;
 
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>Tells when the bytes of one connection arrived. Its times are never too early, and never go backwards.</summary>
 /// <remarks>

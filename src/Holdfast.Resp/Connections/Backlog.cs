@@ -1,8 +1,8 @@
 using System.Buffers;
-using Holdfast.Operations;
+using Holdfast.Limiting;
 using Holdfast.Sessions;
 
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>The bytes of one receive, at the start of an array from the shared pool.</summary>
 internal readonly record struct Chunk(byte[] Array, int Count, long ArrivedAt)

@@ -1,13 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Holdfast.Operations;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
+using Holdfast.Limiting;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
 using Holdfast.Systems;
+using Holdfast.Threading;
 
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>The connection of a Redis client: its state, its output and its timeouts. Any thread may change the state.</summary>
 internal sealed class ClientConnection : IDisposable

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>What a listener has accepted.</summary>
 /// <param name="HasClosed">Whether the client has closed its side. Any thread may call it.</param>

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Holdfast.Sessions;
 
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>Joins chunks so that each command lies in one piece. It has no memory between commands.</summary>
 /// <remarks>It grows only as bytes arrive. A large length in a header reserves no memory.</remarks>

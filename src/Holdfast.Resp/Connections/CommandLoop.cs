@@ -1,9 +1,10 @@
-using Holdfast.Operations;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
+using Holdfast.Limiting;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
+using Holdfast.Threading;
 
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>Serves a connection in rounds. A round parses what has arrived, lets the handler run it, and sends the replies.</summary>
 internal sealed class CommandLoop(ClientConnection connection, ICommandHandler handler) : IDisposable

@@ -1,4 +1,4 @@
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>The state of a <see cref="ClientConnection"/>. A connection can skip states, but never returns to an earlier one.</summary>
 internal enum ConnectionState

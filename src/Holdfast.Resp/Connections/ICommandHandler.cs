@@ -1,8 +1,8 @@
-using Holdfast.Operations;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
+using Holdfast.Limiting;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>Answers the commands of one client, for an instance, a proxy or the Sentinel port. The <see cref="CommandLoop"/> calls it.</summary>
 internal interface ICommandHandler

@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Runtime.ExceptionServices;
-using Holdfast.Operations;
+using Holdfast.Limiting;
+using Holdfast.Threading;
 
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>
 /// The one loop that reads from Redis clients. It keeps reading while a command waits or a send is blocked. So each command has its true

@@ -1,7 +1,7 @@
 using System.Threading.Tasks.Sources;
 using Holdfast.Sessions;
 
-namespace Holdfast.Redis.Connections;
+namespace Holdfast.Resp.Connections;
 
 /// <summary>An auto-reset event for one waiter, which allocates nothing. Any thread may set it.</summary>
 internal sealed class Signal : IValueTaskSource

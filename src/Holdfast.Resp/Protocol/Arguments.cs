@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>The strings of a command. The first is its name. The bytes are borrowed from the buffer that the command was read from.</summary>
 internal readonly struct Arguments(ReadOnlyMemory<byte>[] strings)

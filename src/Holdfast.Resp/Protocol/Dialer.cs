@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>Opens the stream of a <see cref="RespClient"/>, over TCP or a Unix socket.</summary>
 internal static class Dialer

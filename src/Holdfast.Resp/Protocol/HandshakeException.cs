@@ -1,4 +1,4 @@
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>A server has accepted the connection, but has failed the TLS handshake or the proxy's greeting.</summary>
 internal sealed class HandshakeException(string message, Exception? cause = null) : IOException(message, cause)

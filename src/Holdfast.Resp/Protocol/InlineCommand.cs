@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>A command as one line of text, as people and health checks send it.</summary>
 internal static class InlineCommand

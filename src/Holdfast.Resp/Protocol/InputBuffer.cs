@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>The received bytes of a connection, in one piece.</summary>
 /// <remarks>The buffer grows only as bytes arrive. A large length in a header reserves no memory.</remarks>

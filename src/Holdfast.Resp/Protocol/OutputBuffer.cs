@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>The replies of a connection that have not been sent, in one piece. It has no memory while it is empty.</summary>
 internal sealed class OutputBuffer : IBufferWriter<byte>, IDisposable

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 internal enum ReplyKind
 {

@@ -1,6 +1,6 @@
 using Holdfast.Values;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>Finds the end of a reply, in both versions of the protocol. It remembers how far it got in an incomplete one.</summary>
 internal struct ReplyScanner

@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
+using Holdfast.Limiting;
 using Holdfast.Operations;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>
 /// One connection to a server that speaks the Redis protocol, for the proxy and for moves. It returns replies as their bytes, and never

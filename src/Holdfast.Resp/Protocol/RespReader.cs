@@ -1,6 +1,6 @@
 using Holdfast.Values;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>
 /// Reads the commands of a Redis client (https://redis.io/docs/latest/develop/reference/protocol-spec/). A command is an array of strings, or

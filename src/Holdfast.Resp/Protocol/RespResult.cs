@@ -1,4 +1,4 @@
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 internal enum RespResult
 {

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>Writes replies.</summary>
 /// <param name="isResp3">Whether the client asked for version 3 of the protocol. Version 3 writes missing values, maps and sets differently.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Holdfast.Redis.Protocol;
+namespace Holdfast.Resp.Protocol;
 
 /// <summary>The push message that keeps a client from giving up on a command that waits.</summary>
 /// <remarks>A connection that uses subscriptions gets none, because redis-py reads each push there as a message, and fails.</remarks>

@@ -1,4 +1,4 @@
-using Holdfast.Operations;
+using Holdfast.Limiting;
 
 namespace Holdfast.Admin;
 

@@ -1,6 +1,7 @@
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Transactions;
 
 namespace Holdfast.Admin;
 

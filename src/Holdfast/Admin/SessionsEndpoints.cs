@@ -2,6 +2,7 @@ using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Operations;
 using Holdfast.Sessions;
+using Holdfast.Transactions;
 
 namespace Holdfast.Admin;
 

@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Http;
+using Holdfast.Limiting;
 using Holdfast.Move;
-using Holdfast.Operations;
 using Holdfast.Peers;
 using Holdfast.Telemetry;
 

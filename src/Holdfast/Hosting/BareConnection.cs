@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Holdfast.Redis;
-using Holdfast.Redis.Connections;
+using Holdfast.Resp;
+using Holdfast.Resp.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 

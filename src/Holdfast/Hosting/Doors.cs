@@ -10,6 +10,7 @@ using Holdfast.Redis.Commands;
 using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Transactions;
 
 namespace Holdfast.Hosting;
 

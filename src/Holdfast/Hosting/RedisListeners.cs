@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Configuration;
-using Holdfast.Operations;
-using Holdfast.Redis.Connections;
+using Holdfast.Limiting;
 using Holdfast.Redis.Sentinel;
+using Holdfast.Resp.Connections;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

@@ -1,5 +1,5 @@
 using Holdfast.Http;
-using Holdfast.Operations;
+using Holdfast.Limiting;
 using OpenTelemetry.Metrics;
 
 namespace Holdfast.Hosting;

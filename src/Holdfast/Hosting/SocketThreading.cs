@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net.Sockets;
 using Holdfast.Hosting.Receiving;
-using Holdfast.Operations;
 using Holdfast.Systems;
+using Holdfast.Threading;
 
 namespace Holdfast.Hosting;
 

@@ -3,6 +3,7 @@ using Holdfast.Messaging;
 using Holdfast.Move;
 using Holdfast.Operations;
 using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
 using Holdfast.Sessions;
 using static System.FormattableString;
 

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
 using Holdfast.Proxy;
-using Holdfast.Redis.Connections;
+using Holdfast.Resp.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;

@@ -23,7 +23,11 @@ public sealed class ReleasedSurfaceTests : IDisposable
         "Holdfast.Cassandra",
         "Holdfast.Core",
         "Holdfast.Resp",
-        "Holdfast.Server",
+        "Holdfast.Scripting",
+        "Holdfast.Redis",
+        "Holdfast.Http",
+        "Holdfast.Configuration",
+        "Holdfast.Engines",
         "Holdfast.Move",
         "Holdfast.Proxy",
     ];

@@ -3,9 +3,9 @@ using Holdfast.Acceptance.Postgres;
 using Holdfast.Cassandra;
 using Holdfast.Cql;
 using Holdfast.Embedded;
-using Holdfast.Operations.Logouts;
 using Holdfast.Sessions;
 using Holdfast.Sessions.Contract;
+using Holdfast.Transactions.Logouts;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using System.Text;
-using Holdfast.Operations;
-using Holdfast.Redis.Commands;
-using Holdfast.Redis.Connections;
-using Holdfast.Redis.Protocol;
+using Holdfast.Limiting;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Connections;
+using Holdfast.Resp.Protocol;
 using Holdfast.Simulation.Tests.Proxying.World;
 using Xunit;
 

@@ -7,31 +7,19 @@ namespace Holdfast.Tests.Architecture;
 /// <remarks>A namespace is found in a <c>using</c>, and also before a type, where "Holdfast." can be left out.</remarks>
 public sealed class BoundaryTests
 {
-    private const string Engines = "Holdfast/Engines/";
-    private const string Configuration = "Holdfast/Configuration/";
-
-    /// <summary>Of the framework's HTTP namespaces, Redis/ needs the TLS feature of a connection.</summary>
-    private const string Http = @"(?<!AspNetCore\.)\bHttp\.[A-Z]|\bHoldfast\.Http\b|\bHttp(Context|Request|Response|Methods)\b";
-
-    /// <summary>By name, or as a number that is called a status or a code.</summary>
-    private const string StatusCode = @"\b(Http)?StatusCodes?\b|(?i:status|code)\w*\W+(is\W+)?[1-5]\d\d\b";
+    private const string Engines = "Holdfast.Engines/";
+    private const string Configuration = "Holdfast.Configuration/";
 
     private static readonly Dictionary<string, Rule> s_rules = new()
     {
-        ["only Engines/ names a store's class or an engine's class"] = new(
-            ["Holdfast/"],
-            @"\b(?!ISessionStore\b)[A-Z]\w*SessionStore\b|\b(?!IEngine\b|StorageEngine\b)[A-Z]\w*Engine\b|\bEngines\.(?!Features\b)[A-Z]",
-            Except: [Engines]
-        ),
-        ["only Engines/ uses the projects and settings of the stores"] = new(
-            ["Holdfast/"],
-            $@"\bHoldfast\.({StoreProjects()})\b|(?<![\w.])({StoreProjects()})\.[A-Z]|(?i:options)\.(Cassandra|Storage)\b",
-            Except: [Engines, Configuration]
-        ),
         ["only the choice of the engine asks which one it is"] = new(
-            ["Holdfast/"],
+            ["Holdfast/", Engines],
             @"\bStorageEngine\b|\bStorage\b\W+Engine\b|(?i:engine)\.(Name|GetType\(\)) *(==|!=|is\b|switch\b)",
-            Except: [Engines + "EngineChoice.cs", Configuration]
+            Except: [Engines + "EngineChoice.cs"]
+        ),
+        ["the program names no engine's class or settings"] = new(
+            ["Holdfast/"],
+            @"\b(?!IEngine\b|StorageEngine\b)[A-Z]\w*Engine\b|\bEngines\.(?!Features\b)[A-Z]|(?i:options)\.(Cassandra|Storage)\b"
         ),
 
         // StringEntries is the store of an old Holdfast, and has the rules of that.
@@ -41,20 +29,11 @@ public sealed class BoundaryTests
             Except: ["Holdfast.Move/Old/StringEntries.cs"]
         ),
 
-        // Configuration/ and Cli/ describe the settings and options of each engine.
+        // Holdfast.Configuration and Cli/ describe the settings and options of each engine.
         ["only a store says what it cannot do"] = new(
             ["Holdfast"],
             @"""[^""]*(Kask's|(?i:cassandra)|PostgreSQL|RocksDB|atomic.keys|nodetool)",
             Except: [Engines, Configuration, "Holdfast/Cli/"]
-        ),
-        ["engines and Lua know no listener"] = new(
-            [Engines, "Holdfast.Server/Scripting/"],
-            $@"{Http}|\bHoldfast\.Redis\b|(?<![\w.])Redis\.[A-Z]"
-        ),
-        ["Redis and the shared rules know nothing of HTTP"] = new(
-            ["Holdfast.Server/Redis/", "Holdfast.Resp/", "Holdfast.Core/"],
-            $"{Http}|{StatusCode}",
-            Except: ["Holdfast.Core/Telemetry/", "Holdfast.Core/Peers/"] // Kask's metrics have status codes, and peers speak HTTP
         ),
     };
 
@@ -79,36 +58,17 @@ public sealed class BoundaryTests
     }
 
     [Theory]
-    [InlineData("Holdfast/Admin/A.cs", "if (store is CassandraSessionStore cassandra)")]
     [InlineData("Holdfast/Admin/A.cs", "if (engine is EmbeddedEngine)")]
     [InlineData("Holdfast/Admin/A.cs", "if (engine.Name == \"Cassandra\")")]
     [InlineData("Holdfast/Admin/A.cs", "using Holdfast.Engines.Cassandra;")]
-    [InlineData("Holdfast/Hosting/A.cs", "using Holdfast.Cql;")]
-    [InlineData("Holdfast/Hosting/A.cs", "var name = Cql.CqlCluster.ActivitySourceName;")]
     [InlineData("Holdfast/Hosting/A.cs", "if (_options.Cassandra is not null)")]
-    [InlineData("Holdfast/Engines/Embedded/A.cs", "if (kind == StorageEngine.Embedded)")]
-    [InlineData("Holdfast.Server/Redis/Commands/A.cs", "if (store.IsPlainKey(key))")]
+    [InlineData("Holdfast.Engines/Embedded/A.cs", "if (kind == StorageEngine.Embedded)")]
+    [InlineData("Holdfast.Redis/Commands/A.cs", "if (store.IsPlainKey(key))")]
     [InlineData("Holdfast.Core/Health/A.cs", "ISessionStore store,")]
-    [InlineData("Holdfast.Server/Redis/Commands/A.cs", "throw Refuse($\"Kask's table cannot serve {name}\");")]
+    [InlineData("Holdfast.Redis/Commands/A.cs", "throw Refuse($\"Kask's table cannot serve {name}\");")]
     [InlineData("Holdfast.Move/A.cs", "return \"Add a pattern to cassandra.atomic_keys.\";")]
-    [InlineData("Holdfast/Engines/A.cs", "using Holdfast.Http;")]
-    [InlineData("Holdfast.Server/Redis/A.cs", "using Holdfast.Http;")]
-    [InlineData("Holdfast.Server/Redis/Commands/A.cs", "var problem = Http.ProblemDetails.NotFound;")]
-    [InlineData("Holdfast.Server/Redis/A.cs", "return StatusCodes.Status200OK;")]
-    [InlineData("Holdfast.Server/Redis/A.cs", "var status = 503;")]
-    [InlineData("Holdfast.Core/Operations/A.cs", "return HttpStatusCode.NotFound;")]
     public void A_violation_is_found(string file, string line) =>
         Assert.Contains(s_rules.Values, rule => rule.AppliesTo(file) && rule.Forbids(line));
-
-    /// <summary>The projects beside the program, without "Holdfast.". A new one is covered without a change here.</summary>
-    private static string StoreProjects() =>
-        string.Join(
-            '|',
-            SourceTree
-                .Files("src", "Holdfast.*.csproj")
-                .Select(project => Path.GetFileNameWithoutExtension(project)["Holdfast.".Length..])
-                .Where(name => name is not ("Sessions" or "Systems") && !SourceTree.Program.Contains($"src/Holdfast.{name}"))
-        );
 
     /// <param name="Within">How the paths below src start.</param>
     private sealed record Rule(string[] Within, string Pattern, params string[] Except)

@@ -19,13 +19,17 @@ public sealed class LayoutTests
         ["Holdfast.Aspire"] = [],
         ["Holdfast.Core"] = ["Holdfast.Sessions", "Holdfast.Systems"],
         ["Holdfast.Resp"] = ["Holdfast.Core"],
-        ["Holdfast.Server"] = ["Holdfast.Core", "Holdfast.Resp"],
+        ["Holdfast.Scripting"] = ["Holdfast.Core"],
+        ["Holdfast.Redis"] = ["Holdfast.Core", "Holdfast.Resp", "Holdfast.Scripting"],
+        ["Holdfast.Http"] = ["Holdfast.Core"],
+        ["Holdfast.Configuration"] = ["Holdfast.Core", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql"],
+        ["Holdfast.Engines"] = ["Holdfast.Core", "Holdfast.Configuration", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cassandra"],
         ["Holdfast.Move"] = ["Holdfast.Core", "Holdfast.Resp"],
         ["Holdfast.Proxy"] = ["Holdfast.Core", "Holdfast.Resp"],
         ["Holdfast"] =
         [
-            "Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql", "Holdfast.Cassandra",
-            "Holdfast.Core", "Holdfast.Resp", "Holdfast.Server", "Holdfast.Move", "Holdfast.Proxy",
+            "Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Core", "Holdfast.Resp", "Holdfast.Scripting", "Holdfast.Redis", "Holdfast.Http",
+            "Holdfast.Move", "Holdfast.Proxy", "Holdfast.Configuration", "Holdfast.Engines",
         ],
     };
 
@@ -47,8 +51,13 @@ public sealed class LayoutTests
         Assert.Empty(Load("src/Holdfast.Sessions/Holdfast.Sessions.csproj").Descendants("PackageReference"));
 
     [Fact]
-    public void The_core_knows_no_web_server() =>
-        Assert.Empty(Load("src/Holdfast.Core/Holdfast.Core.csproj").Descendants("FrameworkReference"));
+    public void Of_the_parts_only_the_HTTP_listener_knows_the_web_server() => Assert.Equal(
+        ["src/Holdfast.Http/Holdfast.Http.csproj"],
+        SourceTree.Files("src", "Holdfast.*.csproj").Where(project => Load(project).Descendants("FrameworkReference").Any()));
+
+    [Fact]
+    public void The_program_sees_only_the_projects_that_it_names() =>
+        Assert.Equal("true", Load("src/Holdfast/Holdfast.csproj").Descendants("DisableTransitiveProjectReferences").Single().Value);
 
     [Fact]
     public void The_lab_knows_nothing_of_the_product()

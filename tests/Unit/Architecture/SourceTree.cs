@@ -7,7 +7,10 @@ internal static class SourceTree
 
     /// <summary>The folders of the projects that make up the program, without those of the stores.</summary>
     public static IReadOnlyList<string> Program { get; } =
-        ["src/Holdfast", "src/Holdfast.Server", "src/Holdfast.Move", "src/Holdfast.Proxy", "src/Holdfast.Resp", "src/Holdfast.Core"];
+    [
+        "src/Holdfast", "src/Holdfast.Configuration", "src/Holdfast.Engines", "src/Holdfast.Http", "src/Holdfast.Redis", "src/Holdfast.Scripting",
+        "src/Holdfast.Move", "src/Holdfast.Proxy", "src/Holdfast.Resp", "src/Holdfast.Core",
+    ];
 
     /// <summary>Files below a folder of the root (all of it for an empty name), as paths from the root with slashes.</summary>
     public static IEnumerable<string> Files(string folder, string pattern)

@@ -26,14 +26,13 @@ public sealed partial class StoreContractTests
     }
 
     /// <summary>The program and all of ours that it is built of.</summary>
-    private static IEnumerable<Assembly> Product()
-    {
-        var program = typeof(HoldfastServer).Assembly;
-        return program.GetReferencedAssemblies()
-            .Where(name => name.Name!.StartsWith("Holdfast.", StringComparison.Ordinal))
-            .Select(Assembly.Load)
-            .Append(program);
-    }
+    private static IEnumerable<Assembly> Product() => WithParts(typeof(HoldfastServer).Assembly).Distinct();
+
+    private static IEnumerable<Assembly> WithParts(Assembly assembly) => assembly.GetReferencedAssemblies()
+        .Where(name => name.Name!.StartsWith("Holdfast.", StringComparison.Ordinal))
+        .Select(Assembly.Load)
+        .SelectMany(WithParts)
+        .Append(assembly);
 
     /// <summary>The sources of the classes that inherit the contract, from one another, too.</summary>
     private static IEnumerable<string> Suites()

@@ -1,6 +1,7 @@
 using Holdfast.Proxy.Relaying;
 using Holdfast.Redis.Commands;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
 using Xunit;
 
 namespace Holdfast.Tests.Proxy;

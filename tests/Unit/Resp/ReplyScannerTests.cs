@@ -1,8 +1,8 @@
 using System.Text;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 using Xunit;
 
-namespace Holdfast.Tests.Redis;
+namespace Holdfast.Tests.Resp;
 
 public sealed class ReplyScannerTests
 {

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Holdfast.Limiting;
 using Holdfast.Move.Old;
-using Holdfast.Operations;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 using Xunit;
 
-namespace Holdfast.Tests.Redis;
+namespace Holdfast.Tests.Resp;
 
 public sealed class RespClientTests : IAsyncLifetime
 {

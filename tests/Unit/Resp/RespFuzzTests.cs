@@ -1,8 +1,8 @@
 using System.Text;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 using Xunit;
 
-namespace Holdfast.Tests.Redis;
+namespace Holdfast.Tests.Resp;
 
 /// <summary>The parser of commands with arrays and lines of random bytes, whole and damaged. A char is a byte.</summary>
 public sealed class RespFuzzTests

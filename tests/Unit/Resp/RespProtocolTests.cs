@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Text;
-using Holdfast.Redis.Protocol;
+using Holdfast.Resp.Protocol;
 using Xunit;
 
-namespace Holdfast.Tests.Redis;
+namespace Holdfast.Tests.Resp;
 
 public sealed class RespProtocolTests
 {

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
-using Holdfast.Operations;
 using Holdfast.Systems;
+using Holdfast.Threading;
 
 namespace Holdfast.Hosting.Receiving;
 

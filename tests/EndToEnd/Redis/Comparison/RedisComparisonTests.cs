@@ -2,6 +2,7 @@ using Holdfast.Acceptance.Cassandra;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Proxying;
 using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
 using Xunit;
 
 namespace Holdfast.Acceptance.Redis.Comparison;

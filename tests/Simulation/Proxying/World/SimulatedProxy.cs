@@ -5,7 +5,7 @@ using Holdfast.Configuration;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
-using Holdfast.Redis.Connections;
+using Holdfast.Resp.Connections;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
 

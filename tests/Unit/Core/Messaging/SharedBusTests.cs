@@ -1,10 +1,11 @@
 using System.Text;
 using Holdfast.Configuration;
 using Holdfast.Embedded;
+using Holdfast.Limiting;
 using Holdfast.Messaging;
-using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Tests.Health;
+using Holdfast.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Holdfast.Admin;
-using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
+using Holdfast.Transactions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Hosting.Receiving;
-using Holdfast.Operations;
 using Holdfast.Systems;
+using Holdfast.Threading;
 using Xunit;
 
 namespace Holdfast.Tests.Hosting;

@@ -1,0 +1,36 @@
+using Holdfast.Access;
+using Holdfast.Sessions;
+
+namespace Holdfast.Limiting;
+
+internal enum RefusalKind
+{
+    /// <summary>Holdfast, or its engine or configuration, does not offer what was asked for.</summary>
+    UnknownCommand,
+    Limit,
+    Right,
+}
+
+/// <summary>Something that an operator must hear of, because most frameworks swallow the errors of their store.</summary>
+/// <param name="Cause">Made of Holdfast's own words. It has nothing that a client sent, so there are few different ones.</param>
+/// <param name="Remedy">A sentence that says what to do.</param>
+internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
+{
+    public static Refusal NotLoggedIn { get; } =
+        new(
+            RefusalKind.Right,
+            "it has no valid token, password or certificate",
+            "Give the application redis.password, or a token from the access file."
+        );
+
+    /// <param name="asked">Has nothing that a client sent.</param>
+    public static Refusal Unsupported(Limitation limitation, string asked) =>
+        new(RefusalKind.UnknownCommand, limitation.CauseFor(asked), limitation.Remedy);
+
+    public static Refusal Forbidden(Caller caller, Rights missing) =>
+        new(
+            RefusalKind.Right,
+            $"the caller {caller.Name} may not {AccessList.ToText(missing)} this key",
+            "Check the rights and the key prefixes in its line of the access file."
+        );
+}

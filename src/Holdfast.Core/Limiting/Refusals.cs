@@ -1,0 +1,94 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Limiting;
+
+/// <summary>A refusal with its history.</summary>
+internal sealed record RefusalReport(Refusal Refusal, long Count, DateTimeOffset Last, string LastClient);
+
+/// <summary>Counts refusals, remembers them for the status, and logs each cause once a minute. Thread-safe.</summary>
+internal sealed class Refusals
+{
+    /// <summary>Causes name callers, and an access file can have many.</summary>
+    private const int CausesMax = 1024;
+
+    private readonly Dictionary<Refusal, (RefusalReport Report, OnceAMinute Log)> _seen = [];
+    private readonly Counter<long> _counter;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+
+    /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
+    public Refusals(IMeterFactory meters, TimeProvider time, ILogger logger)
+    {
+        _time = time;
+        _logger = logger;
+        _counter = meters
+            .Create(RequestMetrics.MeterName)
+            .CreateCounter<long>(
+                "holdfast_refusals_total",
+                null,
+                "Requests refused for an unknown command, a limit or a missing right."
+            );
+        foreach (var kind in Enum.GetValues<RefusalKind>())
+        {
+            Count(kind, 0); // alerts need series that exist
+        }
+    }
+
+    public static string NameOf(RefusalKind kind) =>
+        kind switch
+        {
+            RefusalKind.UnknownCommand => "unknown_command",
+            RefusalKind.Limit => "limit",
+            _ => "right",
+        };
+
+    /// <summary>A client's address for the operator. The same IPv4 client has one name on all listeners.</summary>
+    /// <param name="client">Null on a Unix socket.</param>
+    public static string NameOf(IPAddress? client) =>
+        (client is { IsIPv4MappedToIPv6: true } ? client.MapToIPv4() : client)?.ToString() ?? "the Unix socket";
+
+    /// <param name="client">The address of the client.</param>
+    public void Report(Refusal refusal, string client)
+    {
+        Count(refusal.Kind, 1);
+        bool isDue;
+        lock (_seen)
+        {
+            var isKnown = _seen.TryGetValue(refusal, out var seen);
+            if (!isKnown && _seen.Count == CausesMax)
+            {
+                _seen.Remove(_seen.MinBy(other => other.Value.Report.Last).Key);
+            }
+
+            var log = isKnown ? seen.Log : new OnceAMinute(_time);
+            isDue = log.TryTake();
+            RefusalReport report = new(refusal, (seen.Report?.Count ?? 0) + 1, _time.GetUtcNow(), client);
+            _seen[refusal] = (report, log);
+        }
+
+        if (isDue)
+        {
+            _logger.Refused(client, refusal.Cause, refusal.Remedy);
+        }
+    }
+
+    /// <summary>The causes that have occurred since a time, the latest first. Their counts begin at the start of the process.</summary>
+    public List<RefusalReport> ReadSince(DateTimeOffset since)
+    {
+        lock (_seen)
+        {
+            return
+            [
+                .. _seen
+                    .Values.Select(seen => seen.Report)
+                    .Where(report => report.Last >= since)
+                    .OrderByDescending(report => report.Last),
+            ];
+        }
+    }
+
+    private void Count(RefusalKind kind, int count) =>
+        _counter.Add(count, new KeyValuePair<string, object?>("kind", NameOf(kind)));
+}

@@ -1,0 +1,107 @@
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using Holdfast.Systems;
+
+namespace Holdfast.Threading;
+
+/// <summary>
+/// Lets a socket thread send its replies together, after it has been round all sockets that are ready. A program with many connections is
+/// then woken once for all of them, and the commit thread sends nothing itself (docs/internals/decisions/threads.md). Thread-safe.
+/// </summary>
+/// <param name="requestEnd">Makes the socket thread call <see cref="End"/> soon. Any thread may call it. Null for no waiting.</param>
+internal sealed class SocketRound(Action? requestEnd) : ICriticalNotifyCompletion
+{
+    /// <summary>After so many rounds with one reply, waiting only costs time.</summary>
+    private const int MaxLonelyRounds = 8;
+
+    /// <summary>So many replies then leave at once, before a round tries again.</summary>
+    private const int RepliesWithoutWait = 64;
+
+    private static readonly SocketRound s_none = new(requestEnd: null);
+
+    [ThreadStatic]
+    private static SocketRound? s_current;
+
+    private readonly Lock _lock = new();
+    private List<Action> _waiting = [];
+    private List<Action> _due = [];
+
+    // Threads may lose each other's updates. That only changes when a reply leaves.
+    private int _lonelyRounds;
+    private int _skipsLeft;
+
+    /// <summary>Await it to continue on the present socket thread, at the end of a round. On any other thread, it does not wait.</summary>
+    public static SocketRound Current => s_current ?? s_none;
+
+    public bool IsCompleted => requestEnd is null || (_skipsLeft > 0 && _skipsLeft-- > 0);
+
+    /// <summary>Whether anything waits for <see cref="End"/>.</summary>
+    public bool IsAwaited
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _waiting.Count > 0;
+            }
+        }
+    }
+
+    /// <summary>Gives each of .NET's socket threads its rounds. Call this before any other socket is used: the threads get sockets in turn.</summary>
+    /// <remarks>.NET does not say when a round ends. But a socket that becomes ready during a round has its turn in the next one.</remarks>
+    public static void Start(int threads)
+    {
+        for (var thread = 0; thread < threads && Platform.Current.CreateSocketPair() is var (bell, button); thread++)
+        {
+            _ = new SocketRound(() => button.Send([0])).RunAsync(bell);
+            button.Send([0]);
+        }
+    }
+
+    public SocketRound GetAwaiter() => this;
+
+    public void GetResult() { }
+
+    public void OnCompleted(Action continuation) => UnsafeOnCompleted(continuation);
+
+    public void UnsafeOnCompleted(Action continuation)
+    {
+        lock (_lock)
+        {
+            _waiting.Add(continuation);
+            if (_waiting.Count > 1)
+            {
+                return;
+            }
+        }
+
+        requestEnd!();
+    }
+
+    /// <summary>Continues all that have waited. Only the socket thread calls this, and so becomes known to <see cref="Current"/>.</summary>
+    public void End()
+    {
+        s_current = Thread.CurrentThread.IsThreadPoolThread ? null : this;
+        lock (_lock)
+        {
+            (_due, _waiting) = (_waiting, _due);
+        }
+
+        if (_due.Count > 0)
+        {
+            _lonelyRounds = _due.Count > 1 ? 0 : Math.Min(_lonelyRounds + 1, MaxLonelyRounds);
+            _skipsLeft = _lonelyRounds == MaxLonelyRounds ? RepliesWithoutWait : 0;
+            _due.ForEach(static continuation => continuation());
+            _due.Clear();
+        }
+    }
+
+    private async Task RunAsync(Socket bell)
+    {
+        var rings = new byte[16];
+        while (await bell.ReceiveAsync(rings.AsMemory()).ConfigureAwait(false) > 0)
+        {
+            End();
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using Holdfast.Operations;
+using Holdfast.Transactions.Running;
+using Holdfast.Sessions;
+using Holdfast.Transactions;
+
+namespace Holdfast.Transactions.Logouts;
+
+/// <summary>The commit of the embedded store and PostgreSQL: sessions and tombstones in one call.</summary>
+internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
+    : Commit(service, runner, slots, flushed)
+{
+    public override ValueTask<WriteResult> SendAsync(bool afterConflict)
+    {
+        foreach (var slot in Slots)
+        {
+            Plan(slot, checksWrite: MayDrop(slot));
+        }
+
+        PlanFlushes();
+        return afterConflict || Tombstones.Exists(static slot => slot.Leaves is not null)
+            ? SendWithCareAsync(afterConflict)
+            : SendAllAsync();
+    }
+
+    /// <summary>Flushes are rare, so only late writes look for the tombstone of their database.</summary>
+    private void PlanFlushes()
+    {
+        var arrivedAt = Runner.ArrivedAt;
+        foreach (var database in Flushed)
+        {
+            Tombstones.Add(
+                new(Logouts.Tombstones.KeyOfFlush(database), [], ArrivalOf(arrivedAt)) { Leaves = TombstoneKind.Logout }
+            );
+        }
+
+        if (Tombstones.Count > 0 && ArrivalOf(arrivedAt).AgeMs >= LogoutRule.LateAfter.TotalMilliseconds)
+        {
+            var byDatabase = Slots.Where(slot => MayDrop(slot)).GroupBy(slot => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
+            foreach (var writes in byDatabase.Where(writes => !Flushed.Contains(writes.Key)))
+            {
+                Tombstones.Add(new(Logouts.Tombstones.KeyOfFlush(writes.Key), [.. writes], ArrivalOf(arrivedAt)));
+            }
+        }
+    }
+
+    private async ValueTask<WriteResult> SendWithCareAsync(bool afterConflict)
+    {
+        if (afterConflict && !await TryObeyAsync(Tombstones))
+        {
+            return WriteResult.Exists;
+        }
+
+        // A logout must work on a full disk, so it goes on without its tombstones.
+        var result = await SendAllAsync();
+        if (
+            result.Status == StoreStatus.OutOfSpace
+            && !Array.Exists(Slots, slot => slot.Stores)
+            && Tombstones.RemoveAll(slot => slot.Leaves is not null) > 0
+        )
+        {
+            Service.Tombstones.ReportMissing(result);
+            return await SendAllAsync();
+        }
+
+        return result;
+    }
+
+    private ValueTask<WriteResult> SendAllAsync()
+    {
+        var changes = BuildChanges(spare: Tombstones.Count);
+        for (var index = 1; index <= Tombstones.Count; index++)
+        {
+            changes[^index] = Tombstones[^index].ToChange(Service.Tombstones.FinalTtl);
+        }
+
+        return Runner.Calls.CommitAsync(changes);
+    }
+}

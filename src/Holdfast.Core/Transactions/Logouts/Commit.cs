@@ -1,0 +1,110 @@
+using Holdfast.Operations;
+using Holdfast.Transactions.Running;
+using Holdfast.Sessions;
+using Holdfast.Transactions;
+
+namespace Holdfast.Transactions.Logouts;
+
+/// <summary>Sends the changes of one attempt to the store, together with the tombstones of the <see cref="LogoutRule"/>.</summary>
+/// <param name="slots">The keys that the attempt has used.</param>
+/// <param name="flushed">The databases that it flushes.</param>
+internal abstract class Commit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
+{
+    private (long Timestamp, Arrival Arrival)? _lastArrival;
+
+    public KeySlot[] Slots => slots;
+
+    protected int[] Flushed => flushed;
+
+    protected SessionService Service => service;
+
+    protected Runner Runner => runner;
+
+    protected List<TombstoneSlot> Tombstones { get; } = new(slots.Length);
+
+    /// <param name="afterConflict">A conflict does not name its key. So the next commit reads its tombstones first.</param>
+    /// <exception cref="AttemptException">A read has failed before any session was changed.</exception>
+    public abstract ValueTask<WriteResult> SendAsync(bool afterConflict);
+
+    protected Arrival ArrivalOf(long timestamp)
+    {
+        if (_lastArrival?.Timestamp != timestamp)
+        {
+            _lastArrival = (timestamp, Arrival.Of(timestamp, service.Time, service.Store));
+        }
+
+        return _lastArrival.Value.Arrival;
+    }
+
+    protected bool MayDrop(KeySlot slot) => LogoutRule.MayDrop(slot, runner.IsBatch);
+
+    protected bool IsLate(KeySlot slot) =>
+        runner.HasWaited || service.Time.GetElapsedTime(slot.ArrivedAt) >= LogoutRule.LateAfter;
+
+    /// <summary>Adds the tombstones that concern a key.</summary>
+    /// <param name="checksWrite">Whether the commit looks for a logout that has arrived after the key's write.</param>
+    protected void Plan(KeySlot slot, bool checksWrite)
+    {
+        if (checksWrite || slot.Leaves is not null)
+        {
+            var key = service.Tombstones.KeyOf(slot.Key);
+            Tombstones.Add(new(key, checksWrite ? [slot] : [], ArrivalOf(slot.ArrivedAt)) { Leaves = slot.Leaves });
+        }
+
+        // The last change of the key decides. So a delete and a write in one transaction are a write.
+        if ((slot.Change == ChangeKind.Put || slot.IsLogout) && service.Tombstones.IsFinal(slot.Key))
+        {
+            var (key, arrival) = (Logouts.Tombstones.FinalKeyOf(slot.Key), ArrivalOf(slot.ArrivedAt));
+            Tombstones.Add(slot.IsLogout ? new(key, [], arrival) { Leaves = TombstoneKind.Final } : new(key, [slot], arrival));
+        }
+    }
+
+    /// <summary>Reads tombstones, and drops the writes that they overrule. Returns false if the commands must run again.</summary>
+    protected async ValueTask<bool> TryObeyAsync(List<TombstoneSlot> tombstones)
+    {
+        if (tombstones.Count == 0)
+        {
+            return true;
+        }
+
+        var read = await runner.Calls.ReadManyAsync(tombstones.ConvertAll(slot => slot.Key), static (_, _) => true);
+        var nowMs = service.Store.NowMs + service.Store.Capabilities.ClockErrorMs();
+        foreach (var (index, slot) in tombstones.Index())
+        {
+            slot.Take(read.Entries[index], nowMs);
+            foreach (var write in slot.Found is null || slot.IsRemoved ? [] : slot.Writes)
+            {
+                var (tombstone, arrival) = (slot.Found!.Value, Arrival.Of(write.ArrivedAt, service.Time, service.Store));
+                write.DroppedBy = LogoutRule.Drops(tombstone, arrival) ? tombstone.Kind : write.DroppedBy;
+            }
+        }
+
+        // The commands of a batch have different arrivals, and see each other's writes. So only a single command is dropped.
+        if (runner.IsBatch && Array.Exists(slots, slot => slot.DroppedBy is not (null or TombstoneKind.Final)))
+        {
+            throw new AttemptException(new Attempt.MustSplit());
+        }
+
+        // To drop the new name of a key would lose its value. In the next attempt, the command finds the tombstone and fails.
+        return !Array.Exists(slots, slot => slot.DroppedBy is not null && (slot.Intent & Intent.MoveTo) != 0);
+    }
+
+    /// <summary>The flushes, and then one change for each slot.</summary>
+    /// <param name="spare">The number of empty places at the end.</param>
+    protected Change[] BuildChanges(int spare = 0)
+    {
+        var changes = new Change[flushed.Length + slots.Length + spare];
+        var count = 0;
+        foreach (var database in flushed)
+        {
+            changes[count++] = new Change(ChangeKind.Flush, Databases.KeyOf(database, default));
+        }
+
+        foreach (var slot in slots)
+        {
+            changes[count++] = slot.ToChange(service.Store.Supports(slot.Key, Need.Conditions));
+        }
+
+        return changes;
+    }
+}

@@ -1,0 +1,167 @@
+using Holdfast.Operations;
+using Holdfast.Transactions.Running;
+using Holdfast.Sessions;
+using Holdfast.Transactions;
+
+namespace Holdfast.Transactions.Logouts;
+
+/// <summary>The commit of Cassandra, and of a move that forwards: tombstones and sessions in separate calls.</summary>
+/// <remarks>
+/// A logout writes its tombstone, and then deletes. A late write takes its timestamp or its row's version, and then looks for the
+/// tombstone. If it finds none, the delete is still to come, and wins.
+/// </remarks>
+internal sealed class StepwiseCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
+    : Commit(service, runner, slots, flushed)
+{
+    private bool IsFinalLogout => Tombstones.Exists(slot => slot.Leaves == TombstoneKind.Final);
+
+    public override ValueTask<WriteResult> SendAsync(bool afterConflict)
+    {
+        foreach (var slot in Slots)
+        {
+            Plan(slot, checksWrite: afterConflict && MayDrop(slot) && IsLate(slot));
+        }
+
+        return Tombstones.Count == 0 ? SendSessionsAsync() : SendInStepsAsync();
+    }
+
+    private async ValueTask<WriteResult> SendInStepsAsync()
+    {
+        if (!await TryObeyAsync(Tombstones.FindAll(slot => slot.Writes.Length > 0)))
+        {
+            return WriteResult.Exists;
+        }
+
+        if (await SendAsync(slot => slot is { IsRemoved: true, Found: not null }) is { Status: not StoreStatus.Ok } notRemoved)
+        {
+            return notRemoved;
+        }
+
+        // A script or MULTI that has read its keys may decide otherwise after a conflict. So its tombstones follow its commit.
+        if (Array.Exists(Slots, slot => slot.Intent.HasFlag(Intent.Look)))
+        {
+            var committed = await UndoAfterFinalLogoutAsync(await SendSessionsAsync());
+            return await committed.ThenAsync(
+                async _ => ResultOfLogout(await SendAsync(slot => slot.Leaves is not null)),
+                Runner.Token
+            );
+        }
+
+        var left = await SendAsync(slot => slot.Leaves is not null);
+        if (left.IsOutage() && Runner.MayWait)
+        {
+            // Other replicas hold the tombstone than the session. If only those are down, the logout does not wait for them.
+            if (IsFinalLogout || (await ReadAsync(Slots[0].Key)).IsOutage())
+            {
+                return left;
+            }
+
+            left = await SendAsync(slot => slot.Leaves is not null);
+        }
+
+        var result = await UndoAfterFinalLogoutAsync(await SendSessionsAsync());
+        return await result.ThenAsync(_ => new(ResultOfLogout(left)), Runner.Token);
+    }
+
+    /// <summary>The result of a logout whose delete has succeeded. Only a final one fails for its tombstone, and not on a full disk.</summary>
+    private WriteResult ResultOfLogout(WriteResult tombstone)
+    {
+        if (tombstone.Status != StoreStatus.Ok)
+        {
+            Service.Tombstones.ReportMissing(tombstone);
+        }
+
+        return IsFinalLogout && tombstone.Status != StoreStatus.OutOfSpace ? tombstone : WriteResult.Ok;
+    }
+
+    /// <summary>A tombstone can be written twice, so a failure leaves nothing in doubt.</summary>
+    private async ValueTask<WriteResult> SendAsync(Predicate<TombstoneSlot> isDue)
+    {
+        var changes = Tombstones
+            .FindAll(isDue)
+            .Select(slot => slot.ToChange(Service.Tombstones.FinalTtl) with { Condition = Condition.Always });
+        return changes.ToArray() is [_, ..] due ? await Runner.Calls.CommitAsync(due) with { Resolve = null } : WriteResult.Ok;
+    }
+
+    private ValueTask<WriteResult> SendSessionsAsync()
+    {
+        var changes = BuildChanges();
+        for (var index = 1; index <= Slots.Length; index++)
+        {
+            if (Slots[^index] is { DroppedBy: null } write && MayDrop(write) && Service.Tombstones.AreLeft)
+            {
+                changes[^index] = changes[^index] with
+                {
+                    LastCheck = (store, key, token) => FindLogoutAsync(write, store, key, token),
+                };
+            }
+        }
+
+        return Runner.Calls.CommitAsync(changes);
+    }
+
+    /// <summary>Returns null unless a logout has overtaken the write. A batch then gets a conflict, after which it is split.</summary>
+    private async ValueTask<WriteResult?> FindLogoutAsync(
+        KeySlot write,
+        IEntryStore store,
+        SessionKey key,
+        CancellationToken token
+    )
+    {
+        if (!IsLate(write))
+        {
+            return null;
+        }
+
+        var read = await store.ReadAsync(Service.Tombstones.KeyOf(key), token).ConfigureAwait(false);
+        using var value = read.Entry?.Value;
+        if (value is null)
+        {
+            return read.Status == StoreStatus.NotFound ? null : read.Result;
+        }
+
+        var tombstone = Tombstone.Decode(value.ToMemory().Span);
+        if (!LogoutRule.Drops(tombstone, Arrival.Of(write.ArrivedAt, Service.Time, Service.Store)))
+        {
+            return null;
+        }
+
+        write.DroppedBy = tombstone.Kind;
+        return Runner.IsBatch ? WriteResult.Exists : WriteResult.Ok;
+    }
+
+    /// <summary>A final logout must hold whatever the clocks say. So a write looks for that tombstone again, and then deletes its value.</summary>
+    /// <param name="written">The result of the writes. Even a failed one may have taken effect.</param>
+    private async ValueTask<WriteResult> UndoAfterFinalLogoutAsync(WriteResult written)
+    {
+        foreach (
+            var slot in written.IsConflict()
+                ? []
+                : Tombstones.FindAll(slot => slot is { IsFinal: true, Writes: [{ DroppedBy: null }] })
+        )
+        {
+            var step = await ReadAsync(slot.Key);
+            if (step.Status == StoreStatus.Ok)
+            {
+                step = await Runner.Calls.CommitAsync([new(ChangeKind.Delete, slot.Writes[0].Key)]);
+                slot.Writes[0].DroppedBy = step.Status == StoreStatus.Ok && written.Resolve is null ? TombstoneKind.Final : null;
+            }
+
+            if (written.Status == StoreStatus.Ok && step.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
+            {
+                return step.InDoubt(_ => UndoAfterFinalLogoutAsync(written));
+            }
+        }
+
+        return written.Resolve is { } resolve
+            ? written.InDoubt(async token => await UndoAfterFinalLogoutAsync(await resolve(token)))
+            : written;
+    }
+
+    private async ValueTask<WriteResult> ReadAsync(SessionKey key)
+    {
+        var read = await Runner.Calls.ReadAsync(key);
+        read.Entry?.Value.Dispose();
+        return read.Result;
+    }
+}

@@ -1,0 +1,81 @@
+using Holdfast.Sessions;
+using Holdfast.Transactions;
+
+namespace Holdfast.Transactions.Logouts;
+
+/// <summary>The stored state and the planned change of one tombstone. This class does no I/O.</summary>
+/// <param name="writes">The writes that the tombstone may drop.</param>
+internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival arrival)
+{
+    private Entry _basis;
+    private long _readAtMs;
+
+    public SessionKey Key => key;
+
+    public KeySlot[] Writes => writes;
+
+    public bool IsFinal => !Tombstone.IsKey(key);
+
+    /// <summary>The tombstone that the commit leaves; null for none.</summary>
+    public TombstoneKind? Leaves { get; init; }
+
+    /// <summary>A creation removes a final tombstone, so that locks keep working.</summary>
+    public bool IsRemoved => IsFinal && writes is [var write] && (write.Intent & Intent.Create) != 0;
+
+    /// <summary>What the last read has found. Before the first read, the commit assumes that no tombstone is in its way.</summary>
+    public Tombstone? Found { get; private set; }
+
+    /// <summary>Takes the store's answer, and disposes of its value.</summary>
+    public void Take(Entry? entry, long nowMs)
+    {
+        _readAtMs = nowMs;
+        using var value = entry?.Value;
+        (_basis, Found) = (entry ?? default, value is null ? null : Tombstone.Decode(value.ToMemory().Span));
+    }
+
+    /// <summary>The change of the tombstone's entry. Its condition fails if another logout has come in between.</summary>
+    public Change ToChange(TimeSpan finalTtl) => IsFinal ? ToFinalChange(finalTtl) : ToTimedChange();
+
+    private Change ToFinalChange(TimeSpan ttl)
+    {
+        if (Leaves is { } kind)
+        {
+            var endsAtMs = arrival.NowMs + (long)ttl.TotalMilliseconds;
+            return new(ChangeKind.Put, key) { Value = new Tombstone(kind).Encode(), EndsAtMs = endsAtMs };
+        }
+
+        return IsRemoved
+            ? new(ChangeKind.Delete, key)
+            : new(ChangeKind.Check, key, Found is null ? Condition.Absent : Condition.Present);
+    }
+
+    private Change ToTimedChange()
+    {
+        // Each side takes the bound that favours the write, so a clock's error never drops a write that came after the logout.
+        var timeMs = Leaves is null ? arrival.LatestMs : arrival.EarliestMs;
+        if (Found is { } found && LogoutRule.IsAfter(found, timeMs, _readAtMs))
+        {
+            // The later tombstone stays. A write that it has spared must still notice the next logout.
+            return new(
+                ChangeKind.Check,
+                key,
+                Array.Exists(writes, write => write.Stores) ? Condition.SameValue : Condition.Always
+            )
+            {
+                Basis = _basis,
+            };
+        }
+
+        return new(
+            Leaves is null ? ChangeKind.Check : ChangeKind.Put,
+            key,
+            Found is null ? Condition.Absent : Condition.SameValue
+        )
+        {
+            Basis = _basis,
+            IgnoresUpToMs = Found is null ? timeMs + Tombstone.RetentionMs : 0,
+            Value = Leaves is { } kind ? new Tombstone(kind, timeMs).Encode() : default,
+            EndsAtMs = timeMs + Tombstone.RetentionMs,
+        };
+    }
+}

@@ -1,0 +1,96 @@
+using System.Diagnostics.Metrics;
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Configuration;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Transactions.Logouts;
+
+/// <summary>Knows which tombstones this instance keeps and under which keys, and reports their effects. Thread-safe.</summary>
+internal sealed class Tombstones
+{
+    private readonly byte[][] _finalPrefixes;
+    private readonly bool _hasRedisClients;
+    private readonly IEntryStore _store;
+    private readonly ILogger _logger;
+    private readonly Counter<long> _afterFinal;
+    private readonly Counter<long> _overtaken;
+    private readonly OnceAMinute _afterFinalLine;
+    private readonly OnceAMinute _missingLine;
+
+    /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
+    public Tombstones(SessionServiceOptions options, IEntryStore store, IMeterFactory meters, TimeProvider time, ILogger logger)
+    {
+        _finalPrefixes = [.. options.FinalLogout.Prefixes.Select(prefix => Encoding.UTF8.GetBytes(prefix))];
+        (FinalTtl, _hasRedisClients) = (options.FinalLogout.Time, options.Redis.HasListener);
+        (_store, _logger, _afterFinalLine, _missingLine) = (store, logger, new(time), new(time));
+        var meter = meters.Create(RequestMetrics.MeterName);
+        _afterFinal = meter.CreateCounter<long>(
+            "holdfast_logout_dropped_writes_total",
+            null,
+            "Writes that were acknowledged and dropped, because their key was deleted within sessions.final_logout."
+        );
+        _overtaken = meter.CreateCounter<long>(
+            "holdfast_logout_overtaken_writes_total",
+            null,
+            "Writes that were acknowledged and dropped, because a logout that arrived after them reached the storage first."
+        );
+
+        // Alerts need series that exist.
+        _afterFinal.Add(0);
+        _overtaken.Add(0);
+    }
+
+    public TimeSpan FinalTtl { get; }
+
+    /// <summary>Whether the store writes or checks a tombstone in the same step as its session.</summary>
+    public bool AreAtomic => _store.Supports(Need.MultiKeyCommits) && _store.Supports(Need.Fences);
+
+    /// <summary>Where a tombstone costs a round trip, only an instance with a Redis listener leaves one. HTTP writes never wait.</summary>
+    public bool AreLeft => _hasRedisClients || AreAtomic;
+
+    /// <summary>0.4.0 takes any entry under this key for a final tombstone. So other tombstones have keys of their own.</summary>
+    public static SessionKey FinalKeyOf(in SessionKey key) => new((byte[])[.. "\0holdfast-logout/"u8, .. HashOf(key)]);
+
+    public static SessionKey KeyOfFlush(int database) => new((byte[])[.. Tombstone.KeyPrefix, 0, (byte)database]);
+
+    /// <summary>Kask's table stores keys as text, so it gets a hash. The other stores hash every key themselves.</summary>
+    public SessionKey KeyOf(in SessionKey key) =>
+        new((byte[])[.. Tombstone.KeyPrefix, .. _store.Supports(Need.MultiKeyCommits) ? key.Utf8.Span : HashOf(key)]);
+
+    /// <summary>Whether <c>sessions.final_logout</c> holds for a client's key, in any database.</summary>
+    public bool IsFinal(in SessionKey key)
+    {
+        foreach (var prefix in _finalPrefixes)
+        {
+            if (Databases.NameOf(key).Span.StartsWith(prefix))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    public void ReportDropped(TombstoneKind cause)
+    {
+        (cause == TombstoneKind.Final ? _afterFinal : _overtaken).Add(1);
+        if (cause == TombstoneKind.Final && _afterFinalLine.TryTake())
+        {
+            _logger.WriteAfterLogoutDropped(FinalTtl.TotalSeconds);
+        }
+    }
+
+    /// <summary>Reports a logout that has gone on without its tombstone.</summary>
+    public void ReportMissing(in WriteResult failure)
+    {
+        if (_missingLine.TryTake())
+        {
+            _logger.LogoutWithoutTombstone(failure.Reason);
+        }
+    }
+
+    private static byte[] HashOf(in SessionKey key) =>
+        Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-logout\0"u8, .. key.Utf8.Span])));
+}

@@ -1,0 +1,57 @@
+using Holdfast.Operations;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Transactions.Running;
+
+/// <summary>How one attempt of a transaction has ended. The <see cref="Runner"/> decides what follows.</summary>
+internal abstract record Attempt
+{
+    /// <summary>The changes are committed, or there were none.</summary>
+    public sealed record Done : Attempt
+    {
+        public static Done Instance { get; } = new();
+    }
+
+    /// <summary>Another client has changed or logged out one of the keys. Nothing was applied.</summary>
+    public sealed record Conflict(SessionKey[] Keys) : Attempt;
+
+    /// <summary>The attempt needs the locks of these keys first. Nothing was applied.</summary>
+    public sealed record Locked(SessionKey[] Keys) : Attempt;
+
+    /// <summary>A call of the store has failed.</summary>
+    public abstract record StorageFailed(StorageError Error) : Attempt;
+
+    /// <summary>The storage is away. Nothing was applied.</summary>
+    public sealed record Outage(StorageError Error) : StorageFailed(Error);
+
+    /// <summary>The storage went away during the commit, which may have taken effect. The commands must not run again.</summary>
+    public sealed record InDoubt(StorageError Error, Resolver Resolve) : StorageFailed(Error);
+
+    /// <summary>Waiting would not help, as with a full disk or a damaged entry.</summary>
+    public sealed record Refused(StorageError Error) : StorageFailed(Error);
+
+    /// <summary>The work has met a limit, or a bug.</summary>
+    public sealed record Threw(OperationException Error) : Attempt;
+
+    /// <summary>A logout or a disconnect concerns only some commands of a batch. Nothing was applied.</summary>
+    public sealed record MustSplit : Attempt;
+
+    public static Attempt Of(StorageError error) =>
+        error.Result switch
+        {
+            { Resolve: { } resolve } => new InDoubt(error, resolve),
+            var result when result.IsOutage() => new Outage(error),
+            _ => new Refused(error),
+        };
+}
+
+/// <summary>A failed call of the store.</summary>
+/// <param name="Key">Only for the id of its request.</param>
+internal readonly record struct StorageError(StoreOperation Operation, WriteResult Result, SessionKey Key = default);
+
+/// <summary>Ends an attempt in the middle of a command or script. It carries the result to the <see cref="Runner"/>.</summary>
+internal sealed class AttemptException(Attempt attempt) : Exception
+{
+    public Attempt Attempt => attempt;
+}

@@ -1,0 +1,70 @@
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Transactions.Running;
+
+/// <summary>Calls the store for one request, once, with the request's deadline and fences.</summary>
+internal readonly struct StoreCalls(SessionService service, Runner runner)
+{
+    public static WriteResult Stopped { get; } = WriteResult.Unavailable("the command has stopped waiting for the storage");
+
+    private IEntryStore Store => service.Store;
+
+    /// <summary>Why the request must not reach the store; null if it may.</summary>
+    private WriteResult? Obstacle => service.Obstacle ?? (runner.IsStopped ? Stopped : null);
+
+    public ValueTask<EntryResult> ReadAsync(SessionKey key) =>
+        Obstacle is { } obstacle ? new(EntryResult.Failed(obstacle)) : Store.ReadAsync(key, runner.Token);
+
+    /// <summary>Returns null for a missing key.</summary>
+    /// <exception cref="AttemptException">The read has failed.</exception>
+    public Entry? EntryOf(in EntryResult read, in SessionKey key)
+    {
+        ThrowIfFailed(read.Status == StoreStatus.NotFound ? WriteResult.Ok : read.Result, key);
+        service.NoteServedRead?.Invoke();
+        return read.Entry;
+    }
+
+    /// <inheritdoc cref="EntryOf" path="/exception"/>
+    public async ValueTask<bool> ExistsAsync(SessionKey key)
+    {
+        using var value = EntryOf(await ReadAsync(key), key)?.Value;
+        return value is not null;
+    }
+
+    /// <inheritdoc cref="EntryOf" path="/exception"/>
+    public async ValueTask<Snapshot> ReadManyAsync(List<SessionKey> keys, WantsValue wantsValue)
+    {
+        var read = Obstacle is { } obstacle
+            ? Snapshot.Failed(obstacle)
+            : await Store.ReadManyAsync(keys, wantsValue, runner.Token);
+        ThrowIfFailed(read.Result, keys[0]);
+        service.NoteServedRead?.Invoke();
+        return read;
+    }
+
+    /// <summary>For the other questions to the store, such as a count.</summary>
+    /// <inheritdoc cref="EntryOf" path="/exception"/>
+    public async ValueTask<T> AskAsync<T>(Func<CancellationToken, ValueTask<T>> call, Func<T, WriteResult> resultOf)
+    {
+        T answer = default!;
+        ThrowIfFailed(Obstacle ?? resultOf(answer = await call(runner.Token)), default);
+        return answer;
+    }
+
+    public ValueTask<WriteResult> CommitAsync(Change[] changes) =>
+        Obstacle is { } obstacle
+            ? new(obstacle)
+            : Store.CommitAsync(
+                runner.Client.Fences is { } fences ? FencedChanges.Of(Store, changes, fences) : changes,
+                runner.Token
+            );
+
+    private static void ThrowIfFailed(in WriteResult result, in SessionKey key)
+    {
+        if (result.Status != StoreStatus.Ok)
+        {
+            throw new AttemptException(Attempt.Of(new(StoreOperation.Read, result with { Resolve = null }, key)));
+        }
+    }
+}

@@ -1,0 +1,183 @@
+using System.Buffers;
+using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
+using Holdfast.Access;
+using Holdfast.Configuration;
+using Holdfast.Limiting;
+using Holdfast.Messaging;
+using Holdfast.Operations;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+using Holdfast.Telemetry.Writers;
+using Holdfast.Transactions.Logouts;
+using Holdfast.Transactions.Running;
+
+namespace Holdfast.Transactions;
+
+/// <summary>The store, and all that the requests of both listeners share. Each write of a client goes through a <see cref="Runner"/>.</summary>
+/// <remarks>A failure of the store is an outcome, and has been logged and counted.</remarks>
+/// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
+internal sealed class SessionService(
+    SessionServiceOptions options,
+    IEntryStore store,
+    IMeterFactory meters,
+    TimeProvider time,
+    ILogger logger
+)
+{
+    private static readonly WriteResult s_leftPool = WriteResult.Permanent("this instance has left the pool");
+
+    private long _commits;
+
+    public IEntryStore Store => store;
+
+    public TimeProvider Time => time;
+
+    public ILogger Logger => logger;
+
+    public Limits Limits { get; } = new(options.Limits, options.Redis, meters);
+
+    /// <summary>While it is true, requests fail at once, so that their clients go to another instance.</summary>
+    public Func<bool> HasLeftPool { get; init; } = () => false;
+
+    /// <summary>Is called after each read that the storage has answered.</summary>
+    public Action? NoteServedRead { get; init; }
+
+    public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
+
+    /// <summary>The client of all HTTP requests.</summary>
+    public WaitingClient ClientWithoutWait => field ??= new(Waits, Limits, requests: null, hasClosed: () => false);
+
+    /// <summary>Why no request may reach the store; null if they may.</summary>
+    public WriteResult? Obstacle => HasLeftPool() ? s_leftPool : null;
+
+    public StorageFailures Failures { get; } = new(meters, logger);
+
+    public Refusals Refusals { get; } = new(meters, time, logger);
+
+    public RecentWriters Writers { get; } = new(time);
+
+    public DefaultLife DefaultLife { get; } = new(options.Redis.DefaultTtl, options.Service.DefaultTtl, store, logger);
+
+    /// <summary>For the warning that a list leaves out keys, which each of its pages would give.</summary>
+    public OnceAMinute UnlistedWarning { get; } = new(time);
+
+    /// <summary>Null for a store that cannot count its keys.</summary>
+    public KeyspaceCounts? Keyspace { get; } = store.Capabilities.Listing is { } listing ? new(listing, time) : null;
+
+    public Tombstones Tombstones { get; } = new(options, store, meters, time, logger);
+
+    /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
+    public IKeyListing? Listing => store.Capabilities.Listing ?? store.Capabilities.SlowListing;
+
+    public KeyLocks Locks { get; } = new();
+
+    public Watches Watches { get; } = new();
+
+    /// <remarks>The start asks for it first, before any request can.</remarks>
+    public Broker Broker => field ??= new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, OldBus);
+
+    /// <summary>Passes messages through the old store of a move. Null without <c>move.from</c>.</summary>
+    public IOldBus? OldBus { private get; init; }
+
+    /// <summary>The successful commits of both listeners since the start.</summary>
+    public long Commits => Interlocked.Read(ref _commits);
+
+    public static Rights RightsFor(Operation operation) =>
+        ((operation & Operation.Read) != 0 ? Rights.Read : Rights.None)
+        | ((operation & (Operation.Write | Operation.Renew | Operation.Publish)) != 0 ? Rights.Write : Rights.None)
+        | ((operation & Operation.Delete) != 0 ? Rights.Delete : Rights.None)
+        | ((operation & Operation.List) != 0 ? Rights.List : Rights.None)
+        | ((operation & Operation.Flush) != 0 ? Rights.Flush : Rights.None);
+
+    /// <summary>Returns the rights that a caller lacks for an operation on a key.</summary>
+    public static Rights FindMissingRights(Caller caller, Operation operation, ReadOnlySpan<byte> key) =>
+        caller.FindMissing(RightsFor(operation), key);
+
+    /// <summary>The same for an operation without keys. A list shows only the caller's keys, but a flush takes those of everybody.</summary>
+    public static Rights FindMissingRights(Caller caller, Operation operation) =>
+        operation == Operation.Flush ? FindMissingRights(caller, operation, []) : RightsFor(operation) & ~caller.Rights;
+
+    /// <summary>One call of the store, which is never repeated.</summary>
+    /// <returns>An entry exactly if the outcome is <see cref="Outcome.Done"/>. Dispose of its value.</returns>
+    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var read = Obstacle is { } obstacle ? EntryResult.Failed(obstacle) : await store.ReadAsync(key, cancellationToken);
+            if (read.Status is StoreStatus.Ok or StoreStatus.NotFound)
+            {
+                NoteServedRead?.Invoke();
+            }
+
+            return (Failures.Judge(StoreOperation.Read, read.Result, key), read.Entry);
+        }
+        catch (Exception fault) when (fault is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            return (Failures.Faulted(StoreOperation.Read, fault, key.RequestId), null);
+        }
+    }
+
+    /// <inheritdoc cref="SingleRequest.ServeAsync"/>
+    /// <param name="ttl">Null for <c>default_ttl</c>.</param>
+    public ValueTask<Outcome> WriteAsync(SessionKey key, in ReadOnlySequence<byte> value, SessionTtl? ttl, Condition condition) =>
+        new SingleRequest.Write(this, key, value, ttl ?? options.Service.DefaultTtl, condition).ServeAsync();
+
+    /// <inheritdoc cref="SingleRequest.ServeAsync"/>
+    public ValueTask<Outcome> DeleteAsync(SessionKey key, Condition condition) =>
+        new SingleRequest.Delete(this, key, condition).ServeAsync();
+
+    public ValueTask<Outcome> FlushAsync(int[] databases) => new SingleRequest.Flush(this, databases).ServeAsync();
+
+    /// <summary>Renews an entry that is being served, unless it was replaced since. A failure must not cost the client its value.</summary>
+    /// <param name="key">Must stay valid until the task has completed.</param>
+    /// <param name="served">Its value may be disposed of as soon as the task is returned.</param>
+    public Task RenewServedAsync(SessionKey key, in Entry served, SessionTtl ttl) =>
+        ttl.IsMetBy(served.Value.TtlSecondsLeft)
+            ? Task.CompletedTask
+            : CommitOnceAsync(
+                    new(ChangeKind.Renew, key, Condition.SameValue) { Basis = served, EndsAtMs = ttl.EndFrom(store.NowMs) }
+                )
+                .AsTask();
+
+    /// <summary>One call of the store, for a change that cannot undo a logout: a renewal, or one of the service's own entries.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Outcome> CommitOnceAsync(Change change)
+    {
+        Invariant.Check(change.Kind == ChangeKind.Renew || Databases.DatabaseOf(change.Key.Utf8.Span) is null);
+        try
+        {
+            var result = Obstacle ?? await store.CommitOneAsync(change, CancellationToken.None);
+            if (result.Status == StoreStatus.Ok)
+            {
+                Watches.NoteWritten(change.Key);
+                Interlocked.Increment(ref _commits);
+            }
+
+            return Failures.Judge(StoreOperation.Write, result, change.Key);
+        }
+        catch (Exception fault)
+        {
+            return Failures.Faulted(StoreOperation.Write, fault, change.Key.RequestId);
+        }
+    }
+
+    /// <summary>Call this after the commit of a transaction, and before its replies.</summary>
+    public void NoteCommitted(KeySlot[] slots)
+    {
+        Interlocked.Increment(ref _commits);
+        foreach (var slot in slots)
+        {
+            if (slot.DroppedBy is { } tombstone)
+            {
+                Tombstones.ReportDropped(tombstone);
+            }
+            else if (slot.Change != ChangeKind.Check)
+            {
+                Watches.NoteWritten(slot.Key);
+            }
+        }
+    }
+}

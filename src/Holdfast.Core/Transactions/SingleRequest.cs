@@ -1,0 +1,110 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Holdfast.Operations;
+using Holdfast.Sessions;
+using Holdfast.Transactions.Running;
+
+namespace Holdfast.Transactions;
+
+/// <summary>A write, delete or flush that arrives by HTTP. It does not wait for the storage, and a client that leaves does not cancel it.</summary>
+internal abstract class SingleRequest : IWork, IDisposable
+{
+    private readonly Runner _runner;
+
+    private SingleRequest(SessionService service, long bytes = 0)
+    {
+        (ArrivedAt, Bytes) = (service.Time.GetTimestamp(), bytes);
+        _runner = new(service, service.ClientWithoutWait, this);
+        Transaction = new(service, bytes, _runner) { ArrivedAt = ArrivedAt, Relaxation = Relaxation.ReadThenWrite };
+    }
+
+    public long ArrivedAt { get; }
+
+    public int CommandCount => 1;
+
+    public long Bytes { get; }
+
+    public Sharing Sharing => Sharing.Never;
+
+    public IEnumerable<SessionKey> WrittenKeys => [];
+
+    private Transaction Transaction { get; }
+
+    private Outcome Outcome { get; set; }
+
+    /// <returns><see cref="Outcome.Exists"/> or <see cref="Outcome.Missing"/> if the request's condition does not hold.</returns>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Outcome> ServeAsync()
+    {
+        using var request = this;
+        var result = await _runner.RunAsync(Transaction);
+        Invariant.Check(result is RunResult.Done or RunResult.Failed);
+        return result is RunResult.Failed failed ? failed.Error.Outcome : Outcome;
+    }
+
+    public abstract ValueTask RunAsync();
+
+    public void Dispose()
+    {
+        _runner.Dispose();
+        Transaction.Dispose();
+    }
+
+    private async ValueTask<bool> HoldsAsync(SessionKey key, Condition condition)
+    {
+        Outcome = condition switch
+        {
+            Condition.Absent when await Transaction.ExistsAsync(key) => Outcome.Exists,
+            Condition.Present when !await Transaction.ExistsAsync(key) => Outcome.Missing,
+            _ => Outcome.Done,
+        };
+        return Outcome == Outcome.Done;
+    }
+
+    public sealed class Write(
+        SessionService service,
+        SessionKey key,
+        ReadOnlySequence<byte> value,
+        SessionTtl ttl,
+        Condition condition
+    ) : SingleRequest(service, value.Length)
+    {
+        public override async ValueTask RunAsync()
+        {
+            if (condition == Condition.Absent && !Transaction.Service.Store.Supports(key, Need.Conditions))
+            {
+                _runner.Lock(key); // the commit needs the lock, and to take it later would repeat the read
+            }
+
+            if (await HoldsAsync(key, condition))
+            {
+                Transaction.PutBody(
+                    key,
+                    value,
+                    ttl.EndFrom(Transaction.NowMs),
+                    condition == Condition.Absent ? Intent.Create : Intent.Save
+                );
+            }
+        }
+    }
+
+    public sealed class Delete(SessionService service, SessionKey key, Condition condition) : SingleRequest(service)
+    {
+        public override async ValueTask RunAsync()
+        {
+            if (await HoldsAsync(key, condition) && condition != Condition.Absent)
+            {
+                await Transaction.LogOutWithoutCountAsync(key);
+            }
+        }
+    }
+
+    public sealed class Flush(SessionService service, int[] databases) : SingleRequest(service)
+    {
+        public override ValueTask RunAsync()
+        {
+            Array.ForEach(databases, Transaction.Flush);
+            return ValueTask.CompletedTask;
+        }
+    }
+}

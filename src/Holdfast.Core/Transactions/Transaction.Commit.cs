@@ -1,0 +1,114 @@
+using System.Runtime.CompilerServices;
+using Holdfast.Transactions.Logouts;
+using Holdfast.Transactions.Running;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Transactions;
+
+/// <content>How an attempt ends: with a commit, or with a check of what it has read.</content>
+internal sealed partial class Transaction
+{
+    private static readonly WriteResult s_tooOld = WriteResult.Permanent(
+        "a write was held up for 5 minutes, and might undo a logout; find out why Holdfast or its client stood still"
+    );
+
+    /// <summary>Null until the attempt commits.</summary>
+    private Commit? _commit;
+
+    /// <summary>Whether the store has refused the commit of an earlier attempt.</summary>
+    private bool _hadConflict;
+
+    /// <summary>Whether the store may have got the changes of this attempt.</summary>
+    public bool HasSentCommit => _commit is not null;
+
+    /// <summary>The keys that the commit changes or depends on.</summary>
+    public KeySlot[] UsedSlots() =>
+        _slots.All is [{ IsUsed: true } only] ? [only] : Array.FindAll(_slots.All.ToArray(), slot => slot.IsUsed);
+
+    public ValueTask<Attempt> EndAsync() =>
+        Broker.Events.Classes.SendsExpired ? SendExpiredEventsAndCommitAsync() : CommitAsync();
+
+    /// <summary>Turns the store's answer to the commit into the result of the attempt.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Attempt> ConcludeAsync(ValueTask<WriteResult> answer)
+    {
+        Invariant.Check(_commit is not null);
+        var result = await answer;
+        await YieldIfLongAsync(hasWaited: true);
+        if (result.IsConflict())
+        {
+            (_commit, _hadConflict) = (null, true);
+            await FencedChanges.NoteRaisedAsync(service.Store, runner.Client.Fences ?? [], runner.Token);
+            return Conflict();
+        }
+
+        if (result.Status != StoreStatus.Ok)
+        {
+            return Attempt.Of(ErrorOf(result));
+        }
+
+        service.NoteCommitted(_commit.Slots);
+        return Attempt.Done.Instance;
+    }
+
+    /// <summary>Describes a failure of the attempt's last call of the store.</summary>
+    public StorageError ErrorOf(WriteResult failure)
+    {
+        var commit = Changes == Changes.Deletes ? StoreOperation.Delete : StoreOperation.Write;
+        return new(HasSentCommit ? commit : StoreOperation.Read, failure, _slots.Keys.FirstOrDefault());
+    }
+
+    private Attempt.Conflict Conflict() => new([.. _slots.Keys]);
+
+    private async ValueTask<Attempt> SendExpiredEventsAndCommitAsync()
+    {
+        await SendExpiredEventsAsync();
+        return await CommitAsync();
+    }
+
+    private ValueTask<Attempt> CommitAsync()
+    {
+        Invariant.Check(_commit is null);
+        if (_isStale)
+        {
+            return new(Conflict());
+        }
+
+        if (Changes == Changes.None)
+        {
+            return _moments <= 1 ? new(Attempt.Done.Instance) : CheckReadsAsync();
+        }
+
+        var slots = UsedSlots();
+        CommitNeeds.Check(service.Store, slots, Relaxation);
+        if (
+            service.Time.GetElapsedTime(runner.ArrivedAt).TotalMilliseconds > Tombstone.RetentionMs
+            && slots.Any(slot => LogoutRule.MayDrop(slot, runner.IsBatch))
+        )
+        {
+            return new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld)));
+        }
+
+        int[] flushed = _flushed == 0 ? [] : [.. Enumerable.Range(0, Databases.Count).Where(IsFlushed)];
+        _commit = service.Tombstones.AreAtomic
+            ? new AtomicCommit(service, runner, slots, flushed)
+            : new StepwiseCommit(service, runner, slots, flushed);
+        return ConcludeAsync(_commit.SendAsync(_hadConflict));
+    }
+
+    /// <summary>If one snapshot shows all that the commands have seen, they took effect at its moment. That needs no write.</summary>
+    private async ValueTask<Attempt> CheckReadsAsync()
+    {
+        List<KeySlot> seen = [.. UsedSlots().Where(slot => service.Store.Supports(slot.Key, Need.Conditions))];
+        if (seen.Count <= 1)
+        {
+            return Attempt.Done.Instance;
+        }
+
+        var snapshot = await Calls.ReadManyAsync(seen.ConvertAll(slot => slot.Key), static (_, _) => false);
+        snapshot.DisposeValues();
+        await YieldIfLongAsync(hasWaited: true);
+        return seen.Index().All(pair => pair.Item.HoldsFor(snapshot.Entries[pair.Index])) ? Attempt.Done.Instance : Conflict();
+    }
+}

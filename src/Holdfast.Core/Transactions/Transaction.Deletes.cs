@@ -1,0 +1,129 @@
+using Holdfast.Operations;
+using Holdfast.Sessions;
+using Holdfast.Transactions.Logouts;
+using Holdfast.Transactions.Running;
+
+namespace Holdfast.Transactions;
+
+/// <content>The deletes, logouts and flushes of a transaction.</content>
+internal sealed partial class Transaction
+{
+    /// <summary>A bit for each database.</summary>
+    private int _flushed;
+
+    /// <summary>Returns whether the key had an entry. On a store without conditions it reads nothing, and returns true.</summary>
+    /// <remarks>
+    /// A key that seems missing gets its delete too. It could come back: after a crash with the later expiry of a renewal, from a write
+    /// that has failed, or by a failover that undoes an earlier delete.
+    /// </remarks>
+    /// <param name="isRenamed">True if the value goes to another key. That sends no event <c>del</c>.</param>
+    public async ValueTask<bool> DeleteAsync(SessionKey key, bool isRenamed = false)
+    {
+        if (IsTooLong(key))
+        {
+            return false;
+        }
+
+        var slot = SlotOf(key);
+        try
+        {
+            if (service.Store.Supports(key, Need.Conditions) && !await ExistsAsync(key))
+            {
+                // If changes are applied one by one, a further one could meet a key that another client has created meanwhile.
+                slot.StaysMissing = service.Store.Supports(Need.MultiKeyCommits);
+                Require(slot.StaysMissing || service.Store.Capabilities.MayReadUnconfirmed ? Changes.Deletes : Changes.None);
+                return false;
+            }
+        }
+        catch (AttemptException read) when (read.Attempt is Attempt.Refused { Error.Result.IsDamaged: true } && _slots.Count == 1)
+        {
+            // A delete is the remedy for a damaged entry.
+        }
+
+        Delete(slot);
+        slot.IsRenamed = isRenamed;
+        if (!isRenamed)
+        {
+            NoteDelete(key);
+        }
+
+        return true;
+    }
+
+    /// <summary>As <see cref="DeleteAsync"/>, for a client that asks for the delete of this very key.</summary>
+    /// <remarks>
+    /// A missing key gets its tombstone too, because the first write of a session can be the slow one. It gets its delete too, if its
+    /// write can still be on the way from another data centre.
+    /// </remarks>
+    /// <param name="returnsString">True if the client gets the string that it deletes.</param>
+    public async ValueTask<bool> LogOutAsync(SessionKey key, bool isRenamed = false, bool returnsString = false)
+    {
+        if (IsTooLong(key))
+        {
+            return false;
+        }
+
+        var slot = SlotOf(key);
+        var valueRead = slot.Value?.Kind ?? (returnsString ? EntryKind.Bytes : null);
+        var hasRead = returnsString || isRenamed || (slot.Intent.HasFlag(Intent.Look) && slot.Dependency >= Dependency.Value);
+        var existed = await DeleteAsync(key, isRenamed);
+        if (!existed && service.Store.Capabilities.MayLag)
+        {
+            Delete(slot);
+        }
+
+        NoteLogout(slot, LogoutRule.TombstoneOfDelete(existed, hasRead, valueRead));
+        return existed;
+    }
+
+    /// <summary>A logout whose client does not learn whether the key existed. It reads the key only for the event <c>del</c>.</summary>
+    public async ValueTask LogOutWithoutCountAsync(SessionKey key)
+    {
+        if (Broker.Events.Classes.SendsDel)
+        {
+            await DeleteAsync(key);
+        }
+        else
+        {
+            Delete(SlotOf(key));
+        }
+
+        NoteLogout(SlotOf(key), TombstoneKind.Logout);
+    }
+
+    /// <summary>Whether a final logout would drop a write of the key.</summary>
+    public async ValueTask<bool> IsLoggedOutAsync(SessionKey key) =>
+        service.Tombstones.IsFinal(key)
+        && _slots.Find(key)?.Intent.HasFlag(Intent.Create) is not true
+        && await Calls.ExistsAsync(Tombstones.FinalKeyOf(key));
+
+    public void Flush(int database)
+    {
+        _effect.Done |= Operation.Delete;
+        _flushed |= 1 << database;
+        Require(Changes.Deletes);
+        foreach (var slot in SlotsIn(database).Where(slot => slot.Exists)) // a watch of a missing key holds
+        {
+            Delete(slot);
+        }
+    }
+
+    public bool IsFlushed(int database) => (_flushed & (1 << database)) != 0;
+
+    private void NoteLogout(KeySlot slot, TombstoneKind? tombstone)
+    {
+        (slot.Intent, slot.ArrivedAt) = (slot.Intent | Intent.LogOut, ArrivedAt);
+        if (service.Tombstones.AreLeft && slot.Leaves != TombstoneKind.Logout)
+        {
+            slot.Leaves = tombstone ?? slot.Leaves;
+        }
+
+        Require(Changes.Deletes);
+    }
+
+    private void Delete(KeySlot slot)
+    {
+        _effect.Done |= Operation.Delete;
+        Change(slot, ChangeKind.Delete, value: null, expiresAtMs: 0, Changes.Deletes);
+    }
+}

@@ -1,0 +1,224 @@
+using System.Buffers;
+using Holdfast.Limiting;
+using Holdfast.Operations;
+using Holdfast.Transactions.Running;
+using Holdfast.Sessions;
+using Holdfast.Telemetry.Writers;
+using Holdfast.Values;
+
+namespace Holdfast.Transactions;
+
+/// <summary>
+/// Reads entries, collects changes, and commits them if what it has seen still holds. It serves one command, several that share a commit, a
+/// queue of commands, or a script. Use it from one thread at a time.
+/// </summary>
+/// <remarks>
+/// It knows only the present attempt. The <see cref="Runner"/> decides about the next one. A limit ends the attempt with an
+/// <see cref="OperationException"/>, and a failed read with an <see cref="AttemptException"/>. This file has the writes, and the memory.
+/// </remarks>
+/// <param name="borrowedBytes">The size of the requests, which the budget has counted already.</param>
+internal sealed partial class Transaction(SessionService service, long borrowedBytes, Runner runner) : IMemoryMeter, IDisposable
+{
+    /// <summary>A slot, its value, its tombstone, and their places in the dictionary and the commit.</summary>
+    private const int SlotBytes = 800;
+
+    private KeySlots _slots;
+    private long _heldBytes;
+    private long _writtenBytes;
+    private long _replyBytes;
+    private long _reserved;
+    private CommandEffect _effect;
+    private Operation _doneBefore;
+
+    public SessionService Service => service;
+
+    public StoreCalls Calls => runner.Calls;
+
+    /// <summary>The timestamp at which the running command reached Holdfast.</summary>
+    public long ArrivedAt { get; set; }
+
+    public Changes Changes { get; private set; }
+
+    /// <summary>Whether the attempt creates a key whose store checks no condition. Only a lock then gives the creation one winner.</summary>
+    public bool CreatesWithoutCondition { get; private set; }
+
+    /// <summary>The one time of all commands of an attempt.</summary>
+    public long NowMs { get; private set; }
+
+    /// <summary>What the attempt has asked of its keys so far.</summary>
+    public Operation Done => _doneBefore | _effect.Done;
+
+    /// <summary>The memory of what the attempt has read.</summary>
+    public long HeldBytes => _heldBytes;
+
+    public Relaxation Relaxation { get; init; }
+
+    /// <summary>Begins an attempt. The earlier one must have been cleared.</summary>
+    public void Begin()
+    {
+        Invariant.Check(_slots.Count == 0 && _reserved == 0 && !HasSentCommit);
+        (NowMs, _effect, _doneBefore) = (service.Store.NowMs, default, Operation.None);
+    }
+
+    /// <summary>Returns what was done since the last call, and begins anew.</summary>
+    public CommandEffect EndCommand()
+    {
+        var effect = _effect;
+        (_doneBefore, _effect) = (Done, default);
+        return effect;
+    }
+
+    /// <summary>Replaces what the key has. An expiry in the past deletes it. Call this after each edit of a value, too.</summary>
+    /// <param name="expiresAtMs">0 for never.</param>
+    public void Put(SessionKey key, EntryValue value, long expiresAtMs, Intent intent = Intent.Edit)
+    {
+        if (service.Limits.KeyBytes.Refuses(Databases.NameOf(key).Length))
+        {
+            throw OperationException.TooLong("key", service.Limits.KeyBytes);
+        }
+
+        CheckValueSize(value.Size);
+        var slot = SlotOfWrite(key, intent);
+        _effect.Written += IsOver(expiresAtMs) ? default : WriteTally.One(value.Size, isNew: slot.IsMissing);
+        Change(slot, ChangeKind.Put, value, expiresAtMs, Changes.Writes);
+    }
+
+    /// <inheritdoc cref="Put(SessionKey, EntryValue, long, Intent)"/>
+    /// <param name="bytes">Must not change until the transaction is disposed.</param>
+    public void Put(SessionKey key, ReadOnlyMemory<byte> bytes, long expiresAtMs, Intent intent = Intent.Edit) =>
+        Put(key, new StringValue(bytes, this), expiresAtMs, intent);
+
+    /// <summary>Stores the body of an HTTP request without a copy. HTTP has checked its own limits.</summary>
+    public void PutBody(SessionKey key, in ReadOnlySequence<byte> body, long expiresAtMs, Intent intent)
+    {
+        var slot = SlotOfWrite(key, intent);
+        slot.Body = body;
+        Change(slot, ChangeKind.Put, value: null, expiresAtMs, Changes.Writes);
+    }
+
+    /// <summary>Says that a script or MULTI has read or watched a key. Later changes of the key may depend on that read.</summary>
+    public void NoteSeen(SessionKey key)
+    {
+        if (_slots.Find(key) is { Change: not ChangeKind.Put } slot)
+        {
+            slot.Intent |= Intent.Look;
+        }
+    }
+
+    /// <summary>Gives another expiry to an entry that <see cref="ReadAsync"/> has found. One in the past deletes it.</summary>
+    /// <param name="isOptional">True if the client must get the value that it read, even if the renewal fails.</param>
+    /// <param name="isAbsolute">True if the client has named the time, and not a TTL.</param>
+    public void Renew(SessionKey key, long expiresAtMs, bool isOptional = false, bool isAbsolute = false)
+    {
+        var slot = SlotOf(key);
+        DependOn(slot, Dependency.Expiry);
+        slot.IsExpiryAbsolute = isAbsolute;
+        _effect.Done |= Operation.Renew;
+        var kind = slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew;
+        Change(slot, kind, slot.Value, expiresAtMs, isOptional ? Changes.OptionalRenewals : Changes.Writes);
+        if (IsOver(expiresAtMs))
+        {
+            NoteDelete(key);
+        }
+    }
+
+    public IEnumerable<KeySlot> SlotsIn(int database) =>
+        _slots.All.ToArray().Where(slot => Databases.DatabaseOf(slot.Key.Utf8.Span) == database);
+
+    /// <summary>Call this before a large value is built.</summary>
+    public void CheckValueSize(long bytes)
+    {
+        if (service.Limits.CommandValueBytes.Refuses(bytes))
+        {
+            throw OperationException.TooLong("value", service.Limits.CommandValueBytes, Outcome.ValueTooLarge);
+        }
+    }
+
+    /// <summary>Counts memory in the budget that the work keeps until the attempt ends.</summary>
+    public void Hold(long bytes)
+    {
+        _heldBytes += bytes;
+        Cover();
+    }
+
+    /// <summary>Makes sure that the budget has room for the replies. Before the commit, so that no change loses its reply.</summary>
+    public void CoverReplies(long bytes)
+    {
+        _replyBytes = bytes;
+        Cover();
+    }
+
+    /// <summary>Hands a part of the reservation in the budget to the caller, who releases it when a reply has left.</summary>
+    public long TakeReservation(long maxBytes)
+    {
+        var taken = Math.Min(_reserved, maxBytes);
+        _reserved -= taken;
+        return taken;
+    }
+
+    public void Dispose() => Clear();
+
+    private void Cover()
+    {
+        var bytes = Math.Max(_replyBytes, _heldBytes + Math.Max(0, _writtenBytes - borrowedBytes));
+        if (!service.Limits.Buffers.TryCover(ref _reserved, bytes))
+        {
+            throw OperationException.Busy(service.Limits.BufferedBytes);
+        }
+    }
+
+    private bool IsOver(long expiresAtMs) => expiresAtMs != 0 && expiresAtMs <= NowMs;
+
+    private bool IsTooLong(SessionKey key) => Databases.NameOf(key).Length > service.Limits.KeyBytes.Most;
+
+    private KeySlot SlotOf(SessionKey key)
+    {
+        if (_slots.Find(key) is not { } slot)
+        {
+            Hold(_slots.Count == 0 ? 0 : SlotBytes);
+            _slots.Add(slot = new KeySlot(key));
+        }
+
+        return slot;
+    }
+
+    private KeySlot SlotOfWrite(SessionKey key, Intent intent)
+    {
+        _effect.Done |= Operation.Write;
+        CreatesWithoutCondition |= intent == Intent.Create && !service.Store.Supports(key, Need.Conditions);
+        var slot = SlotOf(key);
+        slot.Intent |= intent;
+        slot.ArrivedAt = Math.Min(slot.ArrivedAt, ArrivedAt);
+        return slot;
+    }
+
+    private void Require(Changes level) => Changes = level > Changes ? level : Changes;
+
+    private void Change(KeySlot slot, ChangeKind kind, EntryValue? value, long expiresAtMs, Changes level)
+    {
+        (slot.Change, slot.Value, slot.ExpiresAtMs) = IsOver(expiresAtMs)
+            ? (ChangeKind.Delete, null, 0)
+            : (kind, value, expiresAtMs);
+        var writtenBytes = slot.Change == ChangeKind.Put ? value?.Size ?? 0 : 0;
+        _writtenBytes += writtenBytes - slot.WrittenBytes;
+        slot.WrittenBytes = writtenBytes;
+        Require(IsOver(expiresAtMs) ? Changes.Deletes : level);
+        Cover();
+    }
+
+    /// <summary>Drops all that the attempt has read and changed, and gives back its memory.</summary>
+    public void Clear()
+    {
+        foreach (var slot in _slots.All)
+        {
+            slot.ReleaseValue();
+        }
+
+        _slots = default;
+        _expected?.Clear();
+        (_flushed, _heldBytes, _writtenBytes, _replyBytes, _moments) = (0, 0, 0, 0, 0);
+        (_messages, _audience, _commit, Changes) = (null, null, null, Changes.None);
+        _isStale = _hasPublished = CreatesWithoutCondition = false;
+        service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
+    }
+}

@@ -1,0 +1,39 @@
+using Holdfast.Limiting;
+
+namespace Holdfast.Transactions;
+
+/// <summary>Counts the values of a read of several keys in the budget, while the store collects them. Thread-safe.</summary>
+/// <param name="wanted">For each key, whether its value is needed.</param>
+internal sealed class ValueAllowance(BufferBudget budget, List<bool> wanted, int maxValueBytes) : IDisposable
+{
+    private readonly Lock _lock = new();
+    private long _bytes;
+    private long _reserved;
+    private bool _isClosed;
+
+    /// <inheritdoc cref="Sessions.WantsValue"/>
+    public bool TryKeep(int index, int length)
+    {
+        lock (_lock)
+        {
+            if (_isClosed || !wanted[index] || length > maxValueBytes)
+            {
+                return false;
+            }
+
+            _bytes += length;
+            _isClosed = !budget.TryCover(ref _reserved, _bytes);
+            return !_isClosed;
+        }
+    }
+
+    /// <summary>A store may still ask after a timeout. It then keeps nothing.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            budget.Release(_reserved);
+            (_reserved, _isClosed) = (0, true);
+        }
+    }
+}

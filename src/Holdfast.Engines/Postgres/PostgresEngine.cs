@@ -1,0 +1,89 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Diagnostics.Metrics;
+using Holdfast.Configuration;
+using Holdfast.Engines.Features;
+using Holdfast.Health;
+using Holdfast.Limiting;
+using Holdfast.Operations;
+using Holdfast.Postgres;
+using Holdfast.Postgres.Connecting;
+using Holdfast.Sessions;
+using Holdfast.Threading;
+
+namespace Holdfast.Engines.Postgres;
+
+/// <summary>Sessions in PostgreSQL. Its larger features are the other classes of this folder.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "CloseAsync disposes the store.")]
+internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time)
+    : IEngine,
+        IHosts,
+        IFileCheck
+{
+    private PostgresSessionStore? _store;
+
+    /// <summary>Null unless the password comes from a file.</summary>
+    public Func<string>? ReadPassword { get; init; }
+
+    public string Name => "PostgreSQL";
+
+    public EngineCapabilities Capabilities =>
+        new(_store?.Capabilities ?? Configured)
+        {
+            IsShared = true,
+            Schema = new PostgresSchema(options, time),
+            FileCheck = this,
+            Hosts = this,
+            HostStops = _store is null ? null : new StandbyStops(_store, time),
+        };
+
+    public string BackupAdvice =>
+        "Use PostgreSQL's own tools: 'pg_dump --format=custom DATABASE' makes a backup, and pg_restore reads it.";
+
+    private Capabilities Configured =>
+        new() { WhyUnsupported = (_, need) => Messages.WhyUnsupported(need, hasSecret: listingKeyFile is not null) };
+
+    private PostgresSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
+
+    public string Describe() => $"PostgreSQL, {Destination.Parse(options.Url!)}";
+
+    public IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters)
+    {
+        options.CompletesInline = true;
+        options.EndOfRound = static async () => await SocketRound.Current;
+        options.ReadPassword = ReadPassword;
+        options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);
+        return _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
+    }
+
+    public ValueTask CloseAsync() => Store.DisposeAsync();
+
+    public async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken)
+    {
+        var storage = await Store.CheckHealthAsync(cancellationToken);
+        var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
+        var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, time.GetUtcNow() - Store.Hosts.Now);
+        return status with
+        {
+            MayHostStop = mayHostStop,
+            Warnings = Store.Hosts.Loss is { } loss ? [.. status.Warnings, new(loss, LosesWrites: false)] : status.Warnings,
+        };
+    }
+
+    public IEnumerable<(string Address, string State)> ReadStates() =>
+        Store.Hosts.Read().Select(host => (host.Address.ToString(), host.IsInOrder ? StatusHistory.Up : host.State.ToString()));
+
+    /// <summary>Only the primary serves, and which host that is changes.</summary>
+    public IReadOnlyList<(string Address, IEntryStore Entries)> ThroughEach() => [("primary", Store)];
+
+    public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
+    {
+        var named = options.Url is null ? [] : Destination.Parse(options.Url, variable: _ => null).Files;
+        return
+        [
+            .. ListingSecret.Check(configuration, dataFolder: null),
+            .. named
+                .Where(file => !File.Exists(file))
+                .Select(file => $"{configuration.SourceOf("postgres.url").Place}: postgres.url: there is no file {file}"),
+        ];
+    }
+}

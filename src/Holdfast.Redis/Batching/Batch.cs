@@ -1,0 +1,226 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using Holdfast.Limiting;
+using Holdfast.Operations;
+using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
+using Holdfast.Transactions.Running;
+using Holdfast.Sessions;
+using Holdfast.Transactions;
+
+namespace Holdfast.Redis.Batching;
+
+/// <summary>
+/// Commands that run in one transaction, in their order. They take effect together, so no other client and no crash can show them in another
+/// order. A batch may finish only its first commands. The others then run in later batches.
+/// </summary>
+internal sealed class Batch : IWork, IDisposable
+{
+    /// <summary>A batch ends when its replies exceed the values that it has read by so much. They then leave before more are built.</summary>
+    private const int MaxExtraReplyBytes = 256 * 1024;
+
+    private readonly ArraySegment<PendingCommand> _commands;
+    private readonly Transaction _transaction;
+
+    /// <summary>The index of the command whose method runs or has thrown.</summary>
+    private int? _running;
+    private int _replies;
+    private long _replyBytes;
+
+    /// <param name="commands">A single one, or some that a <see cref="BatchPlan"/> has accepted.</param>
+    /// <param name="isShared">True for the commands of several connections. Their replies do not use the transaction's memory.</param>
+    public Batch(ArraySegment<PendingCommand> commands, WaitingClient client, bool isShared = false)
+    {
+        var (first, sessions) = (commands[0], commands[0].Call.Server.Sessions);
+        (_commands, ArrivedAt) = (commands, first.Call.ArrivedAt);
+        var (isLong, deletes) = (false, false);
+        foreach (var command in commands)
+        {
+            Invariant.Check(!command.IsFinished);
+            (Bytes, ArrivedAt) = (Bytes + command.Call.Arguments.Size, Math.Min(ArrivedAt, command.Call.ArrivedAt));
+            isLong |= command.Call.IsLong;
+            deletes |= (command.Operation & Operation.Delete) != 0;
+        }
+
+        var writesNamedKeys = first.MayWrite && !deletes && BatchPlan.KindOf(first.Call) == BatchKind.Keys;
+        if (isShared || (writesNamedKeys && sessions.Store.Supports(first.Call.Key, Need.Conditions)))
+        {
+            Sharing = isShared ? Sharing.Shared : Sharing.Possible;
+        }
+
+        Runner = new(sessions, client, this);
+        _transaction = new(sessions, Bytes, Runner)
+        {
+            Relaxation = commands.Count == 1 ? first.Call.Command!.Relaxation : Relaxation.None,
+            IsLong = isLong,
+            UsesFewItems = commands.Count == 1 && first.Call.UsesFewItems,
+            MayWrite = first.MayWrite && first.Call.MayWrite && first.Operation != (Operation.Read | Operation.Delete),
+        };
+    }
+
+    public ArraySegment<PendingCommand> Commands => _commands;
+
+    public Runner Runner { get; }
+
+    public long ArrivedAt { get; }
+
+    public int CommandCount => _commands.Count;
+
+    public long Bytes { get; }
+
+    public Sharing Sharing { get; }
+
+    public IEnumerable<SessionKey> WrittenKeys =>
+        _commands.Where(command => command.MayWrite && command.Call.MayWrite).SelectMany(command => command.Call.NamedKeys());
+
+    /// <summary>The batch that these commands of one connection begin with.</summary>
+    public static Batch Next(ArraySegment<PendingCommand> commands) =>
+        new(commands[..BatchPlan.CountNext(commands[0].Call.Server.Sessions, commands)], commands[0].Call.Client.Waiting);
+
+    /// <summary>Finishes some commands, or makes the next batch smaller. It throws nothing. The replies last until the batch is disposed.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask ServeAsync(SharedBatches shared)
+    {
+        using var runner = Runner;
+        if (_commands[0].Span is { } span)
+        {
+            Activity.Current = span; // the parent of the store's spans
+        }
+
+        if (_transaction.IsLong)
+        {
+            await Task.Yield();
+        }
+
+        var result = await runner.RunAsync(_transaction);
+        if (result is RunResult.Contended(var keys))
+        {
+            result = await shared.ShareAsync(this, keys);
+            result ??= _commands.Any(command => command.IsFinished) ? null : await runner.RunAsync(_transaction);
+        }
+
+        switch (result)
+        {
+            case RunResult.Done:
+                Finish();
+                break;
+            case RunResult.Failed failed:
+                Recover(failed);
+                break;
+            case RunResult.Split when Sharing != Sharing.Shared:
+                SplitAt(_commands.Count / 2);
+                break;
+            default: // another batch has run the commands, or each client runs its own
+                Invariant.Check(result is null or RunResult.Split);
+                break;
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    async ValueTask IWork.RunAsync()
+    {
+        (_replies, _replyBytes, _running) = (0, 0, null);
+        foreach (var command in _commands)
+        {
+            // An earlier attempt of an EXEC may have selected another database, or planned a subscription.
+            command.Call.Client.Database = command.Database;
+            command.Call.Client.Inbox.DiscardPlan();
+            command.Call.Transaction = _transaction;
+            if (_commands.Count > 1 || command.Call.KeyCount > 1)
+            {
+                command.Call.ExpectKeys();
+            }
+        }
+
+        for (; _replies < _commands.Count && _replyBytes < _transaction.HeldBytes + MaxExtraReplyBytes; _replies++)
+        {
+            var command = _commands[_replies];
+            (_running, _transaction.ArrivedAt) = (_replies, command.Call.ArrivedAt);
+            try
+            {
+                (command.Reply, command.Failure) = (await command.Call.Command!.RunAsync(command.Call), null);
+                _transaction.CoverReplies(_replyBytes += command.Reply.Size);
+            }
+            catch (CommandException error)
+            {
+                (command.Reply, command.Failure) = (default, error);
+            }
+
+            command.Effect = _transaction.EndCommand();
+        }
+
+        _running = null;
+
+        // The read may have hung in an outage. The commands of a client that has left meanwhile must not be committed.
+        if (Sharing == Sharing.Shared && _commands.Any(command => command.Call.Client.Waiting.HasGivenUp(command.Call.ArrivedAt)))
+        {
+            throw new AttemptException(new Attempt.MustSplit());
+        }
+    }
+
+    public void Dispose() => _transaction.Dispose();
+
+    private static bool HasEdited(PendingCommand command) =>
+        command.Operation.HasFlag(Operation.Write)
+        && command.Effect.Done.HasFlag(Operation.Read)
+        && command.Effect.Done != Operation.Read;
+
+    private void Finish()
+    {
+        foreach (var command in _commands[.._replies])
+        {
+            command.Reserved = _replyBytes > BufferBudget.ExemptBytes ? _transaction.TakeReservation(command.Reply.Size) : 0;
+            command.Reply = Sharing == Sharing.Shared ? command.Reply.Copy() : command.Reply;
+            (command.IsFinished, command.HasWaited) = (true, Runner.HasWaited);
+        }
+    }
+
+    /// <summary>A command fails only for what would also fail it alone, or because it may have taken effect.</summary>
+    private void Recover(RunResult.Failed failed)
+    {
+        if (_commands.Count > 1 && failed.Error.Outcome == Outcome.OutOfSpace)
+        {
+            // A logout alone needs no space. An edit of a value is not repeated, because the failed write may be in the journal.
+            for (var index = 0; index < _commands.Count; index++)
+            {
+                SplitAt(index + 1);
+                if (index < _replies && HasEdited(_commands[index]))
+                {
+                    Fail(_commands[index], failed);
+                }
+            }
+        }
+        else if (_commands.Count == 1 || failed.IsInDoubt || !failed.IsPermanent)
+        {
+            foreach (var command in _commands)
+            {
+                Fail(command, failed);
+            }
+        }
+        else
+        {
+            SplitAt(Math.Max(_running ?? 1, 1));
+            if (_running is { } culprit && failed.Error.Outcome is Outcome.Invalid or Outcome.ValueTooLarge)
+            {
+                Fail(_commands[culprit], failed); // a second attempt would count the refusal twice
+            }
+        }
+    }
+
+    /// <summary>Lets the next batch end before a command.</summary>
+    private void SplitAt(int index)
+    {
+        if (index < _commands.Count)
+        {
+            _commands[index].StartsBatch = true;
+        }
+    }
+
+    private void Fail(PendingCommand command, RunResult.Failed failed)
+    {
+        command.Fail(failed.Error);
+        command.Call.Client.Inbox.DiscardPlan();
+        (command.IsInDoubt, command.IsPermanentFailure) = (failed.IsInDoubt, failed.IsPermanent);
+        (command.Effect, command.HasWaited) = (new(_transaction.Done, Written: command.Effect.Written), Runner.HasWaited);
+    }
+}

@@ -1,0 +1,124 @@
+using Holdfast.Operations;
+using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
+using Holdfast.Sessions;
+using Holdfast.Transactions;
+
+namespace Holdfast.Redis.Batching;
+
+/// <summary>Only commands of one kind run together.</summary>
+internal enum BatchKind
+{
+    Alone,
+
+    /// <summary>It works only on the keys that it names, and leaves its connection as it is.</summary>
+    Keys,
+    Messages,
+    Subscriptions,
+}
+
+/// <summary>Decides which commands may share one transaction. docs/internals/decisions/transactions.md has the reasons.</summary>
+internal sealed class BatchPlan(SessionService sessions)
+{
+    /// <summary>More keys would make PostgreSQL lock whole databases.</summary>
+    private const int MaxKeys = 128;
+
+    /// <summary>The transaction holds all their values at once.</summary>
+    private const int MaxReadKeys = 16;
+
+    private readonly Dictionary<SessionKey, KeyUse> _keys = [];
+    private int _readKeys;
+    private (bool Reads, bool WritesValue)? _sort;
+
+    public static BatchKind KindOf(Call call) =>
+        call.Command switch
+        {
+            null => BatchKind.Alone,
+            _ when call.Client.Pending.Queued is not null => BatchKind.Alone,
+            { Operation: Operation.Publish } => BatchKind.Messages,
+            var command when command.Has(Traits.Subscribes) => BatchKind.Subscriptions,
+            var command => call.KeyCount > 0 && !command.Has(Traits.Alone | Traits.Slow) ? BatchKind.Keys : BatchKind.Alone,
+        };
+
+    /// <summary>The number of commands from the start of a pipeline that form its next batch.</summary>
+    /// <remarks>A batch only reads, or it begins and ends with a write. So no other read fails or waits because writes do.</remarks>
+    public static int CountNext(SessionService sessions, ReadOnlySpan<PendingCommand> commands)
+    {
+        if (commands.Length > 1 && KindOf(commands[0].Call) != BatchKind.Keys)
+        {
+            return 1 + commands[1..].ToArray().TakeWhile(command => !command.IsFinished && !command.StartsBatch).Count();
+        }
+
+        BatchPlan? plan = commands.Length > 1 ? new(sessions) : null;
+        var (count, writes) = (1, commands[0].MayWrite);
+        for (var index = 0; index < commands.Length && (writes || !commands[index].MayWrite); index++)
+        {
+            if (plan is null || (index > 0 && commands[index].StartsBatch) || !plan.TryAdd(commands[index]))
+            {
+                break;
+            }
+
+            count = commands[index].MayWrite == writes ? index + 1 : count;
+        }
+
+        return count;
+    }
+
+    /// <summary>Returns false if the command may not join those so far, or must run alone.</summary>
+    public bool TryAdd(PendingCommand command)
+    {
+        var call = command.Call;
+        if (command.IsFinished || KindOf(call) != BatchKind.Keys || call.KeyCount > MaxKeys)
+        {
+            return false;
+        }
+
+        // Without receipts, a lost commit is sent again only if it does not both read and write a value. So such commands stay apart.
+        var sort = (call.Reads != Reads.Nothing, command.Operation.HasFlag(Operation.Write));
+        if ((_sort ??= sort) != sort && !sessions.Store.Supports(Need.Receipts))
+        {
+            return false;
+        }
+
+        KeyUse use = new(
+            ReadsValue: call.Reads == Reads.Values,
+            OnlyEdits: call.Reads == Reads.Values && command.Operation is Operation.Write or Operation.Renew
+        );
+        var (newKeys, newReadKeys) = (0, 0);
+        for (var index = 0; index < call.KeyCount; index++)
+        {
+            var key = call.KeyAt(index);
+            var isKnown = _keys.TryGetValue(key, out var earlier);
+
+            // A logout drops later writes of its key only at their commits. Until then, other commands would see their values.
+            var isFinal = isKnown && !(earlier.OnlyEdits && use.OnlyEdits) && sessions.Tombstones.IsFinal(key);
+            if (isFinal || (command.Operation != Operation.Read && !sessions.Store.Supports(key, Need.Conditions)))
+            {
+                return false;
+            }
+
+            newKeys += isKnown ? 0 : 1;
+            newReadKeys += use.ReadsValue && !earlier.ReadsValue ? 1 : 0;
+        }
+
+        if (
+            _keys.Count + newKeys > (sessions.Store.Supports(Need.MultiKeyCommits) ? MaxKeys : 1)
+            || _readKeys + newReadKeys > MaxReadKeys
+        )
+        {
+            return false;
+        }
+
+        _readKeys += newReadKeys;
+        for (var index = 0; index < call.KeyCount; index++)
+        {
+            var key = call.KeyAt(index);
+            _keys[key] = use with { ReadsValue = use.ReadsValue || _keys.GetValueOrDefault(key).ReadsValue };
+        }
+
+        return true;
+    }
+
+    /// <param name="OnlyEdits">Whether the commands change a value or its expiry, and show nothing of the value.</param>
+    private readonly record struct KeyUse(bool ReadsValue, bool OnlyEdits);
+}

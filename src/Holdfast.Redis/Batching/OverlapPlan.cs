@@ -1,0 +1,64 @@
+using Holdfast.Operations;
+using Holdfast.Resp.Commands;
+using Holdfast.Sessions;
+
+namespace Holdfast.Redis.Batching;
+
+/// <summary>Decides which commands of a pipeline may be in the storage at the same time. It does no I/O.</summary>
+/// <remarks>docs/internals/decisions/transactions.md has the reasons.</remarks>
+internal static class OverlapPlan
+{
+    /// <summary>A command with more keys runs alone, which bounds the memory of a plan.</summary>
+    private const int MaxKeysOfCommand = 128;
+
+    /// <summary>Divides the commands at the start of a pipeline into lanes. No two lanes share a key, and each keeps its order.</summary>
+    /// <param name="failsOver">Whether the client must be able to send all of the commands again if the first one fails.</param>
+    public static List<List<PendingCommand>> LanesOf(ReadOnlySpan<PendingCommand> commands, bool failsOver)
+    {
+        List<List<PendingCommand>> lanes = [];
+        Dictionary<SessionKey, List<PendingCommand>> laneOfKey = [];
+        foreach (var command in commands)
+        {
+            if (!MayOverlap(command))
+            {
+                break;
+            }
+
+            SessionKey[] keys = [.. command.Call.AllKeys];
+            var touched = keys.Where(laneOfKey.ContainsKey).Select(key => laneOfKey[key]).Distinct().ToList();
+            var lane = touched.FirstOrDefault() ?? [];
+            if (touched.Count > 1 || (failsOver && !StaysRepeatable(lane, command)))
+            {
+                break;
+            }
+
+            if (lane.Count == 0)
+            {
+                lanes.Add(lane);
+            }
+
+            lane.Add(command);
+            Array.ForEach(keys, key => laneOfKey[key] = lane);
+        }
+
+        return lanes;
+    }
+
+    private static bool MayOverlap(PendingCommand command) =>
+        command is { IsFinished: false, MustNotOverlap: false, Call: { KeyCount: <= MaxKeysOfCommand } call }
+        && BatchPlan.KindOf(call) == BatchKind.Keys
+        && (
+            command.Operation == Operation.Read
+            || (call.Command!.Has(Traits.Unconditional) && call.Command.IsUnconditionalWith?.Invoke(call) is not false)
+        );
+
+    /// <summary>A failover does not repeat a read or a renewal if a later command may have changed what it would find.</summary>
+    private static bool StaysRepeatable(List<PendingCommand> lane, PendingCommand next) =>
+        next.Call.Command!.RepeatOf(next.Call.Arguments) switch
+        {
+            Repeat.Freely => true,
+            Repeat.Never => false,
+            _ when next.Operation == Operation.Write => lane.TrueForAll(earlier => earlier.Operation == Operation.Write),
+            _ => !lane.Exists(earlier => earlier.Call.Command!.Has(Traits.ShowsTtl)),
+        };
+}

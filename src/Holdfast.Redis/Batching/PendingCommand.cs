@@ -1,0 +1,63 @@
+using System.Diagnostics;
+using Holdfast.Operations;
+using Holdfast.Redis.Commands;
+using Holdfast.Resp.Protocol;
+using Holdfast.Transactions;
+
+namespace Holdfast.Redis.Batching;
+
+/// <summary>A client's command, from its admission until its reply is written.</summary>
+/// <param name="started">A timestamp.</param>
+internal sealed class PendingCommand(Call call, long started, Activity? span)
+{
+    public Call Call => call;
+
+    public long Started => started;
+
+    public Activity? Span => span;
+
+    /// <summary>The client's database before the command.</summary>
+    public int Database { get; } = call.Client.Database;
+
+    /// <summary>What the command says that it does to its keys. It is None for a queue or a script, which may do anything.</summary>
+    public Operation Operation { get; set; }
+
+    /// <summary>False if it was refused or queued.</summary>
+    public bool IsAdmitted { get; set; }
+
+    /// <summary>Whether its reply or its failure is final.</summary>
+    public bool IsFinished { get; set; }
+
+    /// <summary>True if it must not share a commit with the command before it, because that has been tried.</summary>
+    public bool StartsBatch { get; set; }
+
+    /// <summary>True if the budget had no room for it within an <see cref="Overlap"/>.</summary>
+    public bool MustNotOverlap { get; set; }
+
+    public Reply Reply { get; set; }
+
+    /// <summary>Null unless it has ended with an error.</summary>
+    public Exception? Failure { get; set; }
+
+    /// <summary>Whether it may have taken effect, although it has failed.</summary>
+    public bool IsInDoubt { get; set; }
+
+    /// <summary>Whether it has changed a key, or may have.</summary>
+    public bool MayHaveWritten => IsInDoubt || (IsFinished && Failure is null && (Effect.Done & ~Operation.Read) != 0);
+
+    /// <summary>Whether its failure was no outage, so that waiting would not help.</summary>
+    public bool IsPermanentFailure { get; set; }
+
+    public CommandEffect Effect { get; set; }
+
+    /// <summary>Whether it has waited for the storage. It has then been counted as a request.</summary>
+    public bool HasWaited { get; set; }
+
+    /// <summary>What its reply has reserved in the budget.</summary>
+    public long Reserved { get; set; }
+
+    /// <summary>A read whose renewal may fail, as GETEX, does not count: its client needs the value while writes fail.</summary>
+    public bool MayWrite => Operation is not (Operation.Read or (Operation.Read | Operation.Renew));
+
+    public void Fail(Exception failure) => (Failure, IsFinished) = (failure, true);
+}

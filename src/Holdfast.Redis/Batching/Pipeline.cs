@@ -1,0 +1,192 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Holdfast.Limiting;
+using Holdfast.Operations;
+using Holdfast.Redis.Clients;
+using Holdfast.Redis.Commands;
+using Holdfast.Resp.Protocol;
+using Holdfast.Sessions;
+
+namespace Holdfast.Redis.Batching;
+
+/// <summary>The commands of one connection that have arrived and have no reply yet.</summary>
+/// <remarks>
+/// One <see cref="Batch"/> runs at a time, so commands that have arrived together share one read and one commit. On a store that commits
+/// only one key at a time, an <see cref="Overlap"/> runs the batches of different keys side by side.
+/// </remarks>
+internal sealed class Pipeline(CommandRunner runner, Client client, PendingReplies pending, IBufferWriter<byte> output)
+{
+    private const int MaxCommands = 128;
+
+    private PendingCommand[] _commands = new PendingCommand[1];
+    private int _count;
+    private int _answered;
+
+    public bool IsIdle => _count == 0;
+
+    /// <summary>Whether the commands must run before another is added.</summary>
+    public bool MustRun { get; private set; }
+
+    /// <summary>What the replies in the output have reserved in the budget.</summary>
+    public long Reserved { get; private set; }
+
+    private ArraySegment<PendingCommand> Unanswered => new(_commands, _answered, _count - _answered);
+
+    /// <summary>Whether the commands so far must run before this one is added.</summary>
+    public bool MustRunBefore(Call call) => !IsIdle && BatchPlan.KindOf(call) != BatchPlan.KindOf(_commands[0].Call);
+
+    public void Add(Call call)
+    {
+        if (_count == _commands.Length)
+        {
+            Array.Resize(ref _commands, 2 * _count);
+        }
+
+        var command = _commands[_count++] = runner.Begin(call);
+        MustRun = _count == MaxCommands || command.IsFinished || BatchPlan.KindOf(call) == BatchKind.Alone;
+    }
+
+    /// <summary>Runs the next batch or overlap, and writes the replies that are then due. It throws nothing.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask RunNextAsync()
+    {
+        var running = Start(out var batch);
+        using var memoryOfReplies = batch;
+        if (running.IsCompleted)
+        {
+            await running;
+        }
+        else
+        {
+            pending.Begin();
+            await running;
+            pending.End();
+        }
+
+        if (client.Inbox.Plan is not null)
+        {
+            pending.Begin();
+            await client.Inbox.ApplyPlanAsync();
+            pending.End();
+        }
+
+        if (client.Inbox.Subscriber is { QueuedBeforeChange: > 0 and var due })
+        {
+            client.Inbox.Write(output, due);
+        }
+
+        for (; _answered < _count && _commands[_answered].IsFinished; _answered++)
+        {
+            if (client.Dialect.TakesBack(_commands[_answered].Failure))
+            {
+                HandBack();
+                return;
+            }
+
+            Reserved += _commands[_answered].Reserved;
+            Write(runner.End(_commands[_answered]));
+        }
+
+        if (_answered == _count)
+        {
+            Clear();
+        }
+    }
+
+    /// <summary>Writes a reply that belongs to no call. The pipeline must be idle.</summary>
+    public void Write(in Reply reply) => new RespWriter(output, client.IsResp3).Write(reply);
+
+    /// <summary>The replies have left, or never will.</summary>
+    public void ReleaseReplies()
+    {
+        runner.Server.Sessions.Limits.Buffers.Release(Reserved);
+        Reserved = 0;
+    }
+
+    /// <summary>Drops the commands that have no reply, because the connection has ended.</summary>
+    public void Abandon()
+    {
+        DropUnanswered();
+        ReleaseReplies();
+    }
+
+    /// <summary>Leaves a failed command and all behind it to the proxy, which can keep their order on another instance.</summary>
+    private void HandBack()
+    {
+        var unanswered = _commands[_answered.._count];
+        var inDoubt = Array.FindLastIndex(unanswered, command => command.MayHaveWritten) + 1;
+        var error = client.Dialect.HasCancelledWrites ? default : runner.End(unanswered[0]);
+
+        // An instance leaves the pool because another one serves, so the proxy should wait for that one.
+        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsPermanentFailure && !runner.Server.Sessions.HasLeftPool());
+        client.Connection.Close();
+        DropUnanswered();
+    }
+
+    private void DropUnanswered()
+    {
+        foreach (var command in _commands.AsSpan(_answered.._count))
+        {
+            Reserved += command.Reserved;
+            command.Span?.Dispose();
+        }
+
+        Clear();
+    }
+
+    /// <param name="batch">Null unless the next commands run as one batch.</param>
+    private ValueTask Start(out Batch? batch)
+    {
+        Invariant.Check(_answered < _count);
+        batch = null;
+        if (_commands[_answered].IsFinished)
+        {
+            return ValueTask.CompletedTask;
+        }
+
+        if (BatchPlan.KindOf(_commands[_answered].Call) == BatchKind.Subscriptions)
+        {
+            return SubscribeAsync();
+        }
+
+        return Overlap.TryPlan(runner, client, Unanswered)?.RunAsync()
+            ?? (batch = Batch.Next(Unanswered)).ServeAsync(runner.Shared);
+    }
+
+    /// <summary>Subscriptions touch no key, so they need no transaction.</summary>
+    private async ValueTask SubscribeAsync()
+    {
+        var (commands, limits) = (Unanswered.Where(command => !command.IsFinished).ToList(), runner.Server.Sessions.Limits);
+        foreach (var command in commands)
+        {
+            if (command.Call.IsLong)
+            {
+                await Task.Yield();
+            }
+
+            try
+            {
+                (command.Reply, command.IsFinished) = (await command.Call.Command!.RunAsync(command.Call), true);
+            }
+            catch (Exception failure)
+            {
+                command.Fail(failure);
+            }
+        }
+
+        var reserved = 0L;
+        if (!limits.Buffers.TryCover(ref reserved, commands.Sum(command => command.Reply.Size)))
+        {
+            client.Inbox.DiscardPlan();
+            commands.ForEach(command => command.Fail(OperationException.Busy(limits.BufferedBytes)));
+        }
+
+        Reserved += reserved;
+    }
+
+    private void Clear()
+    {
+        Array.Clear(_commands, 0, _count);
+        (_count, _answered, MustRun) = (0, 0, false);
+    }
+}

@@ -1,0 +1,110 @@
+using System.Net;
+using Holdfast.Operations;
+using Holdfast.Resp;
+using Holdfast.Resp.Connections;
+using Holdfast.Resp.Protocol;
+using Holdfast.Transactions;
+using Holdfast.Transactions.Running;
+
+namespace Holdfast.Redis.Clients;
+
+/// <summary>What a connection remembers from one command to the next. Only commands that run alone change it.</summary>
+/// <param name="clients">The client leaves them when it is killed or disposed.</param>
+internal sealed class Client(
+    ConnectedClients clients,
+    ClientConnection connection,
+    Login login,
+    SessionService sessions,
+    WaitingClient waiting
+) : IDisposable
+{
+    private readonly long _connected = sessions.Time.GetTimestamp();
+    private long _active;
+
+    /// <summary>Different for each connection of the process.</summary>
+    public long Id { get; } = clients.NextId();
+
+    public ClientConnection Connection => connection;
+
+    public IPEndPoint? Remote => connection.Wire.Remote as IPEndPoint;
+
+    /// <summary>For the log.</summary>
+    public string Address => connection.Address;
+
+    /// <summary>The user of its process, if it is on the Unix socket and the system tells.</summary>
+    public uint? UnixUser { get; } = ClientSockets.UserOf(connection.Wire.Socket);
+
+    public TimeSpan Age => sessions.Time.GetElapsedTime(_connected);
+
+    /// <summary>Since the start of its last command.</summary>
+    public TimeSpan IdleTime => sessions.Time.GetElapsedTime(Math.Max(_connected, _active));
+
+    /// <summary>The names are from the table of commands, and null for one that it does not have.</summary>
+    public (string? Name, string? Subcommand) LastCommand { get; private set; }
+
+    public Login Login => login;
+
+    public PendingTransaction Pending { get; } = new(sessions);
+
+    public WaitingClient Waiting => waiting;
+
+    public Inbox Inbox => field ?? Interlocked.CompareExchange(ref field, new(this, sessions), null) ?? field;
+
+    /// <summary>Whether it has subscriptions in version 2 of the protocol, and so may send only a few commands.</summary>
+    public bool IsOnlySubscriber => !HasAskedForResp3 && Inbox.IsSubscribed;
+
+    public Dialect Dialect { get; set; } = Dialect.Plain;
+
+    /// <summary>Negative after a refused SELECT.</summary>
+    public int Database { get; set; }
+
+    public bool IsResp3 { get; set; }
+
+    /// <summary>The version on the wire. A script changes <see cref="IsResp3"/> while it runs.</summary>
+    public bool HasAskedForResp3 { get; set; }
+
+    /// <summary>What the client calls itself; null for nothing.</summary>
+    public string? Name { get; set; }
+
+    public string? LibraryName { get; set; }
+
+    public string? LibraryVersion { get; set; }
+
+    /// <summary>Whether it has ever sent a command about subscriptions, even one that still waits.</summary>
+    public bool UsesSubscriptions { get; set; }
+
+    /// <summary>Whether it gets a <see cref="WaitingPush"/>.</summary>
+    public bool SkipsPushes =>
+        !Dialect.HasStrictFraming
+        && HasAskedForResp3
+        && !UsesSubscriptions
+        && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
+
+    public void NoteCommand(string? name, string? subcommand, long timestamp) =>
+        (LastCommand, _active) = ((name, subcommand), timestamp);
+
+    /// <summary>Closes the connection before its next command. Any thread may call it. Returns false if the client was gone.</summary>
+    public bool Kill()
+    {
+        var wasConnected = clients.Remove(this);
+        connection.Close();
+        waiting.Stop();
+        return wasConnected;
+    }
+
+    /// <summary>As RESET.</summary>
+    public void Reset()
+    {
+        Pending.Clear();
+        Inbox.Dispose();
+        login.LogOut();
+        (Database, IsResp3, HasAskedForResp3, Name) = (0, false, false, null);
+    }
+
+    public void Dispose()
+    {
+        Pending.Clear();
+        Inbox.Dispose();
+        clients.Remove(this);
+    }
+}

@@ -1,0 +1,49 @@
+using Holdfast.Resp.Connections;
+using Holdfast.Resp.Protocol;
+using Holdfast.Telemetry.Writers;
+
+namespace Holdfast.Redis.Clients;
+
+/// <summary>The points at which a connection may depart from the Redis protocol. This class departs at none.</summary>
+/// <remarks>The folder <c>Proxies</c> has the one other dialect.</remarks>
+internal class Dialect
+{
+    public static Dialect Plain { get; } = new();
+
+    public virtual Via Via => Via.Redis;
+
+    /// <summary>Whether the connection only watches the instance. It is not listed as a client, and stays while the instance is out of the pool.</summary>
+    public virtual bool IsMonitor => false;
+
+    /// <summary>Whether the other side sends unanswered commands to another instance. The connection may then end before any command.</summary>
+    public virtual bool FailsOver => false;
+
+    /// <summary>Whether each command has exactly one reply, and messages are push messages in both versions of the protocol.</summary>
+    public virtual bool HasStrictFraming => false;
+
+    /// <summary>Whether the other side has cancelled the connection's writes. Their failure is not counted as an error.</summary>
+    public virtual bool HasCancelledWrites => false;
+
+    /// <summary>Call this once for each command, in their order. Returns false if the command must neither run nor get a reply.</summary>
+    /// <param name="arrivedAt">The timestamp of its receive. It becomes earlier if the command has reached Holdfast earlier.</param>
+    public virtual bool Admits(Arguments command, ref long arrivedAt) => true;
+
+    /// <summary>As <see cref="Admits"/>, for a command that the reader has skipped for its size.</summary>
+    public virtual bool AdmitsSkipped() => true;
+
+    /// <summary>Whether a command with this failure, and all behind it, get <see cref="HandBack"/> in place of replies.</summary>
+    public virtual bool TakesBack(Exception? failure) => false;
+
+    /// <summary>Leaves the unanswered commands to the other side. The caller ends the connection.</summary>
+    /// <param name="inDoubt">The number of them, from the first on, that may have taken effect.</param>
+    /// <param name="error">The reply that the first one would get.</param>
+    /// <param name="isPermanent">Whether waiting would not help.</param>
+    public virtual void HandBack(int inDoubt, in Reply error, bool isPermanent) { }
+
+    /// <summary>Lets a subscriber know that it has missed messages. Any thread may call it.</summary>
+    public virtual void DropSubscriber(Action abort) => _ = Task.Run(abort); // the caller may be delivering to others
+
+    /// <summary>Call this after the last reply.</summary>
+    /// <exception cref="IOException">The other side is gone.</exception>
+    public virtual Task EndAsync(ClientConnection connection) => Task.CompletedTask;
+}

@@ -1,0 +1,158 @@
+using Holdfast.Limiting;
+using Holdfast.Operations;
+using Holdfast.Redis.Batching;
+using Holdfast.Redis.Clients;
+using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
+using Holdfast.Telemetry;
+using Holdfast.Telemetry.Writers;
+
+namespace Holdfast.Redis;
+
+/// <summary>Checks, queues and counts commands, by the rows of the command table. A <see cref="Batch"/> runs them.</summary>
+internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, IRequestCounter requests, TimeProvider time)
+{
+    private static readonly Reply s_queued = Reply.Status("QUEUED");
+
+    public RedisServer Server => server;
+
+    public IRequestCounter Requests => requests;
+
+    public SharedBatches Shared { get; } = new(server.Sessions);
+
+    /// <summary>Admits, queues or refuses a command. It throws nothing.</summary>
+    public PendingCommand Begin(Call call)
+    {
+        PendingCommand command = new(call, time.GetTimestamp(), CommandTracing.Begin(call.Command));
+        call.Client.NoteCommand(call.Command?.Name, call.Command?.Subcommands?.NameIn(call.Arguments), command.Started);
+        call.Client.UsesSubscriptions |= call.Command?.Has(Traits.Subscribes) is true;
+        try
+        {
+            command.Operation = Admission.Check(call);
+            command.IsAdmitted = call.Client.Pending.Queued is null || call.Command!.Has(Traits.NeverQueued);
+            if (!command.IsAdmitted)
+            {
+                call.Client.Pending.Queue(call.Arguments);
+                (command.Reply, command.IsFinished) = (s_queued, true);
+            }
+        }
+        catch (Exception failure)
+        {
+            command.Fail(failure);
+        }
+
+        return command;
+    }
+
+    /// <summary>Counts a finished command, and returns its reply.</summary>
+    public Reply End(PendingCommand command)
+    {
+        var (call, client, operation) = (command.Call, command.Call.Client, command.Operation);
+        var (outcome, reply) = command.Failure is { } failure ? Fail(command, failure) : (OutcomeOf(command), command.Reply);
+        if (command.Failure is null)
+        {
+            metrics.CountLookups(command.Effect, operation);
+        }
+
+        if (command.Effect.Written.Writes > 0)
+        {
+            server.Sessions.Writers.Count(WriterOf(client), command.Effect.Written);
+        }
+
+        if (client.Pending.Queued is not null && command.IsAdmitted && call.Command!.Has(Traits.EndsTransaction))
+        {
+            client.Pending.Clear();
+        }
+
+        // What a queue or a script did counts as one request. A command that was refused before it reached the store counts as none of its kind.
+        var done = command.Effect.Done;
+        Count(
+            call.Command,
+            done == Operation.None || operation == Operation.None ? done : operation,
+            outcome,
+            time.GetElapsedTime(command.Started),
+            command.HasWaited
+        );
+        CommandTracing.End(command.Span, outcome);
+        return reply;
+    }
+
+    /// <summary>Answers a command that the reader has skipped.</summary>
+    public Reply RefuseSkipped(Client client, RespResult reason)
+    {
+        var error = Errors.Skipped(reason, server.Sessions.Limits, client.Login.IsComplete);
+        client.Pending.Spoil();
+        var (outcome, reply) = Fail(client, error);
+        Count(null, Operation.None, outcome, TimeSpan.Zero);
+        return reply;
+    }
+
+    /// <summary>Answers bytes that are no command.</summary>
+    public Reply Refuse(Client client, CommandException error) => Fail(client, error).Reply;
+
+    private static Writer WriterOf(Client client)
+    {
+        client.Login.TryFindCaller(out var caller);
+        return new(caller?.Name, client.Dialect.Via, client.Remote?.Address, client.UnixUser);
+    }
+
+    /// <summary>Tells a hit from a miss, and a write from one whose condition did not hold.</summary>
+    private static Outcome OutcomeOf(PendingCommand command)
+    {
+        if (command.Effect.Done != Operation.Read || (command.Operation & Operation.Delete) != 0)
+        {
+            return Outcome.Done;
+        }
+
+        if ((command.Operation & Operation.Write) != 0)
+        {
+            return Outcome.Exists;
+        }
+
+        return command.Effect.Hits > 0 ? Outcome.Done : Outcome.Missing;
+    }
+
+    private (Outcome Outcome, Reply Reply) Fail(PendingCommand command, Exception failure)
+    {
+        var (call, client) = (command.Call, command.Call.Client);
+        var (outcome, reply) = Fail(client, failure);
+        client.Database = command.Database;
+        if (client.Pending.Queued is null)
+        {
+            client.Database = RefusedSelect.DatabaseAfter(call.Arguments, client.Database);
+            if (UnreadErrors.MustClose(call.Arguments, failure))
+            {
+                client.Connection.Close();
+            }
+        }
+
+        return (outcome, command.IsAdmitted ? reply : TransactionCommands.NoteRefused(call, reply));
+    }
+
+    private (Outcome Outcome, Reply Reply) Fail(Client client, Exception failure)
+    {
+        if (failure is not (CommandException or OperationException))
+        {
+            failure = OperationException.StorageFailed(server.Sessions.Failures.Faulted(StoreOperation.Read, failure, null));
+        }
+
+        var error = failure as CommandException ?? Errors.Of((OperationException)failure);
+        if (error.Refusal is { } refusal)
+        {
+            server.Sessions.Refusals.Report(refusal, client.Address);
+        }
+
+        return (error.Outcome, Reply.Error(error.Message));
+    }
+
+    /// <param name="hasWaited">Such a command was counted as a request when it began to wait.</param>
+    private void Count(Command? command, Operation operation, Outcome outcome, TimeSpan duration, bool hasWaited = false)
+    {
+        metrics.Count(command, outcome, duration);
+        if (!hasWaited && (operation != Operation.None || outcome != Outcome.Done)) // a PING is no request for a session
+        {
+            requests.Count(operation, outcome, duration);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using System.Buffers;
+using System.Text;
+using Holdfast.Access;
+using Holdfast.Limiting;
+using Holdfast.Operations;
+using Holdfast.Redis.Proxies;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Proxying;
+using Holdfast.Sessions;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>What <c>holdfast proxy</c> asks of an instance. docs/internals/decisions/proxy.md describes the exchange.</summary>
+internal static class ProxyCommands
+{
+    /// <summary>No instance stays frozen for longer, and then goes on.</summary>
+    private const long FenceTtlMs = 30 * TimeSpan.MillisecondsPerDay;
+
+    private static readonly SearchValues<byte> s_digits = SearchValues.Create("0123456789abcdef"u8);
+
+    private static readonly Refusal s_farWindow = new(
+        RefusalKind.Limit,
+        "PROXY WINDOW asks for timestamps more than 10 s ahead of this instance's clock",
+        "Synchronize the clocks of all instances. If the client is no 'holdfast proxy', find out why it sends this command."
+    );
+
+    private static readonly Subcommands s_subcommands = new(
+        [
+            new("PROBE", 2, ProbeAsync),
+            new("RESET", 2, Reset),
+            new("WINDOW", 4, OpenWindow),
+            new("FENCE", 3, FenceAsync),
+            new("AGE", 3, AskForResend),
+        ],
+        notOffered: ""
+    );
+
+    public static readonly Command[] Rows =
+    [
+        new("PROXY", s_subcommands, Traits.BeforeLogin | Traits.NeverQueued | Traits.NotInScripts | Traits.WhileSubscribed),
+    ];
+
+    /// <summary>Runs <see cref="ProxyProtocol.Hello"/>. Returns null for any other HELLO.</summary>
+    public static Reply? TryOpenLink(Call call)
+    {
+        if (call.Arguments.Count != 3 || !ProxyProtocol.IsHello(call.Arguments))
+        {
+            return null;
+        }
+
+        var (client, report, time) = (call.Client, call.Server.Report, call.Server.Sessions.Time);
+        if (client.Dialect is ProxyLink || client.Pending.Queued is not null)
+        {
+            throw Errors.Syntax();
+        }
+
+        ProxyLink link = new(NameAt(call, 2), new(time, report.Started, () => client.Waiting.HasClosed, CommandTable.Find));
+        (client.Dialect, client.Waiting.Fence) = (link, link.Fence);
+        return Reply.String(report.Process);
+    }
+
+    /// <summary><see cref="LinkInput"/> lets a header run only if it is late or malformed.</summary>
+    private static Reply AskForResend(Call call) =>
+        AgeHeader.Parse(call.Arguments) is { Commands: > 0 }
+            ? Reply.Status(AgeHeader.ResendStatus(LinkOf(call).Name))
+            : throw Errors.Syntax();
+
+    private static async ValueTask<Reply> ProbeAsync(Call call)
+    {
+        LinkOf(call).IsProbe = true;
+        var sessions = call.Server.Sessions;
+        var report = await call.Server.Report.ReadAsync() with
+        {
+            HasFences = sessions.Store.Supports(Need.Fences),
+            NeedsLogin = !call.Client.Login.IsComplete,
+            MaxValueBytes = sessions.Limits.CommandValueBytes.Most,
+        };
+        return Reply.String(report.ToJson());
+    }
+
+    /// <summary>Prepares the connection for another client of the proxy.</summary>
+    private static Reply Reset(Call call)
+    {
+        LinkOf(call);
+        call.Client.Reset();
+        (call.Client.LibraryName, call.Client.LibraryVersion) = (null, null);
+        return Reply.Ok;
+    }
+
+    /// <summary>Clamps the start of the window. An error would not stop the writes that are pipelined behind this command.</summary>
+    private static Reply OpenWindow(Call call)
+    {
+        var (link, sessions) = (LinkOf(call), call.Server.Sessions);
+        var (after, until) = (call.IntegerAt(2, least: 0), call.IntegerAt(3, least: 0));
+        var latest = (sessions.Store.NowMs * TimeSpan.MicrosecondsPerMillisecond) + ProxyProtocol.FurthestAhead;
+        if (after > latest)
+        {
+            sessions.Refusals.Report(s_farWindow, call.Client.Address);
+        }
+
+        link.Fence.OpenWindow(Math.Min(after, latest), until);
+        return Reply.Ok;
+    }
+
+    /// <summary>Raises the fence of another link. The caller must be one that can have sent a write there.</summary>
+    private static async ValueTask<Reply> FenceAsync(Call call)
+    {
+        LinkOf(call);
+        if (!call.Client.Login.TryFindCaller(out var caller))
+        {
+            throw Errors.NotLoggedIn();
+        }
+
+        if (caller is not null && (caller.Rights & (Rights.Write | Rights.Delete)) == Rights.None)
+        {
+            throw Errors.Forbidden(caller, Rights.Write);
+        }
+
+        var outcome = await StoreFenceAsync(call.Server, caller, NameAt(call, 2));
+        return outcome == Outcome.Done ? Reply.Ok : throw OperationException.StorageFailed(outcome);
+    }
+
+    /// <summary>A fence is an ordinary write. Where that is not possible, it counts as part of a logout, within the caller's quota.</summary>
+    private static async ValueTask<Outcome> StoreFenceAsync(RedisServer server, Caller? caller, string name)
+    {
+        var sessions = server.Sessions;
+        Change raise = new(ChangeKind.Put, Fence.KeyOf(name))
+        {
+            Value = new("1"u8.ToArray()),
+            EndsAtMs = sessions.Store.NowMs + FenceTtlMs,
+        };
+        if (name == ProxyProtocol.TrialName)
+        {
+            return await sessions.CommitOnceAsync(raise); // always the same entry, so it needs no quota
+        }
+
+        var mayWrite = caller?.Rights.HasFlag(Rights.Write) is not false;
+        return mayWrite && await sessions.CommitOnceAsync(raise) is not Outcome.OutOfSpace and var outcome
+            ? outcome
+            : await server.FenceQuota.StoreAsync(caller, () => sessions.CommitOnceAsync(raise with { IsTombstone = true }));
+    }
+
+    private static ProxyLink LinkOf(Call call) =>
+        call.Client.Dialect as ProxyLink ?? throw new CommandException("ERR PROXY is only for 'holdfast proxy'");
+
+    private static string NameAt(Call call, int index) =>
+        call.Arguments[index].Span is { Length: ProxyProtocol.NameLength } name && !name.ContainsAnyExcept(s_digits)
+            ? Encoding.ASCII.GetString(name)
+            : throw Errors.Syntax();
+}

@@ -1,0 +1,35 @@
+using Holdfast.Health;
+using Holdfast.Operations;
+using Holdfast.Redis.Clients;
+using Holdfast.Redis.Proxies;
+using Holdfast.Scripting;
+using Holdfast.Transactions;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>What all connections share.</summary>
+internal sealed class RedisServer(SessionService sessions, ServiceHealth storage, SelfReport report, CommandMetrics metrics)
+{
+    private readonly long _started = sessions.Time.GetTimestamp();
+
+    public SessionService Sessions => sessions;
+
+    public ServiceHealth Storage => storage;
+
+    public SelfReport Report => report;
+
+    public FenceQuota FenceQuota { get; } = new(sessions.Time);
+
+    public ScriptCache Scripts { get; } = new();
+
+    public ScriptThreads ScriptThreads { get; } = new(sessions.Time);
+
+    public CommandMetrics Metrics => metrics;
+
+    public ConnectedClients Clients { get; } = new();
+
+    /// <inheritdoc cref="SessionService.Keyspace"/>
+    public KeyspaceCounts? Keyspace => sessions.Keyspace;
+
+    public TimeSpan Uptime => sessions.Time.GetElapsedTime(_started);
+}

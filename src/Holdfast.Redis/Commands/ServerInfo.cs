@@ -1,0 +1,151 @@
+using System.Text;
+using Holdfast.Operations;
+using Holdfast.Resp.Protocol;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+using static System.FormattableString;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary><c>INFO</c>: those fields of Redis that have a true value here. They count the Redis clients of this instance.</summary>
+internal static class ServerInfo
+{
+    /// <summary>The version whose answers Holdfast gives. Programs decide by it which commands they send.</summary>
+    public const string RedisVersion = "7.0.15";
+
+    private static readonly Section[] s_sections =
+    [
+        new("Server", Server),
+        new("Clients", Clients),
+        new("Memory", Memory),
+        new("Persistence", Persistence),
+        new("Stats", Stats),
+        new("Replication", _ => ["role:master", "connected_slaves:0"]),
+        new("CPU", Processor),
+        new("Commandstats", CommandStats, IsDefault: false),
+        new("Cluster", _ => ["cluster_enabled:0"]),
+    ];
+
+    public static async ValueTask<Reply> AnswerAsync(Call call)
+    {
+        var asked = Enumerable.Range(1, call.Arguments.Count - 1).Select(call.Arguments.WordAt).ToHashSet();
+        var wantsAll = asked.Contains("ALL") || asked.Contains("EVERYTHING");
+        var wantsDefault = wantsAll || asked.Count == 0 || asked.Contains("DEFAULT");
+        StringBuilder text = new();
+        foreach (var section in s_sections)
+        {
+            if ((section.IsDefault ? wantsDefault : wantsAll) || asked.Contains(section.Name.ToUpperInvariant()))
+            {
+                Append(text, section.Name, section.Read(call.Server));
+            }
+        }
+
+        if ((wantsDefault || asked.Contains("KEYSPACE")) && call.Server.Keyspace is { } keyspace)
+        {
+            Append(text, "Keyspace", await KeyspaceAsync(call.Server, keyspace));
+        }
+
+        return Reply.Verbatim(text.ToString());
+    }
+
+    private static void Append(StringBuilder text, string section, IEnumerable<string> lines) =>
+        text.Append(text.Length == 0 ? "# " : "\r\n# ").AppendJoin("\r\n", lines.Prepend(section)).Append("\r\n");
+
+    private static string[] Server(RedisServer server) =>
+        [
+            $"redis_version:{RedisVersion}",
+            $"holdfast_version:{ReleaseInfo.Version}",
+            $"holdfast_plain_store:{(server.Sessions.Store.Supports(Need.MultiKeyCommits) ? 0 : 1)}",
+            $"holdfast_messages:{(server.Sessions.Store.Supports(Need.Messages) ? 1 : 0)}",
+            "redis_mode:standalone",
+            Invariant($"arch_bits:{nint.Size * 8}"),
+            Invariant($"process_id:{Environment.ProcessId}"),
+            Invariant($"uptime_in_seconds:{(long)server.Uptime.TotalSeconds}"),
+            Invariant($"uptime_in_days:{server.Uptime.Days}"),
+        ];
+
+    private static string[] Clients(RedisServer server) =>
+        [
+            Invariant($"connected_clients:{server.Clients.Connected}"),
+            Invariant($"maxclients:{server.Sessions.Limits.Connections.Most}"),
+            "blocked_clients:0",
+            Invariant($"pubsub_clients:{server.Sessions.Broker.Subscriptions.Subscribers}"),
+        ];
+
+    /// <summary>The resident memory of the process, because the storage has memory outside .NET's heap.</summary>
+    private static string[] Memory(RedisServer server)
+    {
+        var bytes = Environment.WorkingSet;
+        return
+        [
+            Invariant($"used_memory:{bytes}"),
+            Invariant($"used_memory_human:{bytes / 1024.0 / 1024:F2}M"),
+            Invariant($"used_memory_rss:{bytes}"),
+            Invariant($"number_of_cached_scripts:{server.Scripts.Count}"),
+            "maxmemory:0",
+            "maxmemory_policy:noeviction",
+        ];
+    }
+
+    /// <summary>Holdfast takes no snapshots, so it counts the changes since the start. A move watches this number.</summary>
+    private static string[] Persistence(RedisServer server) =>
+        [
+            "loading:0",
+            Invariant($"rdb_changes_since_last_save:{server.Sessions.Commits}"),
+            "rdb_bgsave_in_progress:0",
+            "aof_rewrite_in_progress:0",
+        ];
+
+    private static string[] Stats(RedisServer server) =>
+        [
+            Invariant($"total_connections_received:{server.Clients.Received}"),
+            Invariant($"total_commands_processed:{CommandTable.All.Sum(server.Metrics.ReadCalls)}"),
+            "evicted_keys:0",
+            Invariant($"keyspace_hits:{server.Metrics.Hits}"),
+            Invariant($"keyspace_misses:{server.Metrics.Misses}"),
+        ];
+
+    private static string[] Processor(RedisServer server)
+    {
+        var used = Environment.CpuUsage;
+        return
+        [
+            Invariant($"used_cpu_sys:{used.PrivilegedTime.TotalSeconds:F6}"),
+            Invariant($"used_cpu_user:{used.UserTime.TotalSeconds:F6}"),
+        ];
+    }
+
+    private static IEnumerable<string> CommandStats(RedisServer server) =>
+        from command in CommandTable.All
+        let calls = server.Metrics.ReadCalls(command)
+        let time = server.Metrics.ReadTime(command).TotalMicroseconds
+        where calls > 0
+        select Invariant(
+            $"cmdstat_{command.Name.ToLowerInvariant()}:calls={calls},usec={time:F0},usec_per_call={time / calls:F2}"
+        );
+
+    /// <summary>Some clients connect only if INFO succeeds. So a count that fails is a line, and not an error or an empty database.</summary>
+    private static async Task<List<string>> KeyspaceAsync(RedisServer server, KeyspaceCounts keyspace)
+    {
+        List<string> lines = [];
+        for (var database = 0; database < Databases.Count; database++)
+        {
+            var (result, keys, expiring) = await keyspace.ReadAsync(database);
+            if (result.Status != StoreStatus.Ok)
+            {
+                server.Sessions.Failures.Judge(StoreOperation.Read, result, default);
+                return ["holdfast_keyspace_unavailable:1"];
+            }
+
+            if (keys > 0)
+            {
+                lines.Add(Invariant($"db{database}:keys={keys},expires={expiring}"));
+            }
+        }
+
+        return lines;
+    }
+
+    /// <param name="IsDefault">Whether INFO without arguments has it.</param>
+    private sealed record Section(string Name, Func<RedisServer, IEnumerable<string>> Read, bool IsDefault = true);
+}

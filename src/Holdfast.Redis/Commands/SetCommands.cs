@@ -1,0 +1,180 @@
+using Holdfast.Operations;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
+using Holdfast.Values;
+using Members = System.Collections.Generic.IEnumerable<System.ReadOnlyMemory<byte>>;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>The commands for sets.</summary>
+internal static class SetCommands
+{
+    private const Operation ReadAndWrite = Operation.Read | Operation.Write;
+
+    public static readonly Command[] Rows =
+    [
+        new("SMEMBERS", 2, Keys.First, Operation.Read, async call =>
+            Reply.Strings((await ReadAsync(call, 0)).Items, ReplyKind.Set)
+        ),
+        new(
+            "SCARD",
+            2,
+            Keys.First,
+            Operation.Read,
+            async call => Reply.Integer((await ReadAsync(call, 0)).Count),
+            Traits.NamedItems
+        ),
+        new("SISMEMBER", 3, Keys.First, Operation.Read, async call => (await AreMembersAsync(call)).Items[0], Traits.NamedItems),
+        new("SMISMEMBER", -3, Keys.First, Operation.Read, AreMembersAsync, Traits.NamedItems),
+        new("SRANDMEMBER", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
+        new("SSCAN", -3, Keys.First, Operation.Read, ScanAsync, Traits.Slow),
+        new("SINTER", -2, Keys.All, Operation.Read, call => ShowAsync(call, Intersect)),
+        new("SUNION", -2, Keys.All, Operation.Read, call => ShowAsync(call, Unite)),
+        new("SDIFF", -2, Keys.All, Operation.Read, call => ShowAsync(call, Subtract)),
+        new("SINTERCARD", -3, Keys.Counted, Operation.Read, CountIntersectionAsync),
+        new("SADD", -3, Keys.First, Operation.Write, AddAsync, Traits.Unconditional | Traits.NamedItems),
+        new("SREM", -3, Keys.First, Operation.Write, RemoveAsync, Traits.NamedItems),
+        new("SPOP", -2, Keys.First, ReadAndWrite, PopAsync),
+        new("SMOVE", 4, Keys.FirstTwo, ReadAndWrite, MoveAsync),
+        new("SINTERSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Intersect)) { ReplacedKey = 0 },
+        new("SUNIONSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Unite)) { ReplacedKey = 0 },
+        new("SDIFFSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Subtract)) { ReplacedKey = 0 },
+    ];
+
+    /// <summary>Returns each member of the result once.</summary>
+    private delegate Members Combine(List<SetValue> sets);
+
+    private static Members Intersect(List<SetValue> sets)
+    {
+        var smallest = sets.MinBy(set => set.Count)!;
+        return smallest.Items.Where(member => sets.TrueForAll(set => set == smallest || set.Contains(member)));
+    }
+
+    private static Members Unite(List<SetValue> sets) => sets.SelectMany(set => set.Items).Distinct(BytesComparer.Instance);
+
+    private static Members Subtract(List<SetValue> sets) =>
+        sets[0].Items.Where(member => !sets.Skip(1).Any(set => set.Contains(member)));
+
+    /// <param name="key">The index among the keys.</param>
+    private static ValueTask<SetValue> ReadAsync(Call call, int key) => call.SetAsync(call.KeyAt(key));
+
+    private static async ValueTask<Reply> AreMembersAsync(Call call)
+    {
+        var set = await ReadAsync(call, 0);
+        return Reply.Array([.. call.Arguments.From(2).Select(member => Reply.Integer(set.Contains(member)))]);
+    }
+
+    private static async ValueTask<Reply> ScanAsync(Call call)
+    {
+        ScanOptions.CursorAt(call, 2);
+        var set = await ReadAsync(call, 0);
+        var options = ScanOptions.For(call, set);
+        return ScanOptions.Page(0, set.Items.Where(member => options.Matches(member.Span)));
+    }
+
+    private static async ValueTask<Reply> AddAsync(Call call)
+    {
+        var set = await ReadAsync(call, 0);
+        return await call.SaveCountedAsync(set, call.Arguments.From(2).Count(set.Add));
+    }
+
+    private static async ValueTask<Reply> RemoveAsync(Call call)
+    {
+        var set = await ReadAsync(call, 0);
+        return await call.SaveCountedAsync(set, call.Arguments.From(2).Count(set.Remove));
+    }
+
+    private static async ValueTask<Reply> MoveAsync(Call call)
+    {
+        var from = await ReadAsync(call, 0);
+        if (from.IsEmpty)
+        {
+            return Reply.Integer(0);
+        }
+
+        var (to, member) = (await ReadAsync(call, 1), call.Arguments[3]);
+        if (from == to || !from.Remove(member))
+        {
+            return Reply.Integer(from.Contains(member));
+        }
+
+        await call.SaveAsync(call.Key, from);
+        if (to.Add(member))
+        {
+            await call.SaveAsync(call.KeyAt(1), to);
+        }
+
+        return Reply.Integer(1);
+    }
+
+    private static async ValueTask<Reply> DrawAsync(Call call)
+    {
+        var count = HasCount(call) ? call.IntegerAt(2, least: -long.MaxValue) : 1;
+        var set = await ReadAsync(call, 0);
+        return DrawnReply(call, set.Draw(RandomPicks.Admit(call, set, count)), ReplyKind.Array);
+    }
+
+    private static async ValueTask<Reply> PopAsync(Call call)
+    {
+        var count = HasCount(call) ? call.IntegerAt(2, least: 0, ListCommands.NotPositive) : 1;
+        var set = await ReadAsync(call, 0);
+        var drawn = set.Draw(count);
+        Array.ForEach(drawn, member => set.Remove(member));
+        if (drawn.Length > 0)
+        {
+            await call.SaveAsync(call.Key, set);
+        }
+
+        return DrawnReply(call, drawn, ReplyKind.Set);
+    }
+
+    private static bool HasCount(Call call) => call.Arguments.Count <= 3 ? call.Arguments.Count == 3 : throw Errors.Syntax();
+
+    private static Reply DrawnReply(Call call, ReadOnlyMemory<byte>[] drawn, ReplyKind kind)
+    {
+        if (HasCount(call))
+        {
+            return Reply.Strings(drawn, kind);
+        }
+
+        return drawn is [var member] ? Reply.String(member) : Reply.Null;
+    }
+
+    private static async ValueTask<List<SetValue>> ReadFromAsync(Call call, int firstKey)
+    {
+        List<SetValue> sets = [];
+        for (var key = firstKey; key < call.KeyCount; key++)
+        {
+            sets.Add(await ReadAsync(call, key));
+        }
+
+        return sets;
+    }
+
+    private static async ValueTask<Reply> ShowAsync(Call call, Combine combine) =>
+        Reply.Strings(combine(await ReadFromAsync(call, 0)), ReplyKind.Set);
+
+    private static async ValueTask<Reply> StoreAsync(Call call, Combine combine) =>
+        await call.StoreResultAsync(SetValue.Of(combine(await ReadFromAsync(call, 1)), call.Transaction));
+
+    private static async ValueTask<Reply> CountIntersectionAsync(Call call)
+    {
+        var arguments = call.Arguments;
+        if (call.IntegerAt(1, least: 1, ListCommands.NoKeys) > call.KeyCount)
+        {
+            throw new CommandException("ERR Number of keys can't be greater than number of args");
+        }
+
+        long limit = 0;
+        for (var index = 2 + call.KeyCount; index < arguments.Count; index += 2)
+        {
+            limit =
+                arguments.Is(index, "LIMIT"u8) && index + 1 < arguments.Count
+                    ? call.IntegerAt(index + 1, least: 0, "ERR LIMIT can't be negative")
+                    : throw Errors.Syntax();
+        }
+
+        var count = Intersect(await ReadFromAsync(call, 0)).Take(limit == 0 ? int.MaxValue : int.CreateSaturating(limit)).Count();
+        return Reply.Integer(count);
+    }
+}

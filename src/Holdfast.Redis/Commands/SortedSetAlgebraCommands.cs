@@ -1,0 +1,133 @@
+using Holdfast.Operations;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
+using Holdfast.Values;
+
+namespace Holdfast.Redis.Commands;
+
+/// <summary>The commands that unite, intersect and subtract sorted sets.</summary>
+internal static class SortedSetAlgebraCommands
+{
+    public static readonly Command[] Rows =
+    [
+        Show("ZUNION", Options.Weights, algebra => algebra.Unite()),
+        Show("ZINTER", Options.Weights, algebra => algebra.Intersect()),
+        Show("ZDIFF", Options.None, algebra => algebra.Subtract()),
+        new("ZINTERCARD", -3, Keys.Counted, Operation.Read, CountIntersectionAsync),
+        Store("ZUNIONSTORE", Options.Weights, algebra => algebra.Unite()),
+        Store("ZINTERSTORE", Options.Weights, algebra => algebra.Intersect()),
+        Store("ZDIFFSTORE", Options.None, algebra => algebra.Subtract()),
+    ];
+
+    private delegate IEnumerable<ScoredMember> Combine(SortedSetAlgebra algebra);
+
+    /// <summary>What a command takes after its keys.</summary>
+    [Flags]
+    private enum Options
+    {
+        None = 0,
+
+        /// <summary>WEIGHTS and AGGREGATE.</summary>
+        Weights = 1,
+        WithScores = 2,
+        Limit = 4,
+    }
+
+    private static Command Show(string name, Options options, Combine combine) =>
+        new(name, -3, Keys.Counted, Operation.Read, async call =>
+        {
+            var query = await ParseAsync(call, options | Options.WithScores);
+            List<ScoredMember> members = [.. combine(query.Algebra)];
+            members.Sort(ScoredMember.Compare);
+            return ScoreReplies.Members(call, members, query.WithScores);
+        });
+
+    private static Command Store(string name, Options options, Combine combine) =>
+        new(name, -4, Keys.DestinationAndCounted, Operation.Read | Operation.Write, async call =>
+        {
+            var query = await ParseAsync(call, options);
+            return await call.StoreResultAsync(SortedSetValue.Of(combine(query.Algebra), call.Transaction));
+        }) { ReplacedKey = 0 };
+
+    private static async ValueTask<Reply> CountIntersectionAsync(Call call)
+    {
+        var query = await ParseAsync(call, Options.Limit);
+        var most = query.Limit == 0 ? int.MaxValue : int.CreateSaturating(query.Limit);
+        return Reply.Integer(query.Algebra.Intersect().Take(most).Count());
+    }
+
+    /// <summary>As in Redis, a key of the wrong type is refused before a wrong option.</summary>
+    private static async ValueTask<Query> ParseAsync(Call call, Options options)
+    {
+        var (arguments, sources) = (call.Arguments, await ReadSourcesAsync(call));
+        var (aggregate, withScores, limit) = (Aggregate.Sum, false, 0L);
+        for (var index = call.Command!.Keys.From + sources.Length; index < arguments.Count; index++)
+        {
+            var following = arguments.Count - 1 - index;
+            switch (arguments.WordAt(index))
+            {
+                case "WEIGHTS" when options.HasFlag(Options.Weights) && following >= sources.Length:
+                    for (var source = 0; source < sources.Length; source++)
+                    {
+                        sources[source] = sources[source] with
+                        {
+                            Weight = call.ScoreAt(++index, "ERR weight value is not a float"),
+                        };
+                    }
+
+                    break;
+                case "AGGREGATE" when options.HasFlag(Options.Weights) && following > 0:
+                    aggregate = AggregateAt(call, ++index);
+                    break;
+                case "WITHSCORES" when options.HasFlag(Options.WithScores):
+                    withScores = true;
+                    break;
+                case "LIMIT" when options.HasFlag(Options.Limit) && following > 0:
+                    limit = call.IntegerAt(++index, least: 0, "ERR LIMIT can't be negative");
+                    break;
+                default:
+                    throw Errors.Syntax();
+            }
+        }
+
+        return new(new(sources, aggregate, call.Transaction), withScores, limit);
+    }
+
+    private static async ValueTask<ScoreSource[]> ReadSourcesAsync(Call call)
+    {
+        var keys = call.Command!.Keys;
+        var count = call.IntegerAt(keys.From - 1);
+        if (count < 1)
+        {
+            throw new CommandException(
+                $"ERR at least 1 input key is needed for '{call.Command.Name.ToLowerInvariant()}' command"
+            );
+        }
+
+        var sources = count <= call.Arguments.Count - keys.From ? new ScoreSource[count] : throw Errors.Syntax();
+        for (var source = 0; source < sources.Length; source++)
+        {
+            sources[source] = await call.Transaction.ReadAsync(call.KeyAt(call.KeyCount - sources.Length + source)) switch
+            {
+                null => ScoreSource.Empty,
+                SortedSetValue sorted => ScoreSource.Of(sorted),
+                SetValue set => ScoreSource.Of(set),
+                _ => throw Errors.WrongKind(),
+            };
+        }
+
+        return sources;
+    }
+
+    private static Aggregate AggregateAt(Call call, int index) =>
+        call.Arguments.WordAt(index) switch
+        {
+            "SUM" => Aggregate.Sum,
+            "MIN" => Aggregate.Min,
+            "MAX" => Aggregate.Max,
+            _ => throw Errors.Syntax(),
+        };
+
+    /// <param name="Limit">0 for none.</param>
+    private readonly record struct Query(SortedSetAlgebra Algebra, bool WithScores, long Limit);
+}

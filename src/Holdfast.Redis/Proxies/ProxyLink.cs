@@ -1,0 +1,69 @@
+using System.Buffers;
+using System.Text;
+using Holdfast.Operations;
+using Holdfast.Redis.Clients;
+using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Connections;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Proxying;
+using Holdfast.Sessions;
+using Holdfast.Telemetry.Writers;
+
+namespace Holdfast.Redis.Proxies;
+
+/// <summary>This folder: the instance's side of the <see cref="ProxyProtocol"/>. The rest of the server sees it as a <see cref="Dialect"/>.</summary>
+/// <param name="name">The proxy has drawn it.</param>
+internal sealed class ProxyLink(string name, LinkInput input) : Dialect
+{
+    private Goodbye _goodbye = new(GoodbyeReason.Closing);
+
+    public string Name => name;
+
+    public Fence Fence { get; } = new(Fence.KeyOf(name));
+
+    /// <summary>Whether the proxy watches the instance through it. It then serves no client.</summary>
+    public bool IsProbe { get; set; }
+
+    public override Via Via => Via.Proxy;
+
+    public override bool IsMonitor => IsProbe;
+
+    public override bool FailsOver => true;
+
+    public override bool HasStrictFraming => true;
+
+    public override bool HasCancelledWrites => Fence is { IsRaised: true } or { Missed: not null };
+
+    public override bool Admits(Arguments command, ref long arrivedAt) => input.Admits(command, ref arrivedAt);
+
+    public override bool AdmitsSkipped() => input.AdmitsNext();
+
+    /// <summary>True if another instance might serve the command.</summary>
+    public override bool TakesBack(Exception? failure) =>
+        failure switch
+        {
+            null => false,
+            CommandException error => error.Outcome == Outcome.Unavailable,
+            OperationException error => error.Outcome is Outcome.Unavailable or Outcome.Damaged or Outcome.Fault,
+            _ => true,
+        };
+
+    public override void HandBack(int inDoubt, in Reply error, bool isPermanent) =>
+        _goodbye = Fence.Missed is { } needed
+            ? new(GoodbyeReason.Late, inDoubt, needed)
+            : new(
+                isPermanent ? GoodbyeReason.Failure : GoodbyeReason.Outage,
+                inDoubt,
+                Error: Encoding.Latin1.GetString(error.Bytes.Span)
+            );
+
+    /// <summary>After a closed connection, the proxy would subscribe again, and hide the loss from its client.</summary>
+    public override void DropSubscriber(Action abort) => _goodbye = new(GoodbyeReason.Dropped);
+
+    public override Task EndAsync(ClientConnection connection)
+    {
+        connection.Output.Write(_goodbye.ToBytes());
+        return connection.SendLastAsync();
+    }
+}

@@ -1,0 +1,153 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Holdfast.Access;
+using Holdfast.Limiting;
+using Holdfast.Operations;
+using Holdfast.Redis.Batching;
+using Holdfast.Redis.Clients;
+using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Connections;
+using Holdfast.Resp.Protocol;
+using Holdfast.Transactions;
+using Holdfast.Transactions.Running;
+
+namespace Holdfast.Redis;
+
+/// <summary>Gives the commands of one client of an instance to its <see cref="Pipeline"/>.</summary>
+internal sealed class RedisConnection : ICommandHandler, IDisposable
+{
+    private const int MessageBytesPerSend = 4 * BufferBudget.ExemptBytes;
+
+    private readonly CommandRunner _runner;
+    private readonly SessionService _sessions;
+    private readonly ClientConnection _connection;
+    private readonly PendingReplies _pending;
+    private readonly Pipeline _pipeline;
+
+    /// <summary>An admitted command that the loop will offer again.</summary>
+    private Call? _next;
+
+    private RedisConnection(CommandRunner runner, AccessControl? access, ClientConnection connection)
+    {
+        (_runner, _sessions, _connection) = (runner, runner.Server.Sessions, connection);
+        var certificate = AccessList.CredentialOf((connection.Wire.Stream as SslStream)?.RemoteCertificate as X509Certificate2);
+        WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, runner.Requests, connection.Wire.HasClosed);
+        Client = new Client(runner.Server.Clients, connection, new Login(access, certificate), _sessions, waiting);
+        _pending = new PendingReplies(Client);
+        _pipeline = new Pipeline(runner, Client, _pending, connection.Output);
+    }
+
+    public Client Client { get; }
+
+    public BufferBudget Budget => _sessions.Limits.Buffers;
+
+    public Refusals Refusals => _sessions.Refusals;
+
+    public long MaxArgumentBytes => _sessions.Limits.CommandValueBytes.Most;
+
+    public bool IsLoggedIn => Client.Login.IsComplete;
+
+    public bool IsIdle => _pipeline.IsIdle;
+
+    public bool IsSubscribed => Client.Inbox.IsSubscribed;
+
+    public bool HoldsBudget => _pipeline.Reserved > 0;
+
+    public bool FailsOver => Client.Dialect.FailsOver;
+
+    /// <param name="access">Null to let everybody do everything.</param>
+    /// <param name="database">As <see cref="EarlyConnection"/> has left it.</param>
+    public static async Task ServeAsync(
+        CommandRunner runner,
+        AccessControl? access,
+        OpenConnections open,
+        ClientConnection connection,
+        int database
+    )
+    {
+        using RedisConnection served = new(runner, access, connection);
+        served.Client.Database = database;
+        open.Add(served);
+        runner.Server.Clients.Add(served.Client);
+        try
+        {
+            connection.AwaitLogin(served);
+            await connection.ServeAsync(served);
+            await served.Client.Dialect.EndAsync(connection);
+        }
+        finally
+        {
+            open.Remove(served);
+        }
+    }
+
+    /// <inheritdoc cref="PendingReplies.Tick"/>
+    public bool Tick() => _pending.Tick();
+
+    public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
+    {
+        if (_pipeline.MustRun)
+        {
+            return false;
+        }
+
+        if (_next is null && Client.Dialect.Admits(arguments, ref arrivedAt))
+        {
+            _next = new(arguments, Client, _runner.Server) { ArrivedAt = arrivedAt };
+        }
+
+        if (_next is not null && !_pipeline.MustRunBefore(_next))
+        {
+            _pipeline.Add(_next);
+            _next = null;
+        }
+
+        return _next is null;
+    }
+
+    public ValueTask RunNextAsync() => _pipeline.RunNextAsync();
+
+    public void Refuse(CommandException error) => _pipeline.Write(_runner.Refuse(Client, error));
+
+    public void RefuseSkipped(RespResult reason)
+    {
+        if (Client.Dialect.AdmitsSkipped())
+        {
+            _pipeline.Write(_runner.RefuseSkipped(Client, reason));
+        }
+    }
+
+    public async Task ListenAsync(Task input)
+    {
+        var subscriber = Client.Inbox.Subscriber!;
+        for (var hasInput = false; !hasInput && !subscriber.IsDropped; )
+        {
+            await Task.WhenAny(input, subscriber.WhenNeededAsync());
+
+            // A command is answered after the messages that were there before it.
+            hasInput = input.IsCompleted;
+            for (var left = subscriber.Queued; left > 0 && !subscriber.IsDropped; await _connection.SendAsync())
+            {
+                left -= Client.Inbox.Write(_connection.Output, left, MessageBytesPerSend);
+            }
+        }
+
+        if (subscriber.IsDropped)
+        {
+            _connection.Close();
+        }
+    }
+
+    public void NoteSent()
+    {
+        _pipeline.ReleaseReplies();
+        Client.Inbox.Subscriber?.NoteSent();
+    }
+
+    public void Dispose()
+    {
+        Client.Dispose();
+        _pipeline.Abandon();
+    }
+}

@@ -1,0 +1,83 @@
+using System.Net;
+using Holdfast.Configuration;
+using Holdfast.Limiting;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Connections;
+using Holdfast.Resp.Protocol;
+
+namespace Holdfast.Redis.Sentinel;
+
+/// <summary>Serves <c>redis.sentinel_port</c>, for an instance or a proxy. Thread-safe.</summary>
+/// <remarks>
+/// A server that cannot serve closes each connection without a reply. After a nil or an error, Predis and Redisson ask no other Sentinel.
+/// Lettuce asks another one only if the handshake fails, so even HELLO and PING get no reply.
+/// </remarks>
+/// <param name="redisPort">The real number of <c>redis.listen_port</c>.</param>
+/// <param name="canServe">Whether clients should come to this server now.</param>
+internal sealed class SentinelPort(RedisOptions options, int redisPort, Func<ValueTask<bool>> canServe, Refusals refusals)
+{
+    /// <summary>Serves until the client leaves, or the server stops.</summary>
+    public Task ServeAsync(ClientConnection connection)
+    {
+        SentinelQuestions questions = new(options.SentinelName, PrimaryFor(connection.Wire), refusal =>
+            refusals.Report(refusal, connection.Address)
+        );
+        return connection.ServeAsync(new Handler(connection, new(questions, connection.Close), canServe, refusals));
+    }
+
+    /// <summary>The address at which the client has reached this port also leads to the Redis port, unless one of them is mapped.</summary>
+    private DnsEndPoint PrimaryFor(ClientWire wire)
+    {
+        var own = ((IPEndPoint)wire.Local!).Address;
+        return options.SentinelAnnounce is { } announced
+            ? ProxyOptions.Parse(announced)!
+            : new($"{(own.IsIPv4MappedToIPv6 ? own.MapToIPv4() : own)}", redisPort);
+    }
+
+    private sealed class Handler(
+        ClientConnection connection,
+        SentinelDialog dialog,
+        Func<ValueTask<bool>> canServe,
+        Refusals refusals
+    ) : ICommandHandler
+    {
+        public BufferBudget Budget { get; } = new(maxBytes: 0);
+
+        public Refusals Refusals => refusals;
+
+        /// <summary>Enough for a login with the longest password.</summary>
+        public long MaxArgumentBytes => 2048;
+
+        public bool IsLoggedIn => false;
+
+        public async ValueTask BeginRoundAsync()
+        {
+            if (!await canServe())
+            {
+                connection.Close();
+            }
+        }
+
+        public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
+        {
+            dialog.Answer(arguments, connection.Output);
+            return true;
+        }
+
+        public void Refuse(CommandException error) => dialog.Refuse(error, connection.Output);
+
+        public void RefuseSkipped(RespResult reason)
+        {
+            Refuse(Errors.Malformed("too long for the Sentinel port"));
+            connection.Close();
+        }
+
+        public void NoteIncomplete(int bytes)
+        {
+            if (bytes >= MaxArgumentBytes)
+            {
+                RefuseSkipped(RespResult.TooLarge);
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using System.Globalization;
+using Holdfast.Resp.Protocol;
+
+namespace Holdfast.Resp.Proxying;
+
+/// <summary>This folder: what a proxy and an instance send each other. docs/internals/decisions/proxy.md describes the exchange.</summary>
+internal static class ProxyProtocol
+{
+    /// <summary>The number of hexadecimal digits in the name of a link.</summary>
+    public const int NameLength = 32;
+
+    /// <summary>No link has this name. A proxy raises its fence to time a commit.</summary>
+    public const string TrialName = "00000000000000000000000000000000";
+
+    /// <summary>A write may be at most this far ahead of the clock, in microseconds. Other instances follow its timestamp that far.</summary>
+    public const long FurthestAhead = 10 * TimeSpan.MicrosecondsPerSecond;
+
+    public static Arguments Probe { get; } = Arguments.Of("PROXY", "PROBE");
+
+    public static Arguments Reset { get; } = Arguments.Of("PROXY", "RESET");
+
+    /// <summary>It is no subcommand of PROXY, because 0.3.0 would report that to its operator for each connection.</summary>
+    public static Arguments Hello(string link) => Arguments.Of("HELLO", "PROXY", link);
+
+    public static bool IsHello(Arguments command) => command.Is(0, "HELLO"u8) && command.Is(1, "PROXY"u8);
+
+    public static Arguments Fence(string link) => Arguments.Of("PROXY", "FENCE", link);
+
+    public static Arguments Window(long after, long until) =>
+        Arguments.Of(
+            "PROXY",
+            "WINDOW",
+            after.ToString(CultureInfo.InvariantCulture),
+            until.ToString(CultureInfo.InvariantCulture)
+        );
+}

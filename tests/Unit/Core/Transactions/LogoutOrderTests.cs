@@ -1,0 +1,178 @@
+using Holdfast.Sessions;
+using Holdfast.Tests.Redis;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace Holdfast.Tests.Transactions;
+
+/// <summary>A page's first commit is held up, and another client overtakes it. Semicolons divide commands.</summary>
+public sealed class LogoutOrderTests : IAsyncLifetime
+{
+    private readonly FakeTimeProvider _time = new(TimeProvider.System.GetUtcNow());
+    private readonly StoreRecorder _recorder = new();
+    private readonly TaskCompletionSource<WriteResult> _held = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private EmbeddedServer _server = null!;
+
+    public async ValueTask InitializeAsync() =>
+        _server = await EmbeddedServer.StartAsync(
+            options => (options.FinalLogout.Time, options.FinalLogout.Prefixes) = (TimeSpan.FromMinutes(1), ["final:"]),
+            _time,
+            _recorder
+        );
+
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    [Theory]
+    [InlineData("SET s late", "DEL s")]
+    [InlineData("SETEX s 60 late", "UNLINK other s")]
+    [InlineData("MSET other 1 s late", "GETDEL s")]
+    [InlineData("SET s late KEEPTTL", "RENAME s new")]
+    [InlineData("SET other 1; GET s; SET s late", "MULTI; DEL s; EXEC")]
+    [InlineData("DEL s; HSET s f v; EXPIRE s 60", "DEL s; DEL s")]
+    [InlineData("DEL s; PING; SET s late", "EVAL redis.call('DEL',KEYS[1]) 1 s")]
+    [InlineData("MULTI; DEL s; HMSET s f v g w; HDEL s g; EXPIRE s 60; HSET s h x; EXEC", "DEL s")]
+    [InlineData("EVAL redis.call('SET',KEYS[1],'late') 1 s", "DEL s")]
+    [InlineData("SET other 1; PING; SET s late", "FLUSHDB")]
+    public async Task A_write_that_arrived_before_a_logout_does_not_undo_it(string page, string logout)
+    {
+        await AskAsync("SET s in");
+
+        Assert.DoesNotMatch("-[A-Z]", await RaceAsync(() => AskAsync(page), () => AskAsync(logout)));
+
+        Assert.Equal(":0", await AskAsync("EXISTS s"));
+        Assert.Contains("holdfast_logout_overtaken_writes_total{} 1\n", await _server.AdminAsync("/metrics"));
+        Assert.Equal("+OK; $3 new", await AskAsync("SET s new; GET s"));
+    }
+
+    [Theory]
+    [InlineData("SET s in", "SET s late", "DEL s", 1, "EXISTS s", ":0")]
+    [InlineData("HSET s f v", "HSET s g w", "DEL s", 1, "EXISTS s", ":0")]
+    [InlineData("SET s in", "SET s late", "DEL s; PING; SET s new", 1, "GET s", "$3 new")]
+    [InlineData("PING", "SET s late", "DEL s", 50, "EXISTS s", ":0")]
+    [InlineData("PING", "SET s late", "DEL s", 49, "EXISTS s", ":1")]
+    [InlineData("SET s in", "SET s late", "GETDEL s", 49, "EXISTS s", ":1")]
+    [InlineData("SET s in", "MSET s late other 1", "DEL s", 900, "EXISTS s other", ":1")]
+    [InlineData("SET s in", "SET s late", "SELECT 1; DEL s; FLUSHDB", 900, "GET s", "$4 late")]
+    [InlineData("SET s in", "SET x 1; PING; SET s mine NX", "DEL s", 900, "GET s", "$4 mine")]
+    [InlineData(
+        "SET s in",
+        "SET x 1; EVAL return(redis.call('GET','s')or(redis.call('SET','s','mine'))) 0",
+        "DEL s",
+        900,
+        "GET s",
+        "$4 mine"
+    )]
+    [InlineData("PING", "SET s late", "GETDEL s", 900, "EXISTS s", ":0")]
+    [InlineData("HSET s f v g w", "MULTI; EXPIRE s 60; HDEL s f; HSET s user alice; EXEC", "DEL s", 900, "EXISTS s", ":0")]
+    [InlineData("HSET s f v", "HSET s user alice; HINCRBY s hits 1", "DEL s", 900, "HKEYS s", "*1 $4 hits")]
+    [InlineData("SET s in", "SET s late; EXPIRE s 3600", "DEL s; PING; SET s new EX 10", 900, "GET s; TTL s", "$3 new; :3600")]
+    [InlineData("SET s in", "SET x 1; WATCH s; MULTI; SET s mine; EXEC", "DEL s", 900, "GET s", "$4 mine")]
+    [InlineData("PING", "SET s late", "DEL s; SET s in; DEL s", 1, "EXISTS s", ":0")]
+    [InlineData("SET s 5", "INCR s", "DEL s", 900, "GET s", "$1 1")]
+    [InlineData("HSET s f v", "HSET s g w", "MULTI; HGETALL s; DEL s; EXEC", 900, "HGET s g", "$1 w")]
+    [InlineData("SET s in", "DEL s; PING; SET s again", "PING", 900, "GET s", "$5 again")]
+    public async Task Only_plain_writes_are_dropped_and_only_by_a_later_logout(
+        string before,
+        string page,
+        string other,
+        int gapMs,
+        string question,
+        string answer
+    )
+    {
+        await AskAsync(before);
+
+        await RaceAsync(() => AskAsync(page), () => AskAsync(other), gapMs);
+
+        Assert.Equal(answer, await AskAsync(question));
+    }
+
+    [Fact]
+    public async Task HTTP_has_the_same_rule()
+    {
+        var written = await RaceAsync(
+            () => _server.SendAsync("POST", "s", [1]),
+            () => _server.SendAsync("DELETE", "s"),
+            gapMs: 1
+        );
+
+        Assert.Equal((201, ":0"), (written.Status, await AskAsync("EXISTS s")));
+    }
+
+    [Fact]
+    public async Task A_write_after_a_logout_is_one_call_of_the_store()
+    {
+        await AskAsync("SET s in; PING; DEL s");
+        _recorder.TakeCalls();
+
+        await AskAsync("SET s new");
+
+        Assert.Equal(["commit s"], _recorder.TakeCalls());
+        Assert.Equal(":1", await AskAsync("DBSIZE"));
+    }
+
+    [Fact]
+    public async Task A_write_that_is_older_than_any_tombstone_fails()
+    {
+        var replies = await RaceAsync(() => AskAsync("SET x 1; PING; SET s late"), () => AskAsync("PING"), gapMs: 301_000);
+
+        Assert.StartsWith("+OK; +PONG; -LOADING", replies);
+        Assert.Equal(":0", await AskAsync("EXISTS s"));
+    }
+
+    [Fact]
+    public async Task A_rename_runs_again_and_fails_if_its_new_key_gets_a_final_logout_before_the_commit()
+    {
+        await AskAsync("SET s in");
+
+        Assert.StartsWith("-ERR", await RaceAsync(() => AskAsync("RENAME s final:s"), () => AskAsync("DEL final:s")));
+
+        Assert.Equal(":1; :0", await AskAsync("EXISTS s; EXISTS final:s"));
+    }
+
+    [Fact]
+    public async Task In_an_outage_later_writes_queue_up_and_a_logout_does_not()
+    {
+        var puts = 0;
+        _recorder.BeforeCommit = changes =>
+            changes[0].Kind != ChangeKind.Put ? Task.FromResult(WriteResult.Ok)
+            : Interlocked.Increment(ref puts) == 1 ? Task.FromResult(WriteResult.Unavailable("away"))
+            : _held.Task;
+        var first = AskAsync("MSET s first t first");
+        await Eventually.TrueAsync(() => puts == 2, "the retry");
+        _time.Advance(TimeSpan.FromSeconds(1));
+        var second = AskAsync("SET t second");
+        await Eventually.TrueAsync(
+            async () =>
+                (await _server.AdminAsync("/metrics")).Contains(
+                    "holdfast_redis_waiting_commands{} 2\n",
+                    StringComparison.Ordinal
+                ),
+            "both writes to wait"
+        );
+
+        Assert.Equal(":0", await AskAsync("DEL s"));
+        _held.SetResult(WriteResult.Ok);
+
+        Assert.Equal(["+OK", "+OK"], await Task.WhenAll(first, second));
+        Assert.Equal("$-1; $6 second", await AskAsync("GET s; GET t"));
+    }
+
+    private async Task<T> RaceAsync<T>(Func<Task<T>> page, Func<Task> other, int gapMs = 900)
+    {
+        var commits = 0;
+        _recorder.BeforeCommit = _ => Interlocked.Increment(ref commits) == 1 ? _held.Task : Task.FromResult(WriteResult.Ok);
+        var paging = page();
+        await Eventually.TrueAsync(() => commits == 1, "the page's commit");
+        _time.Advance(TimeSpan.FromMilliseconds(gapMs));
+        await other();
+        _held.SetResult(WriteResult.Ok);
+        return await paging;
+    }
+
+    private async Task<string> AskAsync(string commands)
+    {
+        await using var client = await _server.ConnectAsync();
+        return string.Join("; ", await client.PipelineAsync(commands.Split("; "))).ReplaceLineEndings(" ");
+    }
+}

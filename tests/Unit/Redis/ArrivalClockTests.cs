@@ -1,0 +1,41 @@
+using System.Net;
+using System.Net.Sockets;
+using Holdfast.Resp.Connections;
+using Xunit;
+
+namespace Holdfast.Tests.Redis;
+
+public sealed class ArrivalClockTests
+{
+    [Fact]
+    public async Task Bytes_that_have_waited_in_the_kernel_get_an_earlier_time_but_none_before_their_send()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux tells when bytes have arrived.");
+        var time = TimeProvider.System;
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+        await using var client = await RedisSocket.ConnectAsync(new($"redis://{listener.LocalEndpoint}"));
+        using var served = await listener.AcceptSocketAsync();
+        ArrivalClock clock = new(served, time);
+
+        for (var round = 0; round < 2; round++)
+        {
+            await Eventually.TrueAsync(IsBackdatedAsync, "a time before the receive");
+        }
+
+        async Task<bool> IsBackdatedAsync()
+        {
+            var sent = time.GetTimestamp();
+            await client.SendAsync("x");
+            await Task.Delay(TimeSpan.FromMilliseconds(150), time);
+            var resumed = time.GetTimestamp();
+            clock.NoteResumed();
+            await served.ReceiveAsync(new byte[1]);
+
+            var arrived = clock.Read();
+
+            Assert.InRange(arrived, sent, clock.Read());
+            return arrived < resumed;
+        }
+    }
+}
