@@ -31,6 +31,9 @@ internal enum Operation
     /// <summary>Redis only. The work of a page: GET, then EXPIRE, or in one of ten a SET.</summary>
     Page,
 
+    /// <summary>Redis only. The same page within a lock, as with phpredis: SET with NX before it, and a script that deletes the lock after it.</summary>
+    LockedPage,
+
     /// <summary>Redis only. Writes every session once, as a hash like that of Spring Session.</summary>
     FillHashes,
 

@@ -7,7 +7,7 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
 {
     private const int LifeSeconds = 86_400;
 
-    // Each new member differs from all others, because a round can end between its SADD and its SREM.
+    // Each new member or lock differs from all others, because a round can end before it is removed.
     private static int s_lastMember;
 
     private readonly RespBuffer _request = new();
@@ -25,12 +25,16 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
         {
             Operation.Page or Operation.MemberChange => 2,
             Operation.HashPage => 3,
+            Operation.LockedPage => 4,
             _ => 1,
         };
 
     public ReadOnlySpan<byte> Request => _request.Bytes;
 
     private static ReadOnlySpan<byte> SetName => "members"u8;
+
+    private static ReadOnlySpan<byte> Unlock =>
+        "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0"u8;
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -43,7 +47,7 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
         _prepared++;
         switch (operation, step)
         {
-            case (Operation.GetHit, _) or (Operation.Page, 0):
+            case (Operation.GetHit, _) or (Operation.Page, 0) or (Operation.LockedPage, 1):
                 _request.Array(2).Text("GET"u8).Text(Key(session));
                 _reply.Text(sessions.Value(session));
                 break;
@@ -52,11 +56,20 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
                 _reply.Missing();
                 break;
             case (Operation.Post, _):
-            case (Operation.Page, 1) when SessionSet.Mix((ulong)(session + _prepared)) % 10 == 0:
+            case (Operation.Page, 1) or (Operation.LockedPage, 2) when SessionSet.Mix((ulong)(session + _prepared)) % 10 == 0:
                 Set(session);
                 break;
-            case (Operation.Page, 1):
+            case (Operation.Page, 1) or (Operation.LockedPage, 2):
                 _request.Array(3).Text("EXPIRE"u8).Text(Key(session)).Text(LifeSeconds);
+                _reply.Integer(1);
+                break;
+            case (Operation.LockedPage, 0):
+                _member = Interlocked.Decrement(ref s_lastMember);
+                _request.Array(6).Text("SET"u8).Text(Key(_member)).Text(_member).Text("NX"u8).Text("PX"u8).Text(30_000);
+                _reply.Ok();
+                break;
+            case (Operation.LockedPage, 3):
+                _request.Array(5).Text("EVAL"u8).Text(Unlock).Text(1).Text(Key(_member)).Text(_member);
                 _reply.Integer(1);
                 break;
             case (Operation.Fill, _):

@@ -47,6 +47,7 @@ internal static class RedisClients
 
         all.ForEach(contestant => Generator.Fill(contestant, run.Sessions, batch: 16));
         Measure("A page", Generator.Of(run.Sessions, Operation.Page));
+        Measure("A page with a lock", Generator.Of(run.Sessions, Operation.LockedPage));
 
         // The hashes get their own seed, so their keys differ from the strings' keys.
         var hashes = new SessionSet(run.Sessions.Count, run.Sessions.ValueBytes, seed: 1UL << 60);
@@ -82,6 +83,7 @@ internal static class RedisClients
             - `GET` and `SET` come from `redis-benchmark`. The other loads come from Holdfast.Load, which checks every reply.
             - *A page* is `GET` and then `EXPIRE`. One page in ten sends `SET` with `EX` instead of `EXPIRE`. Holdfast keeps a
               small renewal in memory, while Redis and Valkey write each one to the disk.
+            - *A page with a lock* first takes a lock with `SET … NX`, and ends with a script that deletes it, as phpredis does.
             - *A page with a Spring-like hash* is `HGETALL` of four fields, `HMSET` of a changed one, and `PEXPIREAT`.
             - Pages have 32 clients. Each command waits for the reply before it, and a whole page counts as one request.
             - *One field* is `HSET` of a new value by one client, in a hash with names of 32 bytes and values of {FieldBytes}.
