@@ -70,7 +70,7 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IW
             AtomicTable table = new(Cluster, atomic, _deleteFallback, _deadline, time);
             AtomicEntries entries = new(table, this, time);
             PatternTable patterns = new(Cluster, atomic, options);
-            PatternRemoval removal = new(patterns, table, entries, options.AtomicKeys!.Matches, time, _logger);
+            PatternRemoval removal = new(patterns, table, entries, options.AtomicKeys!.Matches, _deadline, time, _logger);
             _patterns = new PatternWatch(Cluster, patterns, removal, options.AtomicKeys, cluster, time, _logger);
             Entries = new TwoTables(_kask, entries, new AtomicDatabases(table, entries, () => _kask.NowMs), _patterns);
         }

@@ -143,7 +143,7 @@ internal static class Settings
         Create("limits.max_connections_per_client", Integer(1, 1_000_000), o => ref o.Limits.MaxConnectionsPerClient,
             "The same for one client address. When it is not set: half of `limits.max_connections`. Behind a proxy all clients have the proxy's address: give it as many as `limits.max_connections`."),
         Create("limits.client_timeout", Duration(TimeSpan.FromSeconds(3), TimeSpan.FromMinutes(1)), o => ref o.Limits.ClientTimeout,
-            "How long your HTTP clients wait for a response. A request gives up 0.5 s earlier while the store opens, and 0.2 s earlier on Cassandra. Use the default while you change `cassandra.atomic_keys`."),
+            "How long your HTTP clients wait for a response. A request gives up 0.5 s earlier while the store opens, and 0.2 s earlier on Cassandra. Give all instances the same value."),
     ];
 
     private static IEnumerable<Setting> Running() =>

@@ -13,6 +13,7 @@ internal sealed class PatternRemoval(
     AtomicTable rows,
     AtomicEntries entries,
     PatternMatcher matches,
+    TimeSpan deadline,
     TimeProvider time,
     ILogger logger
 )
@@ -109,9 +110,10 @@ internal sealed class PatternRemoval(
 
     private async Task AdvanceAsync(PatternState state, bool hasEntry, CancellationToken closing)
     {
+        long knownAtMs = NowMs + PatternState.NoticeMsFor(deadline);
         if (state.IsLeaving && hasEntry)
         {
-            await table.SetAsync(new PatternState(state.Pattern, IsLeaving: false, NowMs), closing);
+            await table.SetAsync(PatternState.KnownAt(knownAtMs, state.Pattern, isLeaving: false), closing);
         }
         else if (state.IsLeaving)
         {
@@ -120,7 +122,7 @@ internal sealed class PatternRemoval(
         }
         else if (!hasEntry)
         {
-            await table.SetAsync(new PatternState(state.Pattern, IsLeaving: true, NowMs), closing);
+            await table.SetAsync(PatternState.KnownAt(knownAtMs, state.Pattern, isLeaving: true), closing);
         }
     }
 }

@@ -51,7 +51,7 @@ internal sealed record PatternView(
 
     /// <summary>Where the cluster differs from the configuration of an instance, in sentences.</summary>
     /// <param name="refused">The patterns whose removal this instance has refused.</param>
-    public IEnumerable<string> Explain(IReadOnlyList<string> configured, IReadOnlySet<string> refused, long nowMs)
+    public IEnumerable<string> Explain(IReadOnlyList<string> configured, IReadOnlySet<string> refused, long nowMs, long noticeMs)
     {
         const string Meanwhile = "Until then, its keys are not atomic";
         foreach (string pattern in configured.Where(pattern => Find(pattern) is not { IsLeaving: false }))
@@ -69,7 +69,7 @@ internal sealed record PatternView(
 
         foreach (PatternState state in ComingAt(nowMs).Where(state => configured.Contains(state.Pattern)))
         {
-            yield return $"the pattern '{state.Pattern}' takes effect within {PatternState.NoticeMs / 1000} seconds. {Meanwhile}";
+            yield return $"the pattern '{state.Pattern}' takes effect within {noticeMs / 1000} seconds. {Meanwhile}";
         }
 
         foreach (PatternState state in Patterns.Where(state => !state.IsLeaving && !configured.Contains(state.Pattern)))

@@ -54,7 +54,7 @@ internal sealed class PatternWatch : IAsyncDisposable
 
     public IEnumerable<string> Warnings =>
         [
-            .. _sight?.View.Explain(_keys.Patterns, _removal.Refused, NowMs) ?? [],
+            .. _sight?.View.Explain(_keys.Patterns, _removal.Refused, NowMs, NoticeMs) ?? [],
             .. _problem is { } problem && !IsFresh(_sight) && _cluster.CanServe
                 ?
                 [
@@ -64,6 +64,8 @@ internal sealed class PatternWatch : IAsyncDisposable
         ];
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private long NoticeMs => PatternState.NoticeMsFor(_deadline);
 
     /// <summary>The table of a key by what is known now. Before the first look, the configuration stands in.</summary>
     public Placement Guess(SessionKey key) => Place(key, _sight?.View);
@@ -255,10 +257,10 @@ internal sealed class PatternWatch : IAsyncDisposable
         using CancellationTokenSource late = new(s_interval, _time);
         Task<bool> asking = _table.IsClusterNewAsync(late.Token);
         await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        long waitMs = asking.IsCompletedSuccessfully && await asking ? 0 : PatternState.NoticeMs;
+        long waitMs = asking.IsCompletedSuccessfully && await asking ? 0 : NoticeMs;
         foreach (string pattern in patterns)
         {
-            PatternState added = new(pattern, IsLeaving: false, NowMs + waitMs - PatternState.NoticeMs);
+            PatternState added = PatternState.KnownAt(NowMs + waitMs, pattern, isLeaving: false);
             await _table.SetAsync(added, cancellationToken);
             _logger.PatternAdded(pattern, waitMs / 1000);
             view = view with { Patterns = [.. view.Patterns.Where(state => state.Pattern != pattern), added] };

@@ -24,6 +24,7 @@ internal static class OwnRow
         "limits.max_key_bytes",
         "limits.max_value_bytes",
         "limits.max_ttl",
+        "limits.client_timeout",
     ];
 
     /// <param name="main">Where the first listener for sessions is bound.</param>

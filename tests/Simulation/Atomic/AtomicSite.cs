@@ -36,6 +36,9 @@ internal sealed class AtomicSite : IDisposable
 
     public ScriptedTransport? Scripted { get; }
 
+    /// <summary>Of the instances that start from now on.</summary>
+    public TimeSpan Deadline { get; set; } = TimeSpan.FromSeconds(2.8);
+
     public string Log => string.Join('\n', _log.Lines);
 
     public void CreateTables() => Schema.Run(Lab, SchemaText.AtomicTables("sessions", "values"));
@@ -68,6 +71,7 @@ internal sealed class AtomicSite : IDisposable
                 LocalDataCenter = dataCenter,
                 Keyspace = "sessions",
                 CompleteInline = true,
+                Deadline = Deadline,
                 Instance = name,
                 ProtocolVersionMax = Scripted is null ? 5 : 4,
             },

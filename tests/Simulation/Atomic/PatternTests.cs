@@ -141,6 +141,39 @@ public sealed class PatternTests
     }
 
     [Fact]
+    public void A_longer_deadline_lengthens_the_notice_of_a_new_pattern_at_all_instances()
+    {
+        using AtomicSite site = new() { Deadline = TimeSpan.FromSeconds(32.8) };
+        var before = site.Start();
+        site.Await(before.Entries!.Commit(Put(Key("other"), "in")));
+        site.Kill(before);
+        var store = site.Start("s:*");
+
+        Assert.True(site.Lab.Scheduler.RunUntil(() => site.Log.Contains("All instances have"), TimeSpan.FromMinutes(1)));
+        site.Deadline = TimeSpan.FromSeconds(2.8);
+        var usual = site.Start("s:*");
+        site.Run(40);
+        Assert.True(store.Entries!.IsPlainKey(s_key) && usual.Entries!.IsPlainKey(s_key));
+        Assert.Contains("takes effect within 45 seconds", WarningsOf(store));
+        site.Run(6);
+        Assert.False(store.Entries.IsPlainKey(s_key) || usual.Entries!.IsPlainKey(s_key));
+    }
+
+    [Fact]
+    public void A_longer_deadline_lengthens_the_notice_of_a_removal()
+    {
+        using AtomicSite site = new() { Deadline = TimeSpan.FromSeconds(32.8) };
+        site.Kill(site.Start("s:*"));
+        var store = site.Start();
+
+        Assert.True(site.Lab.Scheduler.RunUntil(() => store.Entries!.IsPlainKey(s_key), TimeSpan.FromMinutes(2)));
+        site.Run(40);
+        Assert.DoesNotContain("Its keys are in Kask's table again", site.Log);
+        site.Run(60);
+        Assert.Contains("Its keys are in Kask's table again", site.Log);
+    }
+
+    [Fact]
     public void An_ended_entry_does_not_stop_a_removal_and_uncovers_nothing()
     {
         using AtomicSite site = new();
