@@ -26,10 +26,6 @@ internal sealed class CommitThread(
 
     // Waking a thread of the pool costs as much as answering several requests. Two groups keep two cores busy.
     private const int CompletedTogether = 16;
-    private const int CompletedTogetherWithoutBlocking = 128;
-
-    // To answer a larger batch takes so long that the next one should be written meanwhile.
-    private const int CompletedInlineMax = 48;
 
     private static readonly TimeSpan IdleWait = DiskSpaceMonitor.Interval;
 
@@ -294,7 +290,7 @@ internal sealed class CommitThread(
     /// <summary>Completes all requests with the failure of their commit, or else each with its own outcome.</summary>
     private void Complete(List<WriteRequest> requests, WriteResult? failure)
     {
-        if (CompletesInline && requests.Count <= CompletedInlineMax)
+        if (CompletesInline)
         {
             foreach (WriteRequest request in requests)
             {
@@ -304,7 +300,7 @@ internal sealed class CommitThread(
             return;
         }
 
-        foreach (WriteRequest[] group in requests.Chunk(CompletesInline ? CompletedTogetherWithoutBlocking : CompletedTogether))
+        foreach (WriteRequest[] group in requests.Chunk(CompletedTogether))
         {
             ThreadPool.UnsafeQueueUserWorkItem(
                 static work =>

@@ -18,10 +18,13 @@ internal sealed class RoundInputs(Action<SocketInput> serve, int processors) : I
     private const int MinWaiting = 6;
 
     private readonly ConcurrentQueue<SocketInput> _waiting = new();
-    private volatile bool _hasHelper;
 
     /// <summary>Whether a pool thread was asked, and has not finished.</summary>
-    public bool HasHelper => _hasHelper;
+    public bool HasHelper
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>For the socket thread. It never waits for the pool thread, which may still serve one input after the return.</summary>
     public void Serve(ReadOnlySpan<SocketInput> inputs)
@@ -34,9 +37,9 @@ internal sealed class RoundInputs(Action<SocketInput> serve, int processors) : I
         var readsBefore = FileReads.OfThisThread;
         for (var served = 1; TryServeNext(); served++)
         {
-            if (!_hasHelper && NeedsHelper(served, FileReads.OfThisThread - readsBefore))
+            if (!HasHelper && NeedsHelper(served, FileReads.OfThisThread - readsBefore))
             {
-                _hasHelper = true;
+                HasHelper = true;
                 ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
             }
         }
@@ -46,7 +49,7 @@ internal sealed class RoundInputs(Action<SocketInput> serve, int processors) : I
     {
         while (TryServeNext()) { }
 
-        _hasHelper = false;
+        HasHelper = false;
     }
 
     private bool NeedsHelper(int served, long fileReads) =>
