@@ -68,6 +68,14 @@ public sealed class BackupSeries(string folder, string store)
                 .DistinctBy(path => path[path.LastIndexOf('-')..]),
         ];
 
+    /// <summary>The time that the name of a backup begins with; null for any other name.</summary>
+    internal static DateTimeOffset? TimeInName(string name) => ParseTime(name[..Math.Max(0, name.LastIndexOf('-'))]);
+
+    private static DateTimeOffset? ParseTime(string text) =>
+        DateTimeOffset.TryParseExact(text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time
+            : null;
+
     private List<DateTimeOffset> Find(string suffix)
     {
         List<DateTimeOffset> times = [];
@@ -80,16 +88,7 @@ public sealed class BackupSeries(string folder, string store)
         {
             if (found.LinkTarget is null && found.Name.EndsWith(suffix, StringComparison.Ordinal))
             {
-                string text = found.Name[..^suffix.Length];
-                if (
-                    DateTimeOffset.TryParseExact(
-                        text,
-                        TimeFormat,
-                        CultureInfo.InvariantCulture,
-                        DateTimeStyles.AssumeUniversal,
-                        out var time
-                    )
-                )
+                if (ParseTime(found.Name[..^suffix.Length]) is { } time)
                 {
                     times.Add(time);
                 }

@@ -29,7 +29,9 @@ internal static class BackupTime
         }
     }
 
-    /// <summary>Backups of version 0.4.0 and earlier lack the file. Their manifest was written last.</summary>
+    /// <summary>Backups of version 0.4.0 and earlier lack the file. A schedule names the time. Otherwise the manifest was written last.</summary>
     public static DateTimeOffset Of(string backup) =>
-        Read(backup) ?? new DateTimeOffset(File.GetLastWriteTimeUtc(Path.Combine(backup, BackupManifest.FileName)));
+        Read(backup)
+        ?? BackupSeries.TimeInName(new DirectoryInfo(backup).Name)
+        ?? new DateTimeOffset(File.GetLastWriteTimeUtc(Path.Combine(backup, BackupManifest.FileName)));
 }

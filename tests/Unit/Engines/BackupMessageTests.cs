@@ -39,6 +39,21 @@ public sealed class BackupMessageTests : IDisposable
     }
 
     [Fact]
+    public void A_copied_backup_of_an_old_release_has_the_time_of_its_name_or_else_of_its_manifest()
+    {
+        var (made, copied) = (_time.Start, _time.Start.AddDays(30));
+        var (scheduled, manual) = (new BackupSeries(PathOf("backups"), _folder.Data).PathOf(made), PathOf("before-upgrade"));
+        foreach (var backup in new[] { scheduled, manual })
+        {
+            var manifest = Path.Combine(Directory.CreateDirectory(backup).FullName, "BACKUP");
+            File.WriteAllText(manifest, "");
+            File.SetLastWriteTimeUtc(manifest, copied.UtcDateTime);
+        }
+
+        Assert.Equal((made, made, copied), (BackupTime.Of(scheduled), BackupTime.Of($"{scheduled}/"), BackupTime.Of(manual)));
+    }
+
+    [Fact]
     public async Task A_restore_of_the_folder_of_a_schedule_names_its_newest_complete_backup()
     {
         BackupSeries series = new(PathOf("backups"), _folder.Data);

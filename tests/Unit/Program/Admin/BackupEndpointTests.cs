@@ -78,6 +78,8 @@ public sealed class BackupEndpointTests : IAsyncLifetime
         await client.TellAsync("ZADD sorted 1 member");
         var note = await BackupCommands.RequestAsync(listener, _folder.Combine("after"), _ => { }, CancellationToken.None);
         Assert.Contains("0.3 and earlier cannot restore", note, StringComparison.Ordinal);
+        using var plain = await AskAsync(_folder.Combine("plain"));
+        Assert.Equal(note, (string?)JsonNode.Parse(await plain.Content.ReadAsStringAsync())!["note"]);
     }
 
     [Fact]
