@@ -1,3 +1,4 @@
+using Holdfast.Configuration;
 using Holdfast.Engines.Features;
 using Holdfast.Sessions;
 
@@ -19,13 +20,16 @@ internal sealed record EngineCapabilities : Capabilities
 
     public ISchema? Schema { get; init; }
 
-    public IDowngrade? Downgrade { get; init; }
+    /// <summary>Removes the expired sorted sets, which version 0.3 cannot read. With true, it deletes the live ones too.</summary>
+    public Func<bool, CancellationToken, Task<SchemaAnswer>>? DowngradeAsync { get; init; }
 
     public IDataFolder? DataFolder { get; init; }
 
-    public IFileCheck? FileCheck { get; init; }
+    /// <summary>Returns each error in the engine's files as <c>FILE:LINE: message</c>. It leaves the store closed, which may be locked.</summary>
+    public Func<LoadedConfiguration, IEnumerable<string>>? CheckFiles { get; init; }
 
-    public ICertificates? Certificates { get; init; }
+    /// <summary>When the engine's certificates expire, by setting. The program asks once, after the store has opened.</summary>
+    public Func<IReadOnlyList<(string Setting, DateTime Expiry)>>? ReadExpiries { get; init; }
 
     public IHosts? Hosts { get; init; }
 
@@ -33,5 +37,6 @@ internal sealed record EngineCapabilities : Capabilities
 
     public ICoordinators? Coordinators { get; init; }
 
-    public IStopPreparation? StopPreparation { get; init; }
+    /// <summary>Gets the length of the drain, and returns at once. The store does the work of its stop while it still serves.</summary>
+    public Action<TimeSpan>? PrepareToStop { get; init; }
 }

@@ -13,7 +13,7 @@ namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Sessions in a Cassandra cluster. Its larger features are the other classes of this folder.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "CloseAsync disposes the store.")]
-internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time) : IEngine, IHosts, IFileCheck, ICertificates
+internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time) : IEngine, IHosts
 {
     private readonly CassandraOptions _cassandra = options.Cassandra ?? new();
     private CassandraSessionStore? _store;
@@ -25,9 +25,9 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
         {
             IsShared = true,
             Schema = Schema,
-            Downgrade = Schema,
-            FileCheck = this,
-            Certificates = this,
+            DowngradeAsync = Schema.DowngradeAsync,
+            CheckFiles = CheckFiles,
+            ReadExpiries = ReadExpiries,
             Hosts = this,
             HostStops = _store is null ? null : new HostStops(_store, time),
             Coordinators = _store is null ? null : new CassandraCoordinators(_store, time),

@@ -8,9 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Kask's keyspace and table, and the tables for atomic keys.</summary>
-internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions cassandra, TimeProvider time)
-    : ISchema,
-        IDowngrade
+internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions cassandra, TimeProvider time) : ISchema
 {
     private static readonly TimeSpan s_reachMin = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_applyMax = TimeSpan.FromMinutes(2);

@@ -13,9 +13,7 @@ namespace Holdfast.Engines.Embedded;
 internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listingKeyFile, TimeProvider time)
     : IEngine,
         IBackup,
-        IRestore,
-        IStopPreparation,
-        IFileCheck
+        IRestore
 {
     private EmbeddedSessionStore? _store;
     private EmbeddedBackups? _backups;
@@ -31,8 +29,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
             Backup = this,
             Restore = this,
             DataFolder = new DataFolder(options.Path),
-            FileCheck = this,
-            StopPreparation = this,
+            CheckFiles = CheckFiles,
+            PrepareToStop = drain => _store?.PrepareToStop(drain),
         };
 
     public string Target => Path.GetFullPath(options.Path);
@@ -93,8 +91,6 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         var lastBackup = await Backups.ReadLastAsync(cancellationToken);
         return status with { Disk = new(Store.FreeBytes, Store.SizeBytes, lastBackup, storage.IsHealthy) };
     }
-
-    public void PrepareToStop(TimeSpan drain) => _store?.PrepareToStop(drain);
 
     public Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken) =>
         Backups.TryBackUpAsync(directory, report, cancellationToken);

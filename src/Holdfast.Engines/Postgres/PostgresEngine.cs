@@ -3,8 +3,6 @@ using System.Diagnostics.Metrics;
 using Holdfast.Configuration;
 using Holdfast.Engines.Features;
 using Holdfast.Health;
-using Holdfast.Limiting;
-using Holdfast.Operations;
 using Holdfast.Postgres;
 using Holdfast.Postgres.Connecting;
 using Holdfast.Sessions;
@@ -14,10 +12,7 @@ namespace Holdfast.Engines.Postgres;
 
 /// <summary>Sessions in PostgreSQL. Its larger features are the other classes of this folder.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "CloseAsync disposes the store.")]
-internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time)
-    : IEngine,
-        IHosts,
-        IFileCheck
+internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time) : IEngine, IHosts
 {
     private PostgresSessionStore? _store;
 
@@ -31,7 +26,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         {
             IsShared = true,
             Schema = new PostgresSchema(options, time),
-            FileCheck = this,
+            CheckFiles = CheckFiles,
             Hosts = this,
             HostStops = _store is null ? null : new StandbyStops(_store, time),
         };

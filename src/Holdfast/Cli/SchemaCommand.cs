@@ -48,8 +48,8 @@ internal static class SchemaCommand
                 return ExitCode.BadConfiguration;
             }
 
-            return EngineChoice.For(options, TimeProvider.System).Capabilities.Downgrade is { } tables
-                ? Report(terminal, await tables.DowngradeAsync(parsed.GetValue(deletesLive), cancellation))
+            return EngineChoice.For(options, TimeProvider.System).Capabilities.DowngradeAsync is { } downgrade
+                ? Report(terminal, await downgrade(parsed.GetValue(deletesLive), cancellation))
                 : terminal.Fail("Only Cassandra needs this command. For this engine, see 'Go back' in CHANGELOG.md.", ExitCode.Failure);
         });
         return command;

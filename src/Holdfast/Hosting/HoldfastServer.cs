@@ -117,7 +117,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _store = _engine.Open(_app.Services.GetRequiredService<ILoggerFactory>(), meters);
         _kestrel.SocketOpened = () => AdminSocket.Note(_kestrel.SocketPath, _engine.Capabilities.DataFolder, _logger);
         _kestrel.SocketOpened();
-        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.Capabilities.Certificates);
+        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.Capabilities.ReadExpiries?.Invoke() ?? []);
         BackgroundLoops loops = new(meters, _time, _logger);
 
         _options.Move.ReadPassword = _options.ReaderOf("move.password");
@@ -205,7 +205,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         {
             _kestrel.BeginDraining();
             _gate.BeginDraining();
-            _engine.Capabilities.StopPreparation?.PrepareToStop(_options.Shutdown.Drain);
+            _engine.Capabilities.PrepareToStop?.Invoke(_options.Shutdown.Drain);
             _logger.Draining(_options.Shutdown.Drain.TotalSeconds);
             await Task.Delay(_options.Shutdown.Drain, _time, forceStop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

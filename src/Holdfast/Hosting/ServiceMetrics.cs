@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Holdfast.Engines.Features;
 using Holdfast.Health;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;
@@ -14,7 +13,7 @@ internal static class ServiceMetrics
         ServiceHealth health,
         ConsoleLoggerProvider log,
         ServerCertificate? certificate,
-        ICertificates? ofEngine
+        IReadOnlyList<(string Setting, DateTime Expiry)> fixedExpiries
     )
     {
         var meter = meters.Create(RequestMetrics.MeterName);
@@ -38,7 +37,6 @@ internal static class ServiceMetrics
         );
 
         // An engine reads its certificates only at the start.
-        var fixedExpiries = ofEngine?.ReadExpiries() ?? [];
         RegisterProcess(meters, log, () => fixedExpiries.Concat(certificate?.Expiries ?? []));
     }
 

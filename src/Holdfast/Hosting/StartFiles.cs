@@ -48,7 +48,7 @@ internal static class StartFiles
                 () => _ = proxy.ReadTls()
             )
         );
-        errors.AddRange(engine.Capabilities.FileCheck?.CheckFiles(configuration) ?? []);
+        errors.AddRange(engine.Capabilities.CheckFiles?.Invoke(configuration) ?? []);
         return errors;
     }
 }
