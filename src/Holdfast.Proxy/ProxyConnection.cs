@@ -23,7 +23,7 @@ internal sealed class ProxyConnection : ICommandHandler, IDisposable
     {
         _services = services;
         _writer = new(Caller: null, Via.Redis, connection.Wire.Address, ClientSockets.UserOf(connection.Wire.Socket));
-        _relay = new Relay(services, new ClientOutput(connection), () => connection.Address, connection.Wire.HasClosed);
+        _relay = new Relay(services, connection);
     }
 
     public BufferBudget Budget => _services.Limits.Buffers;

@@ -17,7 +17,7 @@ internal enum Preparation
 }
 
 /// <summary>Gives one client a link that is fit for its next commands, and takes the consequences when that link is lost.</summary>
-internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposable
+internal sealed class Failover(RelayContext context, HangWatch watch)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_subscriberGrace = TimeSpan.FromSeconds(2);
@@ -157,12 +157,6 @@ internal sealed class Failover(RelayContext context, HangWatch watch) : IDisposa
         }
 
         Fencing.EndBurst();
-    }
-
-    public void Dispose()
-    {
-        EndBurst();
-        Release(isReusable: false);
     }
 
     /// <summary>A transaction stays while its instance can serve, because it would lose its watches. A subscriber would lose messages.</summary>

@@ -99,7 +99,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
             isHeldUp = _ticks.Burst * TickInterval > Hang.Threshold;
             if (_ticks.Burst % TicksPerPush == 0 && context.Client.Handshake.SkipsPushes && !context.Burst.UsesSubscriptions)
             {
-                context.Output.Push();
+                context.Connection.Push();
             }
 
             if (wait.Instance is not null && _remedy == Remedy.Wait && !WasQuick)

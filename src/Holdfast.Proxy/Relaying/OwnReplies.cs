@@ -8,8 +8,7 @@ using Holdfast.Values;
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>The replies that come from the proxy, and not from an instance.</summary>
-/// <param name="client">The client's address, for the operator.</param>
-internal sealed class OwnReplies(RelayContext context, Failover failover, Func<string> client)
+internal sealed class OwnReplies(RelayContext context, Failover failover)
 {
     private static readonly Arguments s_discard = Arguments.Of("DISCARD");
     private static readonly byte[] s_ok = "+OK\r\n"u8.ToArray();
@@ -42,7 +41,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
         else if (LacksDatabase(request))
         {
             var refused = RefusedSelect.Error();
-            context.Services.Refusals.Report(refused.Refusal!, client());
+            context.Services.Refusals.Report(refused.Refusal!, context.Connection.Address);
             Fail(request, refused.Message);
         }
         else if (request.Error is { } error)
@@ -94,7 +93,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
     {
         if (error.Refusal is { } refusal)
         {
-            context.Services.Refusals.Report(refusal, client());
+            context.Services.Refusals.Report(refusal, context.Connection.Address);
         }
 
         Client.Spoil();
@@ -142,5 +141,5 @@ internal sealed class OwnReplies(RelayContext context, Failover failover, Func<s
         Client.EndTransaction();
     }
 
-    private void Write(in Reply reply) => context.Output.Add(reply, Client.Handshake.IsResp3);
+    private void Write(in Reply reply) => new RespWriter(context.Connection.Output, Client.Handshake.IsResp3).Write(reply);
 }

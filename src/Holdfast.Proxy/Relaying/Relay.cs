@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Proxy.Links;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
 using Holdfast.Sessions;
@@ -32,16 +32,14 @@ internal sealed class Relay : IDisposable
     /// <summary>The commands that the link has got, and not answered.</summary>
     private int _underWay;
 
-    /// <param name="client">The client's address, for the operator.</param>
-    /// <param name="hasClosed">Whether the client has closed its side of the connection.</param>
-    public Relay(ProxyServices services, ClientOutput output, Func<string> client, Func<bool> hasClosed)
+    public Relay(ProxyServices services, ClientConnection connection)
     {
-        _context = new(services, output, hasClosed);
+        _context = new(services, connection);
         _burst = _context.Burst;
         _ages = new(services.Time);
         _watch = new(_context);
         _failover = new(_context, _watch);
-        _own = new(_context, _failover, client);
+        _own = new(_context, _failover);
     }
 
     /// <summary>The commands that the next run answers.</summary>
@@ -78,7 +76,7 @@ internal sealed class Relay : IDisposable
                 Route(OwnReplies.IsForProxy(_burst.First) || IsReady() ? Preparation.Ready : await _failover.PrepareLinkAsync());
             }
 
-            await (_context.Output.IsLarge ? _context.Output.SendAsync() : default);
+            await _context.Connection.SendIfLargeAsync();
         }
 
         EndBurst();
@@ -94,7 +92,7 @@ internal sealed class Relay : IDisposable
         {
             // No reply is due, so this only hands on the messages.
             var hasStrayReply = _failover.Link?.TryRead(out _) is true;
-            await _context.Output.SendAsync();
+            await _context.Connection.SendAsync();
             if (hasStrayReply || _failover.Link?.Goodbye is { Reason: GoodbyeReason.Dropped })
             {
                 _context.Become(RelayState.Closing);
@@ -124,7 +122,7 @@ internal sealed class Relay : IDisposable
     {
         _watch.Dispose();
         _failover.Release(isReusable: _underWay == 0);
-        _failover.Dispose();
+        _failover.EndBurst();
         _context.Dispose();
     }
 
@@ -296,7 +294,7 @@ internal sealed class Relay : IDisposable
         }
         else if (_context.Client.TryNote(request, reply))
         {
-            _context.Output.Add(request, reply, queued);
+            _context.Connection.Output.WriteReply(request, reply, queued);
         }
         else
         {

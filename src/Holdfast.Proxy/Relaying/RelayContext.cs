@@ -1,38 +1,32 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
+using Holdfast.Resp.Connections;
 using Holdfast.Sessions;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>What the parts of one client's <see cref="Relay"/> share.</summary>
-internal sealed class RelayContext : IDisposable
+internal sealed class RelayContext(ProxyServices services, ClientConnection connection) : IDisposable
 {
     /// <summary>An instance answers within this time after its own wait is over. Its answer leaves less in doubt than the proxy's.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
 
     private volatile RelayState _state;
 
-    /// <param name="hasClosed">Whether the client has closed its side of the connection.</param>
-    public RelayContext(ProxyServices services, ClientOutput output, Func<bool> hasClosed)
-    {
-        (Services, Output, HasClosed) = (services, output, hasClosed);
-        Client = new(services.Limits.Buffers);
-        Attempts = new(services.Pool);
-    }
-
     public RelayState State => _state;
 
-    public ProxyServices Services { get; }
+    public ProxyServices Services => services;
 
-    public ClientOutput Output { get; }
+    public ClientConnection Connection => connection;
 
-    public Func<bool> HasClosed { get; }
+    /// <summary>Whether the client has closed its side of the connection.</summary>
+    public bool HasClosed() => connection.Wire.HasClosed();
 
     public Burst Burst { get; } = new();
 
-    public ClientState Client { get; }
+    public ClientState Client { get; } = new(services.Limits.Buffers);
 
-    public Attempts Attempts { get; }
+    public Attempts Attempts { get; } = new(services.Pool);
 
     /// <summary>What is left of the time that the pending commands may wait.</summary>
     public TimeSpan TimeLeft => Services.StorageWait - Services.Time.GetElapsedTime(Burst.ArrivedAt);
@@ -56,7 +50,7 @@ internal sealed class RelayContext : IDisposable
 
         if (next == RelayState.Closing)
         {
-            Output.Connection.Close();
+            connection.Close();
         }
     }
 
@@ -69,7 +63,8 @@ internal sealed class RelayContext : IDisposable
     }
 
     /// <summary>Lets the messages of a link go to the client.</summary>
-    public void Listen(Link link) => link.OnMessage ??= push => Output.AddMessage(push.Span, Client.Handshake.IsResp3);
+    public void Listen(Link link) =>
+        link.OnMessage ??= push => connection.Output.WriteMessage(push.Span, Client.Handshake.IsResp3);
 
     public void Dispose() => Client.Dispose();
 }

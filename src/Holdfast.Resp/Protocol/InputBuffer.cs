@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Holdfast.Resp.Protocol;
 
-/// <summary>The received bytes of a connection, in one piece.</summary>
+/// <summary>The replies that a <see cref="RespClient"/> has received, in one piece.</summary>
 /// <remarks>The buffer grows only as bytes arrive. A large length in a header reserves no memory.</remarks>
 internal sealed class InputBuffer : IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class InputBuffer : IDisposable
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(SmallestBytes);
     private int _length;
 
-    /// <summary>What has arrived since the client last paused, up to the window.</summary>
+    /// <summary>What has arrived since the server last paused, up to the window.</summary>
     private int _burst;
 
     public ReadOnlyMemory<byte> Bytes => _bytes.AsMemory(0, _length);
@@ -29,10 +29,10 @@ internal sealed class InputBuffer : IDisposable
         _burst = Math.Min(_burst + received, WindowBytes);
     }
 
-    /// <summary>Drops all but the last bytes, and makes room for more. No command may use the others any more.</summary>
+    /// <summary>Drops all but the last bytes, and makes room for more. Nobody may use the others any more.</summary>
     public void Keep(int count)
     {
-        // The buffer fits the last burst, so that the next pipeline arrives in one piece and its writes share an fsync.
+        // The buffer fits the last burst, so that the replies to the next pipeline need one receive.
         var size = Math.Max(Math.Clamp(_burst + 1, SmallestBytes, WindowBytes), count + 1);
         _burst = count == 0 && _length < _bytes.Length ? 0 : _burst;
         var next = size > _bytes.Length || size <= _bytes.Length / 2 ? ArrayPool<byte>.Shared.Rent(size) : _bytes;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using Holdfast.Limiting;
-using Holdfast.Operations;
 
 namespace Holdfast.Resp.Protocol;
 
@@ -53,11 +52,7 @@ internal class RespClient(Stream stream, BufferBudget budget) : IDisposable
     protected bool HasUnreadBytes => _consumed < _received.Bytes.Length;
 
     /// <summary>Adds an encoded command to the next exchange.</summary>
-    public void Add(ReadOnlySpan<byte> command)
-    {
-        command.CopyTo(_unsent.GetSpan(command.Length));
-        _unsent.Advance(command.Length);
-    }
+    public void Add(ReadOnlySpan<byte> command) => _unsent.Add(command);
 
     public void Add(Arguments command) => Encode(command, _unsent);
 
