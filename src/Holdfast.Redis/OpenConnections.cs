@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Holdfast.Health;
 using Holdfast.Redis.Clients;
 
@@ -8,7 +7,7 @@ namespace Holdfast.Redis;
 /// Looks after the connections whose commands take long, with one timer for all. It closes the connections of all clients while the
 /// instance is out of the pool.
 /// </summary>
-internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
+internal sealed class OpenConnections(ConnectedClients clients, ServiceHealth health, TimeProvider time)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(100);
 
@@ -18,12 +17,7 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
     /// </summary>
     private static readonly TimeSpan s_pageTime = TimeSpan.FromMilliseconds(100);
 
-    private readonly ConcurrentDictionary<long, RedisConnection> _open = [];
     private Task _asking = Task.CompletedTask;
-
-    public void Add(RedisConnection connection) => _open[connection.Client.Id] = connection;
-
-    public void Remove(RedisConnection connection) => _open.TryRemove(connection.Client.Id, out _);
 
     /// <summary>Runs until the service stops.</summary>
     public async Task WatchAsync(CancellationToken stopping)
@@ -42,16 +36,15 @@ internal sealed class OpenConnections(ServiceHealth health, TimeProvider time)
     private void Tick()
     {
         List<Client>? closed = null;
-        foreach (var (_, connection) in _open)
+        foreach (var client in clients.WithMonitors)
         {
-            var client = connection.Client;
             if (health.LeftPool is not null && MustLeave(client))
             {
                 client.Waiting.Stop();
                 client.Connection.Stop();
             }
 
-            if (!connection.Tick() || client.Waiting.Stopped.IsCancellationRequested || !client.Waiting.HasClosed)
+            if (!client.Replies.Tick() || client.Waiting.Stopped.IsCancellationRequested || !client.Waiting.HasClosed)
             {
                 continue;
             }

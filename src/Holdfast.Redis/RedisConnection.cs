@@ -2,7 +2,6 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Access;
 using Holdfast.Limiting;
-using Holdfast.Operations;
 using Holdfast.Redis.Batching;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
@@ -19,23 +18,21 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
 {
     private const int MessageBytesPerSend = 4 * BufferBudget.ExemptBytes;
 
-    private readonly CommandRunner _runner;
+    private readonly Dispatcher _dispatcher;
     private readonly SessionService _sessions;
     private readonly ClientConnection _connection;
-    private readonly PendingReplies _pending;
     private readonly Pipeline _pipeline;
 
     /// <summary>An admitted command that the loop will offer again.</summary>
     private Call? _next;
 
-    private RedisConnection(CommandRunner runner, AccessControl? access, ClientConnection connection)
+    private RedisConnection(Dispatcher dispatcher, AccessControl? access, ClientConnection connection)
     {
-        (_runner, _sessions, _connection) = (runner, runner.Server.Sessions, connection);
+        (_dispatcher, _sessions, _connection) = (dispatcher, dispatcher.Server.Sessions, connection);
         var certificate = AccessList.CredentialOf((connection.Wire.Stream as SslStream)?.RemoteCertificate as X509Certificate2);
-        WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, runner.Requests, connection.Wire.HasClosed);
-        Client = new Client(runner.Server.Clients, connection, new Login(access, certificate), _sessions, waiting);
-        _pending = new PendingReplies(Client);
-        _pipeline = new Pipeline(runner, Client, _pending, connection.Output);
+        WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, dispatcher.Requests, connection.Wire.HasClosed);
+        Client = new Client(dispatcher.Server.Clients, connection, new Login(access, certificate), _sessions, waiting);
+        _pipeline = new Pipeline(dispatcher, Client, connection.Output);
     }
 
     public Client Client { get; }
@@ -58,32 +55,15 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
 
     /// <param name="access">Null to let everybody do everything.</param>
     /// <param name="database">As <see cref="EarlyConnection"/> has left it.</param>
-    public static async Task ServeAsync(
-        CommandRunner runner,
-        AccessControl? access,
-        OpenConnections open,
-        ClientConnection connection,
-        int database
-    )
+    public static async Task ServeAsync(Dispatcher dispatcher, AccessControl? access, ClientConnection connection, int database)
     {
-        using RedisConnection served = new(runner, access, connection);
+        using RedisConnection served = new(dispatcher, access, connection);
         served.Client.Database = database;
-        open.Add(served);
-        runner.Server.Clients.Add(served.Client);
-        try
-        {
-            connection.AwaitLogin(served);
-            await connection.ServeAsync(served);
-            await served.Client.Dialect.EndAsync(connection);
-        }
-        finally
-        {
-            open.Remove(served);
-        }
+        dispatcher.Server.Clients.Add(served.Client);
+        connection.AwaitLogin(served);
+        await connection.ServeAsync(served);
+        await served.Client.Dialect.EndAsync(connection);
     }
-
-    /// <inheritdoc cref="PendingReplies.Tick"/>
-    public bool Tick() => _pending.Tick();
 
     public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
     {
@@ -94,7 +74,7 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
 
         if (_next is null && Client.Dialect.Admits(arguments, ref arrivedAt))
         {
-            _next = new(arguments, Client, _runner.Server) { ArrivedAt = arrivedAt };
+            _next = new(arguments, Client, _dispatcher.Server) { ArrivedAt = arrivedAt };
         }
 
         if (_next is not null && !_pipeline.MustRunBefore(_next))
@@ -108,13 +88,13 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
 
     public ValueTask RunNextAsync() => _pipeline.RunNextAsync();
 
-    public void Refuse(CommandException error) => _pipeline.Write(_runner.Refuse(Client, error));
+    public void Refuse(CommandException error) => _pipeline.Write(_dispatcher.Refuse(Client, error));
 
     public void RefuseSkipped(RespResult reason)
     {
         if (Client.Dialect.AdmitsSkipped())
         {
-            _pipeline.Write(_runner.RefuseSkipped(Client, reason));
+            _pipeline.Write(_dispatcher.RefuseSkipped(Client, reason));
         }
     }
 

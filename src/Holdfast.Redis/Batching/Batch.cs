@@ -2,11 +2,10 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Holdfast.Limiting;
 using Holdfast.Operations;
-using Holdfast.Redis.Commands;
 using Holdfast.Resp.Commands;
-using Holdfast.Transactions.Running;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
+using Holdfast.Transactions.Running;
 
 namespace Holdfast.Redis.Batching;
 
@@ -99,6 +98,11 @@ internal sealed class Batch : IWork, IDisposable
             result ??= _commands.Any(command => command.IsFinished) ? null : await runner.RunAsync(_transaction);
         }
 
+        foreach (var command in _commands)
+        {
+            command.HasWaited |= runner.HasWaited;
+        }
+
         switch (result)
         {
             case RunResult.Done:
@@ -171,7 +175,7 @@ internal sealed class Batch : IWork, IDisposable
         {
             command.Reserved = _replyBytes > BufferBudget.ExemptBytes ? _transaction.TakeReservation(command.Reply.Size) : 0;
             command.Reply = Sharing == Sharing.Shared ? command.Reply.Copy() : command.Reply;
-            (command.IsFinished, command.HasWaited) = (true, Runner.HasWaited);
+            command.IsFinished = true;
         }
     }
 
@@ -221,6 +225,6 @@ internal sealed class Batch : IWork, IDisposable
         command.Fail(failed.Error);
         command.Call.Client.Inbox.DiscardPlan();
         (command.IsInDoubt, command.IsPermanentFailure) = (failed.IsInDoubt, failed.IsPermanent);
-        (command.Effect, command.HasWaited) = (new(_transaction.Done, Written: command.Effect.Written), Runner.HasWaited);
+        command.Effect = new(_transaction.Done, Written: command.Effect.Written);
     }
 }

@@ -9,7 +9,7 @@ namespace Holdfast.Redis.Batching;
 /// Runs the lanes of an <see cref="OverlapPlan"/> at the same time, each as one batch after the other. It may leave some commands
 /// unfinished.
 /// </summary>
-internal sealed class Overlap(CommandRunner runner, List<List<PendingCommand>> lanes, long reserved)
+internal sealed class Overlap(Dispatcher dispatcher, List<List<PendingCommand>> lanes, long reserved)
 {
     /// <summary>A batch, its transaction and its request to the storage.</summary>
     private const int LaneBytes = 4 * 1024;
@@ -19,13 +19,13 @@ internal sealed class Overlap(CommandRunner runner, List<List<PendingCommand>> l
 
     private long _replyBytes;
 
-    private Limits Limits => runner.Server.Sessions.Limits;
+    private Limits Limits => dispatcher.Server.Sessions.Limits;
 
     /// <summary>Returns null if the next commands must run as one batch. Otherwise call <see cref="RunAsync"/>.</summary>
     /// <param name="commands">All that have no reply yet.</param>
-    public static Overlap? TryPlan(CommandRunner runner, Client client, ArraySegment<PendingCommand> commands)
+    public static Overlap? TryPlan(Dispatcher dispatcher, Client client, ArraySegment<PendingCommand> commands)
     {
-        var sessions = runner.Server.Sessions;
+        var sessions = dispatcher.Server.Sessions;
         if (commands.Count < 2 || sessions.Store.Supports(Need.MultiKeyCommits))
         {
             return null;
@@ -37,7 +37,7 @@ internal sealed class Overlap(CommandRunner runner, List<List<PendingCommand>> l
             return null;
         }
 
-        return new(runner, planned, reserved);
+        return new(dispatcher, planned, reserved);
     }
 
     /// <summary>Returns when no command is in the storage any more. It throws nothing.</summary>
@@ -56,7 +56,7 @@ internal sealed class Overlap(CommandRunner runner, List<List<PendingCommand>> l
         )
         {
             using var batch = Batch.Next(rest);
-            await batch.ServeAsync(runner.Shared);
+            await batch.ServeAsync(dispatcher.Shared);
             KeepResults(batch);
         }
     }

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
-using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
@@ -14,7 +13,7 @@ namespace Holdfast.Redis.Batching;
 /// One <see cref="Batch"/> runs at a time, so commands that have arrived together share one read and one commit. On a store that commits
 /// only one key at a time, an <see cref="Overlap"/> runs the batches of different keys side by side.
 /// </remarks>
-internal sealed class Pipeline(CommandRunner runner, Client client, PendingReplies pending, IBufferWriter<byte> output)
+internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWriter<byte> output)
 {
     private const int MaxCommands = 128;
 
@@ -42,7 +41,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
             Array.Resize(ref _commands, 2 * _count);
         }
 
-        var command = _commands[_count++] = runner.Begin(call);
+        var command = _commands[_count++] = dispatcher.Begin(call);
         MustRun = _count == MaxCommands || command.IsFinished || BatchPlan.KindOf(call) == BatchKind.Alone;
     }
 
@@ -58,16 +57,16 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
         }
         else
         {
-            pending.Begin();
+            client.Replies.Begin();
             await running;
-            pending.End();
+            client.Replies.End();
         }
 
         if (client.Inbox.Plan is not null)
         {
-            pending.Begin();
+            client.Replies.Begin();
             await client.Inbox.ApplyPlanAsync();
-            pending.End();
+            client.Replies.End();
         }
 
         if (client.Inbox.Subscriber is { QueuedBeforeChange: > 0 and var due })
@@ -84,7 +83,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
             }
 
             Reserved += _commands[_answered].Reserved;
-            Write(runner.End(_commands[_answered]));
+            Write(dispatcher.End(_commands[_answered]));
         }
 
         if (_answered == _count)
@@ -99,7 +98,7 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     /// <summary>The replies have left, or never will.</summary>
     public void ReleaseReplies()
     {
-        runner.Server.Sessions.Limits.Buffers.Release(Reserved);
+        dispatcher.Server.Sessions.Limits.Buffers.Release(Reserved);
         Reserved = 0;
     }
 
@@ -115,10 +114,10 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
     {
         var unanswered = _commands[_answered.._count];
         var inDoubt = Array.FindLastIndex(unanswered, command => command.MayHaveWritten) + 1;
-        var error = client.Dialect.HasCancelledWrites ? default : runner.End(unanswered[0]);
+        var error = client.Waiting.IsFenced ? default : dispatcher.End(unanswered[0]); // a cancelled write counts as no error
 
         // An instance leaves the pool because another one serves, so the proxy should wait for that one.
-        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsPermanentFailure && !runner.Server.Sessions.HasLeftPool());
+        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsPermanentFailure && !dispatcher.Server.Sessions.HasLeftPool());
         client.Connection.Close();
         DropUnanswered();
     }
@@ -149,14 +148,14 @@ internal sealed class Pipeline(CommandRunner runner, Client client, PendingRepli
             return SubscribeAsync();
         }
 
-        return Overlap.TryPlan(runner, client, Unanswered)?.RunAsync()
-            ?? (batch = Batch.Next(Unanswered)).ServeAsync(runner.Shared);
+        return Overlap.TryPlan(dispatcher, client, Unanswered)?.RunAsync()
+            ?? (batch = Batch.Next(Unanswered)).ServeAsync(dispatcher.Shared);
     }
 
     /// <summary>Subscriptions touch no key, so they need no transaction.</summary>
     private async ValueTask SubscribeAsync()
     {
-        var (commands, limits) = (Unanswered.Where(command => !command.IsFinished).ToList(), runner.Server.Sessions.Limits);
+        var (commands, limits) = (Unanswered.Where(command => !command.IsFinished).ToList(), dispatcher.Server.Sessions.Limits);
         foreach (var command in commands)
         {
             if (command.Call.IsLong)

@@ -1,5 +1,4 @@
 using System.Net;
-using Holdfast.Operations;
 using Holdfast.Resp;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
@@ -52,6 +51,8 @@ internal sealed class Client(
 
     /// <summary>Whether it has subscriptions in version 2 of the protocol, and so may send only a few commands.</summary>
     public bool IsOnlySubscriber => !HasAskedForResp3 && Inbox.IsSubscribed;
+
+    public PendingReplies Replies => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
 
     public Dialect Dialect { get; set; } = Dialect.Plain;
 

@@ -16,6 +16,8 @@ internal sealed class ConnectedClients
     /// <summary>The oldest first.</summary>
     public IEnumerable<Client> All => _clients.Values.Where(client => !client.Dialect.IsMonitor).OrderBy(client => client.Id);
 
+    public IEnumerable<Client> WithMonitors => _clients.Select(pair => pair.Value);
+
     public long NextId() => Interlocked.Increment(ref _received);
 
     public void Add(Client client) => _clients[client.Id] = client;

@@ -21,9 +21,6 @@ internal class Dialect
     /// <summary>Whether each command has exactly one reply, and messages are push messages in both versions of the protocol.</summary>
     public virtual bool HasStrictFraming => false;
 
-    /// <summary>Whether the other side has cancelled the connection's writes. Their failure is not counted as an error.</summary>
-    public virtual bool HasCancelledWrites => false;
-
     /// <summary>Call this once for each command, in their order. Returns false if the command must neither run nor get a reply.</summary>
     /// <param name="arrivedAt">The timestamp of its receive. It becomes earlier if the command has reached Holdfast earlier.</param>
     public virtual bool Admits(Arguments command, ref long arrivedAt) => true;

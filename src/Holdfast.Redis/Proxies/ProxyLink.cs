@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
-using Holdfast.Redis.Commands;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
@@ -32,8 +31,6 @@ internal sealed class ProxyLink(string name, LinkInput input) : Dialect
     public override bool FailsOver => true;
 
     public override bool HasStrictFraming => true;
-
-    public override bool HasCancelledWrites => Fence is { IsRaised: true } or { Missed: not null };
 
     public override bool Admits(Arguments command, ref long arrivedAt) => input.Admits(command, ref arrivedAt);
 

@@ -4,7 +4,6 @@ using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Messaging;
-using Holdfast.Operations;
 using Holdfast.Redis;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Proxies;
@@ -42,9 +41,9 @@ internal sealed class Doors
         (Sessions, Broker) = (service, service.Broker);
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
         RedisServer redis = new(service, health, report, new CommandMetrics(meters));
-        CommandRunner commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
-        var open = RedisConnections = new OpenConnections(health, time);
-        Redis = (connection, database) => RedisConnection.ServeAsync(commands, access, open, connection, database);
+        Dispatcher commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
+        RedisConnections = new OpenConnections(redis.Clients, health, time);
+        Redis = (connection, database) => RedisConnection.ServeAsync(commands, access, connection, database);
     }
 
     public RequestMetrics Metrics { get; }

@@ -1,6 +1,4 @@
-using Holdfast.Redis.Clients;
-
-namespace Holdfast.Redis.Batching;
+namespace Holdfast.Redis.Clients;
 
 /// <summary>Knows for how many ticks a connection has waited for its commands, and keeps its client from giving up. Thread-safe.</summary>
 /// <remarks>The connection sends no replies between <see cref="Begin"/> and <see cref="End"/>.</remarks>

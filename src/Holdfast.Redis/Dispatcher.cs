@@ -1,4 +1,3 @@
-using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Redis.Batching;
 using Holdfast.Redis.Clients;
@@ -11,7 +10,7 @@ using Holdfast.Telemetry.Writers;
 namespace Holdfast.Redis;
 
 /// <summary>Checks, queues and counts commands, by the rows of the command table. A <see cref="Batch"/> runs them.</summary>
-internal sealed class CommandRunner(RedisServer server, CommandMetrics metrics, IRequestCounter requests, TimeProvider time)
+internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRequestCounter requests, TimeProvider time)
 {
     private static readonly Reply s_queued = Reply.Status("QUEUED");
 
