@@ -1,5 +1,5 @@
 using System.Buffers;
-using System.Buffers.Binary;
+using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Holdfast.Sessions;
 
@@ -18,10 +18,14 @@ internal enum TombstoneKind : byte
 
 /// <summary>The entry that a logout leaves in the store (docs/internals/decisions/logouts.md).</summary>
 /// <param name="ArrivedAtMs">When the logout reached Holdfast, by the store's clock. A final tombstone has no time.</param>
-internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs = 0)
+/// <param name="ReplacedAtMs">The arrival of the <see cref="TombstoneKind.Logout"/> that an observed one has replaced; 0 for none.</param>
+internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs = 0, long ReplacedAtMs = 0)
 {
     /// <summary>A tombstone that is not final expires this long after its logout has arrived. No write may wait longer.</summary>
     public const long RetentionMs = 5 * TimeSpan.MillisecondsPerMinute;
+
+    private const int OneTimeBytes = 1 + sizeof(long);
+    private const int TwoTimesBytes = OneTimeBytes + sizeof(long);
 
     /// <summary>The keys of all tombstones that are not final begin with this.</summary>
     public static ReadOnlySpan<byte> KeyPrefix => "\0holdfast-ended/"u8;
@@ -30,15 +34,20 @@ internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs =
 
     /// <summary>Ignores further bytes, which a later release may add.</summary>
     public static Tombstone Decode(ReadOnlySpan<byte> value) =>
-        value.Length > sizeof(long)
-            ? new((TombstoneKind)value[0], BinaryPrimitives.ReadInt64BigEndian(value[1..]))
-            : new(TombstoneKind.Final);
+        value.Length switch
+        {
+            < OneTimeBytes => new(TombstoneKind.Final),
+            < TwoTimesBytes => new((TombstoneKind)value[0], ReadInt64BigEndian(value[1..])),
+            _ => new((TombstoneKind)value[0], ReadInt64BigEndian(value[1..]), ReadInt64BigEndian(value[OneTimeBytes..])),
+        };
 
     public ReadOnlySequence<byte> Encode()
     {
-        byte[] value = new byte[1 + sizeof(long)];
+        byte[] value = new byte[TwoTimesBytes];
         value[0] = (byte)Kind;
-        BinaryPrimitives.WriteInt64BigEndian(value.AsSpan(1), ArrivedAtMs);
-        return new(value, 0, Kind == TombstoneKind.Final ? 1 : value.Length);
+        WriteInt64BigEndian(value.AsSpan(1), ArrivedAtMs);
+        WriteInt64BigEndian(value.AsSpan(OneTimeBytes), ReplacedAtMs);
+        int timed = ReplacedAtMs == 0 ? OneTimeBytes : TwoTimesBytes;
+        return new(value, 0, Kind == TombstoneKind.Final ? 1 : timed);
     }
 }

@@ -32,10 +32,12 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
         new(cause, Outcome.Invalid, new(RefusalKind.Limit, cause, remedy));
 
     /// <summary>An error, and never a missing value: clients would log their users out.</summary>
-    public static OperationException StorageFailed(Outcome outcome) =>
+    /// <param name="isPermanent">True if only the operator can help, as with a missing grant.</param>
+    public static OperationException StorageFailed(Outcome outcome, bool isPermanent = false) =>
         outcome switch
         {
             Outcome.OutOfSpace => new("the storage has no room for more values", outcome),
+            Outcome.Unavailable when isPermanent => new("storage unavailable for this command, see the log of Holdfast", outcome),
             Outcome.Unavailable => new("storage unavailable, try again", outcome),
             Outcome.Damaged => new("a stored entry is damaged or from a later version, see the log of Holdfast", outcome),
             _ => new("internal error, see the log of Holdfast", Outcome.Fault),

@@ -94,7 +94,9 @@ internal sealed class KeySlot(SessionKey key)
         && reads != Reads.Nothing
         && (!IsRead || (reads == Reads.Values && Basis is not null && Value is null));
 
-    public void DependOn(Dependency dependency) => Dependency = dependency > Dependency ? dependency : Dependency;
+    /// <summary>What the transaction has written itself does not depend on the store.</summary>
+    public void DependOn(Dependency dependency) =>
+        Dependency = Change is ChangeKind.Check or ChangeKind.Renew && dependency > Dependency ? dependency : Dependency;
 
     /// <summary>Whether all that the commands have seen is also true of an entry.</summary>
     public bool HoldsFor(Entry? entry) =>

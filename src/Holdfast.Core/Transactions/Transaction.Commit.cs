@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Transactions.Logouts;
-using Holdfast.Transactions.Running;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Transactions.Logouts;
+using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions;
 
@@ -82,10 +82,7 @@ internal sealed partial class Transaction
 
         var slots = UsedSlots();
         CommitNeeds.Check(service.Store, slots, Relaxation);
-        if (
-            service.Time.GetElapsedTime(runner.ArrivedAt).TotalMilliseconds > Tombstone.RetentionMs
-            && slots.Any(slot => LogoutRule.MayDrop(slot, runner.IsBatch))
-        )
+        if (LogoutRule.IsTooOld(runner.Age) && slots.Any(slot => LogoutRule.MayDrop(slot, runner.IsBatch)))
         {
             return new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld)));
         }

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Threading;
@@ -51,7 +50,7 @@ internal sealed partial class Transaction
             return 0;
         }
 
-        DependOn(slot, Dependency.Expiry);
+        slot.DependOn(Dependency.Expiry);
         return slot.ExpiresAtMs;
     }
 
@@ -85,15 +84,6 @@ internal sealed partial class Transaction
         }
     }
 
-    /// <summary>What the transaction has written itself does not depend on the store.</summary>
-    private static void DependOn(KeySlot slot, Dependency dependency)
-    {
-        if (slot.Change is ChangeKind.Check or ChangeKind.Renew)
-        {
-            slot.DependOn(dependency);
-        }
-    }
-
     private bool IsFlushed(KeySlot slot) => _flushed != 0 && IsFlushed(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
 
     /// <summary>Reads a key unless its slot has the answer.</summary>
@@ -122,7 +112,7 @@ internal sealed partial class Transaction
                 await YieldIfLongAsync(hasWaited, keptBytes);
             }
 
-            DependOn(slot, reads == Reads.Values ? Dependency.Value : Dependency.Existence);
+            slot.DependOn(reads == Reads.Values ? Dependency.Value : Dependency.Existence);
         }
 
         if (slot is not { Exists: true })

@@ -1,9 +1,8 @@
 using System.Buffers;
-using Holdfast.Limiting;
 using Holdfast.Operations;
-using Holdfast.Transactions.Running;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
+using Holdfast.Transactions.Running;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;
@@ -111,7 +110,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     public void Renew(SessionKey key, long expiresAtMs, bool isOptional = false, bool isAbsolute = false)
     {
         var slot = SlotOf(key);
-        DependOn(slot, Dependency.Expiry);
+        slot.DependOn(Dependency.Expiry);
         slot.IsExpiryAbsolute = isAbsolute;
         _effect.Done |= Operation.Renew;
         var kind = slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace Holdfast.Values;
 
@@ -24,15 +25,13 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
     private List<ReadOnlyMemory<byte>>? _added;
 
     /// <summary>The stored and the added items, without the dropped ones.</summary>
-    public int Count { get; private set; } = stored.IsEmpty ? 0 : BinaryPrimitives.ReadInt32LittleEndian(stored.Span);
+    public int Count { get; private set; } = stored.IsEmpty ? 0 : NumberAt(stored.Span, offset: 0);
 
     /// <summary>The length of <see cref="Pack"/>.</summary>
     public long Size { get; private set; } = Math.Max(stored.Length, NumberBytes);
 
     public ReadOnlyMemory<byte> this[int handle] =>
-        handle < 0
-            ? _added![~handle]
-            : stored.Slice(handle + NumberBytes, BinaryPrimitives.ReadInt32LittleEndian(stored.Span[handle..]));
+        handle < 0 ? _added![~handle] : stored.Slice(handle + NumberBytes, NumberAt(stored.Span, handle));
 
     /// <summary>The handle of the item that was stored or added so many items later. Past the stored ones, it is their size.</summary>
     public int Skip(int handle, int items)
@@ -114,6 +113,14 @@ internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter mete
     }
 
     /// <summary>The offset behind a stored item.</summary>
-    public static int EndOf(ReadOnlySpan<byte> stored, int offset) =>
-        offset + NumberBytes + BinaryPrimitives.ReadInt32LittleEndian(stored[offset..]);
+    public static int EndOf(ReadOnlySpan<byte> stored, int offset) => offset + NumberBytes + NumberAt(stored, offset);
+
+    /// <summary>Reads a count or a length. Neither can exceed the bytes behind it.</summary>
+    /// <exception cref="DamagedValueException">The number does not fit.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int NumberAt(ReadOnlySpan<byte> stored, int offset) =>
+        BinaryPrimitives.TryReadUInt32LittleEndian(stored[offset..], out var number)
+        && number <= (uint)(stored.Length - offset - NumberBytes)
+            ? (int)number
+            : throw new DamagedValueException();
 }

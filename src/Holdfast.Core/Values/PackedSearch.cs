@@ -31,7 +31,7 @@ internal static class PackedSearch
         return null;
     }
 
-    /// <exception cref="ArgumentOutOfRangeException">Its length is damaged.</exception>
+    /// <exception cref="DamagedValueException">Its length is damaged.</exception>
     private static ReadOnlySpan<byte> ItemAt(ReadOnlySpan<byte> stored, int offset) =>
         stored[(offset + NumberBytes)..EndOf(stored, offset)];
 

@@ -2,10 +2,9 @@ using System.Collections.Concurrent;
 using System.Text;
 using System.Text.RegularExpressions;
 using Holdfast.Configuration;
-using Holdfast.Limiting;
-using Holdfast.Transactions.Running;
 using Holdfast.Sessions;
 using Holdfast.Tests.Http;
+using Holdfast.Transactions.Running;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -230,13 +229,16 @@ public sealed class StorageWaitTests
         await using var client = await ConnectAsync(server);
         server.Store.Intercept = _ => new(WriteResult.Permanent("the value is too large for the cluster"));
 
-        Assert.Equal(Loading, await client.AskAsync("SET", "k", "v"));
+        Assert.Equal(
+            "-LOADING storage unavailable for this command, see the log of Holdfast\r\n",
+            await client.AskAsync("SET", "k", "v")
+        );
     }
 
     [Fact]
     public async Task A_storage_that_returns_gets_few_retries_at_once()
     {
-        const int Clients = 3 * StorageWaits.MaxRetries;
+        const int Clients = 3 * StorageWaits.ConcurrentRetries;
         await using var server = await StartAwayAsync();
         var clients = await Task.WhenAll(Enumerable.Range(0, Clients).Select(_ => ConnectAsync(server)));
         var replies = Task.WhenAll(clients.Select((client, number) => client.AskAsync("SET", $"{number}", "v")));
@@ -249,10 +251,10 @@ public sealed class StorageWaitTests
             Interlocked.Increment(ref running);
             return new(slow.Task);
         };
-        await Eventually.TrueAsync(() => running >= StorageWaits.MaxRetries, "the retries");
+        await Eventually.TrueAsync(() => running >= StorageWaits.ConcurrentRetries, "the retries");
         await Task.Delay(TimeSpan.FromMilliseconds(300), TimeProvider.System);
 
-        Assert.InRange(running, StorageWaits.MaxRetries, StorageWaits.MaxRetries + 1); // with the instance's look at a move
+        Assert.InRange(running, StorageWaits.ConcurrentRetries, StorageWaits.ConcurrentRetries + 1); // with the instance's look at a move
         slow.SetResult(WriteResult.Ok);
         Assert.All(await replies, reply => Assert.Equal(Ok, reply));
         await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));

@@ -20,6 +20,9 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
     /// <summary>The caller of a read continues on the thread that completes this.</summary>
     public Func<Task> AfterRead { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>The key of database 0 that the store reports as damaged.</summary>
+    public string? DamagedKey { get; set; }
+
     public IEntryStore Store => _store;
 
     public string Name => _engine.Name;
@@ -62,7 +65,10 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
 
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
-        var read = await _store.ReadAsync(key, cancellationToken);
+        var read =
+            Encoding.Latin1.GetString(key.Utf8.Span) == DamagedKey
+                ? EntryResult.Failed(WriteResult.Damaged("a bit has flipped"))
+                : await _store.ReadAsync(key, cancellationToken);
         await (Note("read", [key]) ? AfterRead() : Task.CompletedTask);
         return read;
     }

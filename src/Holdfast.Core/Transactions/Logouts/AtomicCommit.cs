@@ -1,7 +1,5 @@
-using Holdfast.Operations;
-using Holdfast.Transactions.Running;
 using Holdfast.Sessions;
-using Holdfast.Transactions;
+using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions.Logouts;
 
@@ -33,7 +31,7 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
             );
         }
 
-        if (Tombstones.Count > 0 && ArrivalOf(arrivedAt).AgeMs >= LogoutRule.LateAfter.TotalMilliseconds)
+        if (Tombstones.Count > 0 && LogoutRule.IsLate(ArrivalOf(arrivedAt).Age))
         {
             var byDatabase = Slots.Where(slot => MayDrop(slot)).GroupBy(slot => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
             foreach (var writes in byDatabase.Where(writes => !Flushed.Contains(writes.Key)))

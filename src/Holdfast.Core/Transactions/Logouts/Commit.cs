@@ -1,7 +1,5 @@
-using Holdfast.Operations;
-using Holdfast.Transactions.Running;
 using Holdfast.Sessions;
-using Holdfast.Transactions;
+using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions.Logouts;
 
@@ -38,9 +36,6 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
 
     protected bool MayDrop(KeySlot slot) => LogoutRule.MayDrop(slot, runner.IsBatch);
 
-    protected bool IsLate(KeySlot slot) =>
-        runner.HasWaited || service.Time.GetElapsedTime(slot.ArrivedAt) >= LogoutRule.LateAfter;
-
     /// <summary>Adds the tombstones that concern a key.</summary>
     /// <param name="checksWrite">Whether the commit looks for a logout that has arrived after the key's write.</param>
     protected void Plan(KeySlot slot, bool checksWrite)
@@ -48,7 +43,13 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
         if (checksWrite || slot.Leaves is not null)
         {
             var key = service.Tombstones.KeyOf(slot.Key);
-            Tombstones.Add(new(key, checksWrite ? [slot] : [], ArrivalOf(slot.ArrivedAt)) { Leaves = slot.Leaves });
+            Tombstones.Add(
+                new(key, checksWrite ? [slot] : [], ArrivalOf(slot.ArrivedAt))
+                {
+                    Leaves = slot.Leaves,
+                    LookBackMs = slot.Leaves is null ? 0 : LogoutRule.LookBackMs(hasFoundKey: !slot.StaysMissing),
+                }
+            );
         }
 
         // The last change of the key decides. So a delete and a write in one transaction are a write.

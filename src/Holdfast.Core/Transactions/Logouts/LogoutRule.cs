@@ -1,5 +1,4 @@
 using Holdfast.Sessions;
-using Holdfast.Transactions;
 
 namespace Holdfast.Transactions.Logouts;
 
@@ -11,6 +10,8 @@ internal static class LogoutRule
 {
     /// <summary>A write of this age has waited, or is a repeat.</summary>
     public static readonly TimeSpan LateAfter = TimeSpan.FromMilliseconds(50);
+
+    public static bool IsLate(TimeSpan age) => age >= LateAfter;
 
     /// <summary>Returns the tombstone that a delete leaves, or null if the delete is no logout.</summary>
     /// <param name="hasRead">Whether the same command, script or MULTI has read the key first.</param>
@@ -28,16 +29,30 @@ internal static class LogoutRule
     public static bool MayDrop(KeySlot slot, bool isBatch) =>
         slot.Change == ChangeKind.Put && (slot.Intent & (isBatch ? Intent.Save : ~Intent.LogOut)) == Intent.Save;
 
+    /// <summary>Whether a write is so old that the tombstone of a later logout may have expired. It then fails.</summary>
+    public static bool IsTooOld(TimeSpan age) => age.TotalMilliseconds > Tombstone.RetentionMs;
+
     /// <summary>Whether a write is acknowledged and not stored.</summary>
     public static bool Drops(Tombstone tombstone, Arrival write) =>
         tombstone.Kind switch
         {
             TombstoneKind.Final => true,
-            TombstoneKind.Observed when write.AgeMs < LateAfter.TotalMilliseconds => false,
-            _ => IsAfter(tombstone, write.LatestMs, write.NowMs),
+            TombstoneKind.Observed when !IsLate(write.Age) => IsAfter(tombstone.ReplacedAtMs, write.LatestMs, write.NowMs),
+            _ => IsAfter(tombstone.ArrivedAtMs, write.LatestMs, write.NowMs),
+        };
+
+    /// <summary>A logout that finds no key may repeat one that has just deleted it. It must read a tombstone of up to this age.</summary>
+    public static long LookBackMs(bool hasFoundKey) => hasFoundKey ? 0 : (long)LateAfter.TotalMilliseconds;
+
+    /// <summary>The tombstone that replaces an earlier one. It still drops the quick writes that the earlier one has dropped.</summary>
+    public static Tombstone Replace(Tombstone? earlier, Tombstone next) =>
+        (earlier, next.Kind) switch
+        {
+            ({ Kind: TombstoneKind.Logout } logout, TombstoneKind.Observed) => next with { ReplacedAtMs = logout.ArrivedAtMs },
+            ({ } observed, TombstoneKind.Observed) => next with { ReplacedAtMs = observed.ReplacedAtMs },
+            _ => next,
         };
 
     /// <summary>Whether a logout arrived after a time. A tombstone from the future does not count: the clock was set back since.</summary>
-    public static bool IsAfter(Tombstone tombstone, long timeMs, long nowMs) =>
-        tombstone.ArrivedAtMs > timeMs && tombstone.ArrivedAtMs <= nowMs;
+    public static bool IsAfter(long logoutMs, long timeMs, long nowMs) => logoutMs > timeMs && logoutMs <= nowMs;
 }

@@ -1,7 +1,5 @@
-using Holdfast.Operations;
-using Holdfast.Transactions.Running;
 using Holdfast.Sessions;
-using Holdfast.Transactions;
+using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions.Logouts;
 
@@ -24,6 +22,8 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
 
         return Tombstones.Count == 0 ? SendSessionsAsync() : SendInStepsAsync();
     }
+
+    private bool IsLate(KeySlot write) => Runner.HasWaited || LogoutRule.IsLate(Service.Time.GetElapsedTime(write.ArrivedAt));
 
     private async ValueTask<WriteResult> SendInStepsAsync()
     {

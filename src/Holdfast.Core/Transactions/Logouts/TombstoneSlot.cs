@@ -1,5 +1,4 @@
 using Holdfast.Sessions;
-using Holdfast.Transactions;
 
 namespace Holdfast.Transactions.Logouts;
 
@@ -18,6 +17,9 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
 
     /// <summary>The tombstone that the commit leaves; null for none.</summary>
     public TombstoneKind? Leaves { get; init; }
+
+    /// <inheritdoc cref="LogoutRule.LookBackMs" path="/summary"/>
+    public long LookBackMs { get; init; }
 
     /// <summary>A creation removes a final tombstone, so that locks keep working.</summary>
     public bool IsRemoved => IsFinal && writes is [var write] && (write.Intent & Intent.Create) != 0;
@@ -53,7 +55,7 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
     {
         // Each side takes the bound that favours the write, so a clock's error never drops a write that came after the logout.
         var timeMs = Leaves is null ? arrival.LatestMs : arrival.EarliestMs;
-        if (Found is { } found && LogoutRule.IsAfter(found, timeMs, _readAtMs))
+        if (Found is { } found && LogoutRule.IsAfter(found.ArrivedAtMs, timeMs, _readAtMs))
         {
             // The later tombstone stays. A write that it has spared must still notice the next logout.
             return new(
@@ -73,8 +75,8 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
         )
         {
             Basis = _basis,
-            IgnoresUpToMs = Found is null ? timeMs + Tombstone.RetentionMs : 0,
-            Value = Leaves is { } kind ? new Tombstone(kind, timeMs).Encode() : default,
+            IgnoresUpToMs = Found is null ? timeMs - LookBackMs + Tombstone.RetentionMs : 0,
+            Value = Leaves is { } kind ? LogoutRule.Replace(Found, new(kind, timeMs)).Encode() : default,
             EndsAtMs = timeMs + Tombstone.RetentionMs,
         };
     }

@@ -22,7 +22,7 @@ internal abstract record Attempt
     /// <summary>A call of the store has failed.</summary>
     public abstract record StorageFailed(StorageError Error) : Attempt;
 
-    /// <summary>The storage is away. Nothing was applied.</summary>
+    /// <summary>The storage is away. Nothing was applied, unless the work was stopped in the middle of its commit.</summary>
     public sealed record Outage(StorageError Error) : StorageFailed(Error);
 
     /// <summary>The storage went away during the commit, which may have taken effect. The commands must not run again.</summary>

@@ -1,11 +1,10 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Threading;
-using Holdfast.Transactions;
+using Holdfast.Values;
 
 namespace Holdfast.Transactions.Running;
 
@@ -18,8 +17,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     /// <summary>After so many conflicts, a batch is split, and even a read or a logout takes the locks. Each could otherwise lose for ever.</summary>
     private const int FewConflicts = 4;
 
-    /// <summary>A transaction fails only after this many conflicts and <see cref="s_conflictTimeout"/>.</summary>
-    private const int MaxConflicts = 32;
+    /// <summary>After so many conflicts, a shared batch is split. Other work fails once <see cref="s_conflictTimeout"/> has passed too.</summary>
+    private const int ManyConflicts = 32;
 
     private static readonly TimeSpan s_conflictTimeout = TimeSpan.FromSeconds(2.5);
 
@@ -56,7 +55,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
     public bool HoldsLock => _ticket is { Granted.IsCompleted: true };
 
-    private TimeSpan Age => service.Time.GetElapsedTime(work.ArrivedAt);
+    public TimeSpan Age => service.Time.GetElapsedTime(work.ArrivedAt);
 
     /// <summary>Repeats the work until it has a result. It throws nothing.</summary>
     /// <remarks>The usual request waits only in this method, because each further async method costs processor time.</remarks>
@@ -94,9 +93,9 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             var sending = transaction.SendMessagesAsync();
             Unlock();
             result = await sending is { } unsent ? Fail(unsent, isInDoubt: true) : result;
-            _outage?.IsServed = result is RunResult.Done;
         }
 
+        _outage?.IsServed = result is not RunResult.Failed;
         Unlock();
         return result;
     }
@@ -221,6 +220,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
         {
             AttemptException ended => ended.Attempt,
             OperationCanceledException when Token.IsCancellationRequested => new Attempt.Outage(lastCall),
+            DamagedValueException damage => new Attempt.Refused(lastCall with { Result = WriteResult.Damaged(damage.Message) }),
             OperationException limit => new Attempt.Threw(limit),
             var bug => new Attempt.Threw(
                 OperationException.StorageFailed(service.Failures.Faulted(lastCall.Operation, bug, lastCall.Key.RequestId))
@@ -228,7 +228,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
         };
     }
 
-    /// <summary>The keys whose locks an attempt respects. A logout never waits for another client, because its tombstone keeps the order.</summary>
+    /// <summary>The keys whose locks an attempt respects. A logout needs none, because its tombstone keeps the order.</summary>
     private static SessionKey[] KeysToQueueFor(Transaction transaction) =>
         [.. transaction.UsedSlots().Where(slot => slot.Stores || (slot.Deletes && slot.Leaves is null)).Select(slot => slot.Key)];
 
@@ -258,12 +258,12 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     private RunResult? CountConflict()
     {
         _firstConflictAt = _conflicts++ == 0 ? service.Time.GetTimestamp() : _firstConflictAt;
-        if (IsBatch && _conflicts >= (work.Sharing == Sharing.Shared ? MaxConflicts : FewConflicts))
+        if (IsBatch && _conflicts >= (work.Sharing == Sharing.Shared ? ManyConflicts : FewConflicts))
         {
             return new RunResult.Split();
         }
 
-        return _conflicts >= MaxConflicts && service.Time.GetElapsedTime(_firstConflictAt) > s_conflictTimeout
+        return _conflicts >= ManyConflicts && service.Time.GetElapsedTime(_firstConflictAt) > s_conflictTimeout
             ? Fail(WriteError("other writers keep changing the keys of a transaction"), isInDoubt: false)
             : null;
     }
@@ -327,7 +327,11 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     }
 
     private RunResult.Failed Fail(StorageError error, bool isInDoubt) =>
-        new(OperationException.StorageFailed(Report(error)), isInDoubt, IsPermanent: !error.Result.IsOutage());
+        new(
+            OperationException.StorageFailed(Report(error), isPermanent: error.Result.IsPermanent && !service.HasLeftPool()),
+            isInDoubt,
+            IsPermanent: !error.Result.IsOutage()
+        );
 
     /// <summary>Logs and counts a failure. An outage counts once, and a write that its proxy has cancelled is no storage error.</summary>
     private Outcome Report(StorageError error) =>

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
-using Holdfast.Limiting;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Transactions.Running;
@@ -10,7 +9,7 @@ namespace Holdfast.Transactions.Running;
 internal sealed class StorageWaits
 {
     /// <summary>So many commands try again at once. The others queue, so that they do not overrun a storage that returns.</summary>
-    public const int MaxRetries = 64;
+    public const int ConcurrentRetries = 64;
 
     private readonly Counter<long> _ended;
     private int _waiting;
@@ -43,7 +42,7 @@ internal sealed class StorageWaits
     public TimeProvider Time { get; }
 
     /// <summary>A command holds a permit during each retry.</summary>
-    public SemaphoreSlim Retries { get; } = new(MaxRetries);
+    public SemaphoreSlim Retries { get; } = new(ConcurrentRetries);
 
     public int Waiting => Volatile.Read(ref _waiting);
 

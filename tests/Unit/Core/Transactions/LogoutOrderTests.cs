@@ -87,6 +87,75 @@ public sealed class LogoutOrderTests : IAsyncLifetime
         Assert.Equal(answer, await AskAsync(question));
     }
 
+    [Theory]
+    [InlineData("DEL s", 1)]
+    [InlineData("DEL s", 3)]
+    [InlineData("GETDEL s", 1)]
+    public async Task A_repeated_logout_that_finds_no_key_still_drops_a_quick_write_from_before_the_first(string again, int times)
+    {
+        await AskAsync("SET s in");
+
+        await RaceAsync(() => AskAsync("SET s late"), LogOutAgainAndAgainAsync, gapMs: 5);
+
+        Assert.Equal(":0", await AskAsync("EXISTS s"));
+        Assert.Equal("+OK; $3 new", await AskAsync("SET s new; GET s"));
+
+        async Task LogOutAgainAndAgainAsync()
+        {
+            Assert.Equal(":1", await AskAsync("DEL s"));
+            for (var time = 0; time < times; time++)
+            {
+                _time.Advance(TimeSpan.FromMilliseconds(7));
+                await AskAsync(again);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_quick_write_between_a_logout_and_one_that_finds_no_key_is_stored()
+    {
+        await AskAsync("SET s in; PING; DEL s");
+        _time.Advance(TimeSpan.FromMilliseconds(5));
+
+        await RaceAsync(() => AskAsync("SET s new"), async () => Assert.Equal(":0", await AskAsync("DEL s")), gapMs: 5);
+
+        Assert.Equal("$3 new", await AskAsync("GET s"));
+    }
+
+    [Fact]
+    public async Task A_batch_that_is_split_after_its_wait_counts_as_served()
+    {
+        var puts = 0;
+        _recorder.BeforeCommit = changes =>
+            changes[0].Kind != ChangeKind.Put ? Task.FromResult(WriteResult.Ok)
+            : Interlocked.Increment(ref puts) == 1 ? Task.FromResult(WriteResult.Unavailable("away"))
+            : _held.Task;
+        var page = AskAsync("SET s late; SET t 1");
+        await Eventually.TrueAsync(() => puts == 2, "the retry");
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await AskAsync("DEL s");
+        _held.SetResult(WriteResult.Ok);
+
+        Assert.Equal("+OK; +OK", await page);
+        Assert.Equal(":0; :1", await AskAsync("EXISTS s; EXISTS t"));
+        var metrics = await _server.AdminAsync("/metrics");
+        Assert.Contains("holdfast_redis_waits_total{result=\"served\"} 2\n", metrics);
+        Assert.Contains("holdfast_redis_waits_total{result=\"failed\"} 0\n", metrics);
+    }
+
+    [Fact]
+    public async Task A_logout_removes_a_damaged_entry()
+    {
+        await AskAsync("SET s in");
+        _recorder.DamagedKey = "s";
+        Assert.Contains("damaged", await AskAsync("GET s"));
+
+        Assert.Equal(":1", await AskAsync("DEL s"));
+
+        _recorder.DamagedKey = null;
+        Assert.Equal(":0", await AskAsync("EXISTS s"));
+    }
+
     [Fact]
     public async Task HTTP_has_the_same_rule()
     {

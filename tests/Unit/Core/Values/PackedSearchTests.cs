@@ -39,7 +39,7 @@ public sealed class PackedSearchTests
     {
         byte[] stored = [2, 0, 0, 0, 8, 0, 0, 0, .. "one name"u8, .. BitConverter.GetBytes(valueLength)];
 
-        Assert.Throws<ArgumentOutOfRangeException>(() => PackedSearch.Find(stored, "no match"u8, width: 2));
+        Assert.Throws<DamagedValueException>(() => PackedSearch.Find(stored, "no match"u8, width: 2));
     }
 
     private static byte[] Bytes(string text) => Encoding.Latin1.GetBytes(text);
