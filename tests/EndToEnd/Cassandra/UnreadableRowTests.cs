@@ -2,6 +2,7 @@ using System.Net;
 using Holdfast.Acceptance.Cluster;
 using Holdfast.Acceptance.Proxying;
 using Holdfast.Cql;
+using Holdfast.Sessions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -22,11 +23,13 @@ public sealed class UnreadableRowTests
         const string Insert = "INSERT INTO kask.values_atomic (key, kind, value, ends_at_ms, hides_until_ms, version) VALUES ";
         await QueryAsync(cluster, Insert + "(0x61, 99, 0x31, 0, 0, 1)");
         await QueryAsync(cluster, Insert + "(0x62, 0, 0x31, null, 0, 1)");
+        await QueryAsync(cluster, Insert + $"(0x68, {(int)EntryKind.Hash}, 0x02000000010000006105000000, 0, 0, 1)"); // cut short
 
         foreach (var listener in new[] { server.Redis!, proxy.Redis })
         {
             await using var redis = await RedisSocket.ConnectAsync(listener);
             Assert.Equal([Damaged, "+OK", Damaged, "$1\r\n1"], await redis.PipelineAsync("GET a", "SET c 1", "GET b", "GET c"));
+            Assert.Equal([Damaged, Damaged, "$1\r\n1"], await redis.PipelineAsync("HGET h b", "HGETALL h", "GET c"));
         }
 
         using HttpClient http = new();
