@@ -165,11 +165,13 @@ public sealed class LogoutTests
             var redis = (await site.StartAsync()).Connect();
             site.Instances.ForEach(instance => instance.Network.Delay = TimeSpan.FromMilliseconds(40));
             await site.PassAsync(5);
-            site.Instances.ForEach(instance => instance.Route.CommitDelay = TimeSpan.FromSeconds(0.15)); // the delete misses its window
+            await redis.AskAsync("SET key old"); // also opens the link
+            site.Instances.ForEach(instance => instance.Route.CommitDelay = TimeSpan.FromSeconds(0.45)); // the delete misses its window
 
             var sending = redis.PipelineAsync("DEL key", "SET key new");
             await site.PassAsync(0.1);
             site.Instances.ForEach(instance => instance.Network.Delay = TimeSpan.Zero);
+            site.Instances.ForEach(instance => instance.Route.RefusesTombstones = true); // or the repeat would replace the first one
 
             await sending;
             await redis.ExpectAsync("GET key -> $3 new");

@@ -26,6 +26,9 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
     /// <summary>As <see cref="FailsClients"/>, for one key of database 0.</summary>
     public string? FailingKey { get; set; }
 
+    /// <summary>Whether a commit that begins with a tombstone fails, as on a node with a full disk.</summary>
+    public bool RefusesTombstones { get; set; }
+
     /// <summary>Collects the keys of clients that calls have named; null to collect none.</summary>
     public HashSet<string>? AskedKeys { get; set; }
 
@@ -34,6 +37,11 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
 
     public async ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
+        if (RefusesTombstones && Tombstone.IsKey(changes.Span[0].Key))
+        {
+            return WriteResult.OutOfSpace("the disk is full");
+        }
+
         // The caller takes its memory back after the timeout.
         var copies = Array.ConvertAll(changes.ToArray(), change =>
             change with
