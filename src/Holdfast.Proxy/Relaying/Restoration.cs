@@ -40,7 +40,7 @@ internal static class Restoration
                 var reply = await link.ReadAsync(cancellationToken);
                 if (
                     loseDatabase is not null
-                    && queued is null
+                    && queued is null or []
                     && RefusedSelect.IsSelect(command)
                     && reply.Span.StartsWith("-ERR"u8)
                 )

@@ -227,8 +227,10 @@ public sealed class RestorationTests : IDisposable
             }
         );
 
-    [Fact]
-    public void A_database_that_the_proxy_grants_in_an_outage_and_the_store_lacks_leaves_none() =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_database_that_the_proxy_grants_in_an_outage_and_the_store_lacks_leaves_none(bool beginsTransaction) =>
         Run(
             async (site, proxy) =>
             {
@@ -236,6 +238,7 @@ public sealed class RestorationTests : IDisposable
                 await redis.ExpectAsync("AUTH web-token -> +OK");
                 site.Instances[0].Kill();
                 await redis.ExpectAsync("SELECT 1 -> +OK");
+                await redis.ExpectAsync(beginsTransaction ? ["MULTI -> +OK"] : []);
 
                 site.Instances[0].Start();
                 site.Instances[0].Route.Capabilities = new()
@@ -243,6 +246,7 @@ public sealed class RestorationTests : IDisposable
                     WhyUnsupported = (key, need) => Cassandra.CassandraLimits.WhyUnsupported(key, need, _ => true),
                 };
 
+                await redis.ExpectAsync(beginsTransaction ? ["SET web:a 1 -> -NODB", "EXEC -> -EXECABORT"] : []);
                 await redis.ExpectAsync("GET web:a -> -NODB", "SELECT 0 -> +OK", "GET web:a -> $-1");
             }
         );
