@@ -8,8 +8,8 @@ using Holdfast.Values;
 namespace Holdfast.Transactions;
 
 /// <summary>
-/// Reads entries, collects changes, and commits them if what it has seen still holds. It serves one command, several that share a commit, a
-/// queue of commands, or a script. Use it from one thread at a time.
+/// Reads entries, collects changes, and commits them if the reads are still valid. A transaction serves one command, several that share a
+/// commit, a queue of commands, or a script. Use it from one thread at a time.
 /// </summary>
 /// <remarks>
 /// It knows only the present attempt. The <see cref="Runner"/> decides about the next one. A limit ends the attempt with an

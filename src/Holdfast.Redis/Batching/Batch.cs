@@ -179,7 +179,7 @@ internal sealed class Batch : IWork, IDisposable
         }
     }
 
-    /// <summary>A command fails only for what would also fail it alone, or because it may have taken effect.</summary>
+    /// <summary>Fails the commands that are in doubt, or that would fail alone too. The others run again in smaller batches.</summary>
     private void Recover(RunResult.Failed failed)
     {
         if (_commands.Count > 1 && failed.Error.Outcome == Outcome.OutOfSpace)

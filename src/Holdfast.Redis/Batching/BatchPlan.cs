@@ -11,7 +11,7 @@ internal enum BatchKind
 {
     Alone,
 
-    /// <summary>It works only on the keys that it names, and leaves its connection as it is.</summary>
+    /// <summary>The command uses only its named keys, and does not change its connection.</summary>
     Keys,
     Messages,
     Subscriptions,

@@ -19,7 +19,7 @@ internal sealed class PendingCommand(Call call, long started, Activity? span)
     /// <summary>The client's database before the command.</summary>
     public int Database { get; } = call.Client.Database;
 
-    /// <summary>What the command says that it does to its keys. It is None for a queue or a script, which may do anything.</summary>
+    /// <summary>The operation in the command's row. It is None for a queue or a script, which may do anything.</summary>
     public Operation Operation { get; set; }
 
     /// <summary>False if it was refused or queued.</summary>

@@ -27,7 +27,7 @@ internal interface IWork
 
     Sharing Sharing { get; }
 
-    /// <summary>The keys that it may change, as far as they are known before it runs.</summary>
+    /// <summary>The keys that the work may change, as far as its commands name them.</summary>
     IEnumerable<SessionKey> WrittenKeys { get; }
 
     /// <summary>Runs once for each attempt, so it must have no lasting effect outside the transaction.</summary>
