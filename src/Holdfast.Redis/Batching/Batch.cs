@@ -10,8 +10,8 @@ using Holdfast.Transactions.Running;
 namespace Holdfast.Redis.Batching;
 
 /// <summary>
-/// Commands that run in one transaction, in their order. They take effect together, so no other client and no crash can show them in another
-/// order. A batch may finish only its first commands. The others then run in later batches.
+/// Commands that run in one transaction, in their order. One commit stores all their changes, so their order also holds in a crash.
+/// A batch may finish only its first commands. The others then run in later batches.
 /// </summary>
 internal sealed class Batch : IWork, IDisposable
 {
