@@ -6,6 +6,7 @@ using Holdfast.Limiting;
 using Holdfast.Move;
 using Holdfast.Peers;
 using Holdfast.Telemetry;
+using Holdfast.Users;
 
 namespace Holdfast.Admin;
 
@@ -97,6 +98,9 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 
     /// <summary>A server of an older version sends none.</summary>
     public SessionCount? Sessions { get; init; }
+
+    /// <summary>A server of an older version sends none.</summary>
+    public UserReport? Users { get; init; }
 
     /// <summary>Null without a move.</summary>
     public MoveView? Move { get; init; }
