@@ -5,6 +5,7 @@ using Holdfast.Engines;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Instances;
 using Holdfast.Telemetry.Writers;
+using Holdfast.Users;
 
 namespace Holdfast.Proxying;
 
@@ -26,6 +27,9 @@ internal sealed record ProxyStatus(
 
     /// <summary>A proxy of an older version sends none.</summary>
     public WriterReport? Writers { get; init; }
+
+    /// <summary>The sum over its instances; null while none tells. A proxy of an older version sends none.</summary>
+    public UserReport? Users { get; init; }
 
     public static ProxyStatus Read(ProxyServices proxy, IReadOnlyList<string> addresses, DateTimeOffset started)
     {
