@@ -10,10 +10,7 @@ using Holdfast.Users;
 
 namespace Holdfast.Admin;
 
-/// <summary>
-/// GET /: a page with the status, the last hour and the last events. Other paths return its data as JSON. POST /admin/pool takes this
-/// instance out of use, or back.
-/// </summary>
+/// <summary>The status and the requests as JSON. POST /admin/pool takes this instance out of use, or back.</summary>
 internal static class StatusEndpoints
 {
     public const string StatusPath = "/admin/status";
@@ -21,7 +18,7 @@ internal static class StatusEndpoints
     public const string PoolPath = "/admin/pool";
 
     public static IEnumerable<AdminEndpoint> Create(
-        IEngine engine, Func<InstanceView> instance, StatusHistory history, RecentEvents events, Func<RequestReport> requests,
+        IEngine engine, Func<InstanceView> instance, Func<RequestReport> requests,
         Depooling depooling, Func<CanaryReport> canaries, Refusals refusals, SessionCounter sessions, Mover mover, PeerWatch? peers,
         TimeProvider time, ILogger logger) =>
     [
@@ -32,17 +29,6 @@ internal static class StatusEndpoints
             status = MoveFindings.AddTo(status with { Sessions = count }, mover.Describe(), mover.Health);
             await AdminHttp.AnswerAsync(context, PeerFindings.AddTo(status, peers?.Read() ?? []), AdminJson.Default.StatusView);
         }),
-        new("GET", "/", async context =>
-        {
-            context.Response.ContentType = "text/html; charset=utf-8";
-            context.Response.Headers.CacheControl = "no-store";
-            context.Response.Headers.ContentSecurityPolicy =
-                "default-src 'none'; connect-src 'self'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; frame-ancestors 'none'";
-            await using var page = typeof(StatusEndpoints).Assembly.GetManifestResourceStream("Holdfast.Admin.status.html")!;
-            await page.CopyToAsync(context.Response.Body, context.RequestAborted);
-        }),
-        new("GET", "/admin/history", context => AdminHttp.AnswerAsync(context, history.Read(), AdminJson.Default.IReadOnlyListHistoryStep)),
-        new("GET", "/admin/events", context => AdminHttp.AnswerAsync(context, events.Read(), AdminJson.Default.IReadOnlyListRecentEvent)),
         new("GET", RequestsPath, context => AdminHttp.AnswerAsync(context, requests(), AdminJson.Default.RequestReport)),
         new("POST", PoolPath, async context =>
         {

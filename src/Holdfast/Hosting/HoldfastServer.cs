@@ -299,8 +299,6 @@ internal sealed class HoldfastServer : IAsyncDisposable
                 LeftPool = _health.LeftPool,
                 WaitingCommands = doors.Sessions.Waits.Waiting,
             },
-            history,
-            _events,
             () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, doors.Metrics.ReadCounts())
             {
                 Writers = doors.Sessions.Writers.Read(),
@@ -316,7 +314,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
         InstanceGuard instanceGuard = new(Address, _kestrel.HttpAddress?.Port ?? _options.Service.ListenPort, _engine.Capabilities.DataFolder?.Folder);
         var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions, mover)).Concat(MoveEndpoints.Create(mover));
-        return endpoints.Select(instanceGuard.Protect).Select(guard.Protect);
+        return endpoints.Concat(PageEndpoints.Create(history, _events)).Select(instanceGuard.Protect).Select(guard.Protect);
     }
 
     private Dictionary<string, RequestDelegate> Operators(SessionCounter sessions) => new()
