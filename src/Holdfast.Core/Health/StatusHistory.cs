@@ -1,76 +1,65 @@
 using Holdfast.Telemetry;
+using Holdfast.Users;
 
 namespace Holdfast.Health;
 
-/// <summary>The last hour for the status page, in steps of half a minute.</summary>
-internal sealed class StatusHistory(Func<RequestTotals> readTotals, Func<IEnumerable<(string Address, string State)>> readHosts, TimeProvider time)
+/// <summary>The data for the graphs of the status page. Thread-safe.</summary>
+internal sealed class StatusHistory
 {
     public const int StepsMax = 120;
+    public const int RecentStepsMax = 150;
     public const string Up = "Up";
 
-    private static readonly TimeSpan s_sample = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_step = TimeSpan.FromSeconds(30);
-
     private readonly Lock _lock = new();
-    private readonly Queue<HistoryStep> _steps = [];
-    private Dictionary<string, string> _states = [];
-    private DateTimeOffset _began = time.GetUtcNow();
-    private RequestTotals _before = readTotals();
+    private readonly Func<HistorySample> _read;
+    private readonly TimeProvider _time;
+    private readonly HistorySeries _hour;
+    private readonly HistorySeries _recent;
 
-    /// <summary>The oldest first. The last step is not over yet.</summary>
-    public IReadOnlyList<HistoryStep> Read()
+    public StatusHistory(
+        Func<RequestTotals> readTotals,
+        Func<IEnumerable<(string Address, string State)>> readHosts,
+        Func<UserReport?> readUsers,
+        TimeProvider time
+    )
     {
-        lock (_lock)
-        {
-            return [.. _steps, Summarise()];
-        }
+        _time = time;
+        _read = () => new(time.GetUtcNow(), readTotals(), [.. readHosts()], readUsers());
+        var first = _read();
+        _hour = new(TimeSpan.FromSeconds(30), StepsMax, first);
+        _recent = new(TimeSpan.FromSeconds(2), RecentStepsMax, first);
     }
+
+    /// <summary>The last hour in steps of half a minute, the oldest first. The last step is not over yet.</summary>
+    public IReadOnlyList<HistoryStep> Read() => Read(_hour);
+
+    /// <summary>The same for the last five minutes, in steps of two seconds.</summary>
+    public IReadOnlyList<HistoryStep> ReadRecent() => Read(_recent);
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        using PeriodicTimer timer = new(s_sample, time);
+        using PeriodicTimer timer = new(HistorySample.Interval, _time);
         while (await timer.WaitForNextTickAsync(stopping))
         {
             Sample();
         }
     }
 
-    /// <summary>Keeps the last state other than <see cref="Up"/> of each host, so that a short fault stays visible.</summary>
     public void Sample()
     {
-        var hosts = readHosts().ToList();
         lock (_lock)
         {
-            if (time.GetUtcNow() - _began >= s_step)
-            {
-                _steps.Enqueue(Summarise());
-                _began = time.GetUtcNow();
-                _before = readTotals();
-                _states = [];
-                if (_steps.Count >= StepsMax)
-                {
-                    _steps.Dequeue();
-                }
-            }
-
-            foreach (var (address, state) in hosts)
-            {
-                if (state != Up || !_states.ContainsKey(address))
-                {
-                    _states[address] = state;
-                }
-            }
+            var now = _read();
+            _hour.Add(now);
+            _recent.Add(now);
         }
     }
 
-    private HistoryStep Summarise()
+    private IReadOnlyList<HistoryStep> Read(HistorySeries series)
     {
-        var now = readTotals();
-        return new(_began, now.Requests - _before.Requests, now.Errors - _before.Errors, now.PercentileSince(_before, 0.99)?.TotalMilliseconds, new(_states));
+        lock (_lock)
+        {
+            return series.Read(_read());
+        }
     }
 }
-
-/// <param name="At">Its begin.</param>
-/// <param name="Errors">Those that were answered with 5xx.</param>
-/// <param name="P99">The time in milliseconds within which 99 % were answered; null without requests.</param>
-internal sealed record HistoryStep(DateTimeOffset At, long Requests, long Errors, double? P99, Dictionary<string, string> Hosts);

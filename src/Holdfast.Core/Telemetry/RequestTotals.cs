@@ -10,10 +10,15 @@ internal sealed record RequestTotals(IReadOnlyList<TimeSpan> Bounds, IReadOnlyLi
 
     /// <summary>
     /// The duration that a share of the requests since <paramref name="before"/> did not exceed, with the precision of the buckets. Null
-    /// without requests.
+    /// without requests, or if their durations are not measured.
     /// </summary>
     public TimeSpan? PercentileSince(RequestTotals before, double share)
     {
+        if (Bounds.Count == 0)
+        {
+            return null;
+        }
+
         var rank = (Requests - before.Requests) * share;
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
         {

@@ -129,7 +129,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus);
         var hosts = _engine.Capabilities.Hosts;
-        StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], _time);
+        StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], () => null, _time);
         SessionCounter sessions = new(doors.Sessions);
         SessionMetrics.Register(meters, sessions);
         HttpRouter router = new(
@@ -314,7 +314,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
         InstanceGuard instanceGuard = new(Address, _kestrel.HttpAddress?.Port ?? _options.Service.ListenPort, _engine.Capabilities.DataFolder?.Folder);
         var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions, mover)).Concat(MoveEndpoints.Create(mover));
-        return endpoints.Concat(PageEndpoints.Create(history, _events)).Select(instanceGuard.Protect).Select(guard.Protect);
+        return endpoints.Concat(PageEndpoints.Create(StatusEndpoints.StatusPath, history, _events)).Select(instanceGuard.Protect).Select(guard.Protect);
     }
 
     private Dictionary<string, RequestDelegate> Operators(SessionCounter sessions) => new()

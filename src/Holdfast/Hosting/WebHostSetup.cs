@@ -10,13 +10,12 @@ internal static class WebHostSetup
     public static ConsoleLoggerProvider CreateLog(ServiceOptions service, ConsoleLogWriter output, TimeProvider time) =>
         new(service.IsLogText ? TextLogFormatter.Format : new JsonLogFormatter(service.ServiceName).Format, output, time);
 
-    /// <param name="events">Null for a server without a status page.</param>
     /// <param name="logger">Called before the first log line of the export.</param>
     public static WebApplication Build(
         HoldfastOptions options,
         IListeners kestrel,
         ConsoleLoggerProvider log,
-        RecentEvents? events,
+        RecentEvents events,
         Func<ILogger> logger
     )
     {
@@ -31,14 +30,11 @@ internal static class WebHostSetup
         }
 
         log.AddTo(builder.Logging, options.Service.LogLevel);
-        if (events is not null)
-        {
-            builder.Logging.AddProvider(events);
-            builder.Logging.AddFilter<RecentEvents>(
-                (category, level) =>
-                    level >= LogLevel.Information && category?.StartsWith("Holdfast", StringComparison.Ordinal) is true
-            );
-        }
+        builder.Logging.AddProvider(events);
+        builder.Logging.AddFilter<RecentEvents>(
+            (category, level) =>
+                level >= LogLevel.Information && category?.StartsWith("Holdfast", StringComparison.Ordinal) is true
+        );
 
         builder.Services.AddMetricsExport();
         builder.Services.AddOtlpExport(options, logger);

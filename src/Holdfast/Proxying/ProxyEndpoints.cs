@@ -10,7 +10,13 @@ internal sealed class ProxyEndpoints
 
     /// <param name="listenAddress">Of the admin port.</param>
     /// <param name="isDraining">Only that makes a proxy unready. All proxies share the instances, so their state would take out all pods at once.</param>
-    public ProxyEndpoints(string listenAddress, RequestDelegate scrape, Func<ProxyStatus> readStatus, Func<bool> isDraining)
+    public ProxyEndpoints(
+        string listenAddress,
+        RequestDelegate scrape,
+        Func<ProxyStatus> readStatus,
+        IEnumerable<AdminEndpoint> page,
+        Func<bool> isDraining
+    )
     {
         AdminEndpoint status = new(HttpMethods.Get, ProxyStatus.Path, context =>
             AdminHttp.AnswerAsync(context, readStatus(), ProxyJson.Default.ProxyStatus)
@@ -23,8 +29,12 @@ internal sealed class ProxyEndpoints
                     ? SayAsync(context, StatusCodes.Status503ServiceUnavailable, "draining")
                     : SayAsync(context, StatusCodes.Status200OK, "ready"),
             ["/metrics"] = scrape,
-            [status.Path] = new AdminGuard(listenAddress, isSocket: _ => false).Protect(status).HandleAsync,
         };
+        AdminGuard guard = new(listenAddress, isSocket: _ => false);
+        foreach (var endpoint in page.Prepend(status))
+        {
+            _byPath[endpoint.Path] = guard.Protect(endpoint).HandleAsync;
+        }
     }
 
     public Task HandleAsync(HttpContext context) =>

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
 using Holdfast.Proxy;
@@ -21,6 +22,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly ProxyListeners _listeners;
     private readonly ConsoleLogWriter _logQueue;
     private readonly ConsoleLoggerProvider _log;
+    private readonly RecentEvents _events;
     private readonly WebApplication _app;
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stopping = new();
@@ -39,7 +41,8 @@ internal sealed class ProxyServer : IAsyncDisposable
         _listeners = new ProxyListeners(options, time);
         _logQueue = new ConsoleLogWriter(logOutput, time);
         _log = WebHostSetup.CreateLog(options.Service, _logQueue, time);
-        _app = WebHostSetup.Build(options, _listeners, _log, events: null, () => _logger!);
+        _events = new RecentEvents(time);
+        _app = WebHostSetup.Build(options, _listeners, _log, _events, () => _logger!);
         _logger = _app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Holdfast");
     }
 
@@ -82,10 +85,12 @@ internal sealed class ProxyServer : IAsyncDisposable
         List<string> addresses = [.. Addresses.Select(address => address.OriginalString)];
         _listeners.Serve(services);
         _listeners.ForClients.OpenSentinel(() => new(true), services.Refusals, _logger); // without an instance, commands wait here
+        var history = ProxyHistory.Create(services);
         ProxyEndpoints endpoints = new(
             _options.Admin.ListenAddress,
             ScrapeEndpoint.Create(_app.Services, isAdmin: _ => true),
             () => ProxyStatus.Read(services, addresses, started),
+            PageEndpoints.Create(ProxyStatus.Path, history, _events),
             () => _isDraining
         );
         _admin.SetResult(endpoints.HandleAsync);
@@ -102,6 +107,7 @@ internal sealed class ProxyServer : IAsyncDisposable
             loops.RunAsync("instances", services.Pool.RunAsync, _stopping.Token),
             loops.RunAsync("connections", services.WatchAsync, _stopping.Token),
             loops.RunAsync("fences", services.Abandoned.RunAsync, _stopping.Token),
+            loops.RunAsync("history", history.RunAsync, _stopping.Token),
             loops.RunAsync("memory", stopping => MemoryReturn.RunAsync(_time, stopping), _stopping.Token),
             loops.RunAsync("log", SumUpAsync, _stopping.Token)
         );
@@ -147,6 +153,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         _log.Dispose();
         await _logQueue.DisposeAsync();
         await _app.DisposeAsync();
+        _events.Dispose();
         _stopping.Dispose();
     }
 

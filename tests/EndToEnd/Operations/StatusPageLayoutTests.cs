@@ -12,7 +12,8 @@ public sealed class StatusPageLayoutTests
         <script>
           const at = new Date().toISOString();
           const answers = {
-            'admin/history': Array(120).fill({ at, requests: 4321000, errors: 0, p99: 12345.6, hosts: {} }),
+            'admin/history/recent': Array(10).fill({ at, seconds: 2, requests: 4321000, errors: 0, p99: 12345.6, hosts: {},
+              users: { inUse: 1234, logins: 3, logouts: 2, misses: { expired: 1, deleted: 0, flushed: 7, unknown: 4 } } }),
             'admin/events': [{ at, level: 'Warning', text: '<b>an event</b>', count: 1 }],
             'admin/requests': { writers: { seconds: 55, hints: ['<b>a hint</b>'], top: [
               { caller: '<b>shop</b>', client: '192.0.2.1', via: 'proxy', writes: 3000, bytes: 3 * 2 ** 20, newKeys: 7, unknownKeys: 1 },
@@ -20,6 +21,7 @@ public sealed class StatusPageLayoutTests
             ] } },
             'admin/status': {
               health: 'healthy', summary: 'Well.', sessions: { summary: '3 sessions' },
+              users: { loss: { cause: 'flush', summary: '<b>lost', since: at, isActive: true }, flushes: [{ summary: '<b>flushed' }] },
               warnings: Array.from({ length: 6 }, (_, n) => `<b>warning ${n}`),
               hosts: [{ address: 'db1', state: 'Primary' }, { address: 'db2', state: 'Standby' }],
               refusals: Array.from({ length: 15 }, (_, n) => (
@@ -31,11 +33,13 @@ public sealed class StatusPageLayoutTests
           };
           window.fetch = async path => ({ ok: true, json: async () => answers[path] });
           setTimeout(() => {
-            const bottoms = [...document.querySelectorAll('svg')].map(svg => svg.getBoundingClientRect().bottom);
-            const zeros = document.querySelectorAll('polyline')[1].getBoundingClientRect().bottom;
-            document.body.dataset.zerosAtBottom = bottoms.every(bottom => Math.abs(bottom - zeros) < 4);
-            document.body.dataset.fitsScreen = ['instances', 'storage', 'curves'].every(
-              id => document.getElementById(id).getBoundingClientRect().bottom < 700);
+            const box = selector => document.querySelector(selector).getBoundingClientRect();
+            document.body.dataset.zerosAtBottom = Math.abs(box('#curves svg').bottom - box('path.Error').top) < 4;
+            document.body.dataset.fitsScreen = box('#users').bottom < 700 && ['#instances', '#storage', '#curves'].every(
+              id => box(id).top >= box('#users').bottom && box(id).bottom <= Math.min(box('#warnings').top, box('#refusals').top));
+            document.body.dataset.fillsGraph = box('#users path').width > box('#users svg').width / 2;
+            document.body.style.width = '296px'; // a small phone: the browser's window cannot be so narrow
+            document.body.dataset.fitsPhone = document.body.scrollWidth <= document.body.clientWidth;
             document.querySelector('summary').click(); // it must stay open through the next refresh
           }, 1000);
         </script>
@@ -75,6 +79,18 @@ public sealed class StatusPageLayoutTests
             @"open=""""><summary[^>]*><span[^>]*>10 refused: &lt;b&gt;cause 0 \(and 4 more\).*?>&lt;b&gt;remedy 0<.*cause 12",
             page
         );
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task It_begins_with_the_users_and_is_readable_on_a_phone_after_twenty_seconds()
+    {
+        string page = await ShowAsync(width: 500);
+
+        Assert.Matches("(?s)Users</h2>.*Alarm since.*&lt;b&gt;lost.*&lt;b&gt;flushed.*Storage</h2>", page);
+        Assert.Matches(@"Sessions in use<.*>1,234 <.*>1\.5K<.*Logins<.*>30 <.*Logouts<.*>20 <.*Misses<.*>120 <.*in 20 s", page);
+        Assert.Matches(">expired 10<.*>deleted 0<.*>flushed 70<.*>unknown 40<", page);
+        Assert.Contains("data-fills-graph=\"true\" data-fits-phone=\"true\"", page, StringComparison.Ordinal);
     }
 
     private static async Task<string> ShowAsync(int width)

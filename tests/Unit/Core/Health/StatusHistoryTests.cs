@@ -1,5 +1,6 @@
 using Holdfast.Health;
 using Holdfast.Telemetry;
+using Holdfast.Users;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -14,9 +15,10 @@ public sealed class StatusHistoryTests
     private readonly StatusHistory _history;
     private string _state = StatusHistory.Up;
     private long _errors;
+    private UserReport? _users;
 
     public StatusHistoryTests() =>
-        _history = new StatusHistory(() => new RequestTotals(s_bounds, [.. _buckets], _errors), () => [("10.0.0.1:9042", _state)], _time);
+        _history = new StatusHistory(() => new RequestTotals(s_bounds, [.. _buckets], _errors), () => [("10.0.0.1:9042", _state)], () => _users, _time);
 
     [Fact]
     public void A_step_has_the_requests_of_its_half_minute()
@@ -52,6 +54,27 @@ public sealed class StatusHistoryTests
         IReadOnlyList<HistoryStep> steps = _history.Read();
         Assert.Equal(StatusHistory.StepsMax, steps.Count);
         Assert.InRange(_time.GetUtcNow() - steps[0].At, TimeSpan.FromMinutes(59), TimeSpan.FromMinutes(61));
+    }
+
+    [Fact]
+    public void The_recent_steps_take_two_seconds_and_cover_five_minutes()
+    {
+        Pass(seconds: 601);
+
+        Assert.Equal([.. Enumerable.Repeat(2.0, 149), 1.0], _history.ReadRecent().Select(step => step.Seconds));
+    }
+
+    [Fact]
+    public void A_step_counts_neither_what_came_before_the_first_report_nor_a_restart()
+    {
+        foreach (UserReport report in (UserReport[])[new(10, 50, 5, new(1, 1, 1, 1)), new(12, 53, 6, new(2, 3, 4, 5)), new(1, 1, 0, new(0, 0, 0, 0))])
+        {
+            _users = report;
+            Pass(seconds: 2);
+        }
+
+        MissCounts none = new(0, 0, 0, 0);
+        Assert.Equal([new(10, 0, 0, none), new(12, 3, 1, new(1, 2, 3, 4)), new UserStep(1, 0, 0, none)], _history.ReadRecent().Take(3).Select(step => step.Users));
     }
 
     private void Pass(int seconds)
