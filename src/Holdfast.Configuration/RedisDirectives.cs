@@ -22,6 +22,7 @@ internal static partial class RedisDirectives
             "sessions are on the disk, and none is evicted; redis.default_ttl ends strings without a TTL"
         ),
         ("notify-keyspace-events", "set redis.notify_keyspace_events; Holdfast sends the events del and expired"),
+        ("rename-command", "commands keep their names; to turn FLUSHDB and FLUSHALL off, set redis.allow_flush to false"),
         ("maxclients", "set limits.max_connections"),
         ("databases", "there are always 16"),
         ("tls-port tls-cert-file tls-key-file", "set tls.cert and tls.key; redis.listen_port then needs TLS"),

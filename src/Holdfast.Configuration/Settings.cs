@@ -197,6 +197,8 @@ internal static class Settings
             "The TTL of a string that a Redis client writes without one. When it is not set: `default_ttl` if that is set, on Cassandra, and on a store that version 0.2 or older has made; otherwise never ([expiry](redis.md#expiry))."),
         Create("redis.storage_wait", Duration(TimeSpan.Zero, TimeSpan.FromMinutes(3)), o => ref o.Redis.StorageWait,
             "How long a Redis command [waits](redis.md#while-the-storage-is-away) while the storage is away. Its first attempt always gets the engine's own timeout."),
+        Create("redis.allow_flush", Boolean(), o => ref o.Redis.AllowsFlush,
+            "`false` [refuses](security.md#turn-flushes-off) `FLUSHDB` and `FLUSHALL` for every client. `holdfast sessions end-all` still works."),
         Create("redis.notify_keyspace_events",
             OptionalText("letters as in Redis, such as Egx", text => Messaging.KeyEventClasses.Parse(text) is not null),
             o => ref o.Redis.NotifyKeyspaceEvents,

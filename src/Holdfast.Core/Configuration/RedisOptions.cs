@@ -36,6 +36,8 @@ internal sealed class RedisOptions
 
     public TimeSpan StorageWait = TimeSpan.FromSeconds(30);
 
+    public bool AllowsFlush = true;
+
     /// <summary>The letters of <c>notify-keyspace-events</c>; null for none.</summary>
     public string? NotifyKeyspaceEvents;
 

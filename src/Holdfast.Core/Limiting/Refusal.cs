@@ -23,6 +23,13 @@ internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
             "Give the application redis.password, or a token from the access file."
         );
 
+    public static Refusal FlushTurnedOff { get; } =
+        new(
+            RefusalKind.Right,
+            "redis.allow_flush is false, which forbids FLUSHDB and FLUSHALL",
+            "If the application clears its cache this way, give the cache a store of its own. To log everybody out, run 'holdfast sessions end-all'."
+        );
+
     /// <param name="asked">Has nothing that a client sent.</param>
     public static Refusal Unsupported(Limitation limitation, string asked) =>
         new(RefusalKind.UnknownCommand, limitation.CauseFor(asked), limitation.Remedy);

@@ -43,6 +43,9 @@ internal sealed class SessionService(
     /// <summary>Is called after each read that the storage has answered.</summary>
     public Action? NoteServedRead { get; init; }
 
+    /// <summary>Whether clients may flush a database. The operator always may.</summary>
+    public bool AllowsFlush { get; } = options.Redis.AllowsFlush;
+
     public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
 
     /// <summary>The client of all HTTP requests.</summary>

@@ -14,13 +14,19 @@ internal sealed record OldSetup
 
     public bool HasSentinels { get; init; }
 
+    /// <summary>The flush commands that the store is known to refuse.</summary>
+    public IReadOnlyList<string> DisabledFlushes { get; init; } = [];
+
     public static async Task<OldSetup> ReadAsync(OldStore old, CancellationToken late)
     {
         OldSetup setup = new();
         try
         {
             using var link = await OldCommands.LogInAsync((await old.ConnectAsync()).Server, old.Login, late);
-            setup = new()
+
+            // Ask this first, because a store that refuses flushes often refuses CONFIG too.
+            setup = new() { DisabledFlushes = await OldFlushes.FindDisabledAsync(link, late) };
+            setup = setup with
             {
                 KeyEvents = await link.ReadSettingAsync(KeyEventClasses.Name, late) is { } letters
                     ? KeyEventClasses.Parse(letters)

@@ -29,6 +29,12 @@ internal static class Admission
             command.Subcommands?.Find(call);
         }
 
+        // Ask the row: CLIENT KILL and CONFIG SET can need the right to flush, but they end no session.
+        if (command.Operation == Operation.Flush && !call.Server.Sessions.AllowsFlush)
+        {
+            throw Errors.FlushTurnedOff();
+        }
+
         var operation = command.OperationOf?.Invoke(call.Arguments) ?? command.Operation;
         if (caller is not null)
         {

@@ -80,6 +80,9 @@ internal static class Errors
             Refusal.Forbidden(caller, missing)
         );
 
+    public static CommandException FlushTurnedOff() =>
+        new("NOPERM FLUSHDB and FLUSHALL are turned off (redis.allow_flush)", Outcome.Forbidden, Refusal.FlushTurnedOff);
+
     public static CommandException ForbiddenChannel(Caller caller, Rights missing) =>
         new(
             $"NOPERM this caller does not have the right to {AccessList.ToText(missing)} this channel",

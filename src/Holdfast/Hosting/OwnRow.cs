@@ -21,6 +21,7 @@ internal static class OwnRow
         "sessions.final_logout_prefixes",
         "default_ttl",
         "redis.default_ttl",
+        "redis.allow_flush",
         "limits.max_key_bytes",
         "limits.max_value_bytes",
         "limits.max_ttl",

@@ -92,6 +92,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
                 KeysWithoutTtl = counts.Sum(count => count.Keys - count.Expiring),
                 NeedsListing = commandCheck.NeedsListing,
                 HasSubscribers = commands.Any(command => command.Name is "SUBSCRIBE" or "PSUBSCRIBE"),
+                HasFlushes = commands.Any(command => OldFlushes.Commands.Contains(command.Name)),
                 Setup = await OldSetup.ReadAsync(old, late.Token),
             }
         );

@@ -21,5 +21,8 @@ internal sealed record OldHabits
     /// <summary>Whether any client has subscribed.</summary>
     public bool HasSubscribers { get; init; }
 
+    /// <summary>Whether the store has run a flush for any client.</summary>
+    public bool HasFlushes { get; init; }
+
     public OldSetup Setup { get; init; } = new();
 }

@@ -31,6 +31,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
         CheckEviction(habits);
         CheckKeyEvents(habits);
         CheckListing(habits);
+        CheckFlushes(habits);
     }
 
     private void Propose(string path, string value, string comment) => report.Settings[path] = new(value, comment);
@@ -195,6 +196,34 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
             report.Notes.Add(
                 "Of all key events, Holdfast sends only 'del' and 'expired'. Check that no subscriber needs others."
             );
+        }
+    }
+
+    private void CheckFlushes(OldHabits habits)
+    {
+        if (!options.Redis.AllowsFlush)
+        {
+            if (habits.HasFlushes)
+            {
+                report.Notes.Add(
+                    "A client has flushed the old store. Holdfast will refuse that, because redis.allow_flush is false."
+                );
+            }
+        }
+        else if (habits.Setup.DisabledFlushes is [_, ..] disabled)
+        {
+            var finding = $"The old store has turned off {string.Join(" and ", disabled)}, but Holdfast would allow flushes.";
+            if (habits.HasFlushes)
+            {
+                report.Notes.Add(
+                    $"{finding} A client has flushed all the same. Unless your application needs that, set redis.allow_flush to false."
+                );
+            }
+            else
+            {
+                report.Notes.Add($"{finding} Set redis.allow_flush to false.");
+                Propose("redis.allow_flush", "false", "refuses FLUSHDB and FLUSHALL");
+            }
         }
     }
 

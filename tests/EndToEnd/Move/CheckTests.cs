@@ -156,6 +156,41 @@ public sealed class CheckTests
         Assert.DoesNotContain("secret", output);
     }
 
+    [Theory]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    [InlineData("--rename-command,FLUSHDB,,--rename-command,FLUSHALL,,--rename-command,CONFIG,", "FLUSHDB and FLUSHALL")]
+    [InlineData("--rename-command,FLUSHALL,hidden", "FLUSHALL")]
+    [InlineData("--user,default,on,nopass,~*,&*,+@all,-@dangerous,+info", "FLUSHDB and FLUSHALL")]
+    [InlineData("--user,default,on,nopass,~*,&*,+@all", null)]
+    public async Task Flushes_that_are_turned_off_are_found_without_sending_one(string arguments, string? disabled)
+    {
+        using var redis = await RealRedis.StartAsync(arguments.Split(','));
+        await redis.Address.AskAsync("SET alice in");
+
+        var (exitCode, output) = await CheckAsync(redis);
+
+        Assert.True(exitCode == 0, output);
+        Assert.Equal(disabled is not null, output.Contains($"has turned off {disabled},", StringComparison.Ordinal));
+        Assert.Equal(disabled is not null, output.Contains("\nredis.allow_flush: false", StringComparison.Ordinal));
+        Assert.Equal(1, await redis.Address.AskNumberAsync("EXISTS alice"));
+        Assert.DoesNotContain("cmdstat_flush", await redis.Address.AskAsync("INFO commandstats"));
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_site_that_flushes_gets_no_proposal_that_would_break_it()
+    {
+        using var redis = await RealRedis.StartAsync("--rename-command", "FLUSHALL", "hidden");
+        await redis.Address.AskAsync("FLUSHDB");
+
+        var allowing = await CheckAsync(redis);
+        var refusing = await CheckAsync(redis, ("HOLDFAST__REDIS__ALLOW_FLUSH", "false"));
+
+        Assert.Contains("has turned off FLUSHALL", allowing.Output);
+        Assert.DoesNotContain("\nredis.allow_flush", allowing.Output);
+        Assert.Contains("A client has flushed the old store", refusing.Output);
+    }
+
     private static Task<(int ExitCode, string Output)> CheckAsync(RealRedis redis, params (string, string)[] settings) =>
         Moves.CheckAsync($"redis://{redis.Address.Authority}", settings);
 }

@@ -60,6 +60,51 @@ public sealed class ProxyServerTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData("FLUSHDB", false)]
+    [InlineData("FLUSHALL", false)]
+    [InlineData("FLUSHDB", true)]
+    [InlineData("FLUSHALL", true)]
+    public async Task A_flush_that_is_turned_off_is_refused_on_every_way(string flush, bool isProxied)
+    {
+        const string Password = "a password of the application";
+        await using var instance = await EmbeddedServer.StartAsync(options =>
+            (options.Redis.AllowsFlush, options.Redis.Password) = (false, Password)
+        );
+        await using var proxy = await StartAsync(instance, "");
+        await using var client = await RedisSocket.ConnectAsync(isProxied ? proxy.Addresses[0] : instance.Server.RedisAddress!);
+        await client.AskAsync("AUTH", Password);
+        await client.AskAsync("SET", "a", "1");
+
+        Assert.Matches("^-NOPERM .*redis.allow_flush", await client.AskAsync(flush, "ASYNC"));
+        Assert.Matches("^-.*redis.allow_flush", await client.AskAsync("EVAL", $"return redis.call('{flush}')", "0"));
+        await client.AskAsync("MULTI");
+        await client.AskAsync(flush);
+        Assert.StartsWith("-EXECABORT", await client.AskAsync("EXEC"));
+
+        Assert.Equal(":1\r\n", await client.AskAsync("EXISTS", "a"));
+        Assert.Equal(":0\r\n", await client.AskAsync("CLIENT", "KILL", "ID", "999999"));
+        Assert.Matches("(?s)redis.allow_flush is false.*sessions end-all", await instance.ReadStatusAsync());
+    }
+
+    [Theory]
+    [InlineData("/", "data-status=\"proxy/status\"")]
+    [InlineData("/admin/history", "\"requests\"")]
+    [InlineData("/admin/history/recent", "\"requests\"")]
+    [InlineData("/admin/events", "redis://127.0.0.1")]
+    public async Task It_serves_the_status_page_but_not_to_other_sites(string path, string expected)
+    {
+        await using var instance = await EmbeddedServer.StartAsync();
+        await using var proxy = await StartAsync(instance, "");
+        using HttpClient admin = new();
+        Uri address = new(proxy.AdminAddress!, path);
+
+        Assert.Contains(expected, await admin.GetStringAsync(address, TestContext.Current.CancellationToken));
+        admin.DefaultRequestHeaders.Add("Origin", "https://other.example");
+        using var refused = await admin.GetAsync(address, TestContext.Current.CancellationToken);
+        Assert.Equal(403, (int)refused.StatusCode);
+    }
+
     [Fact]
     public async Task It_shows_its_certificate_to_an_instance_that_demands_one()
     {
