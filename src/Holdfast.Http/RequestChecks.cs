@@ -73,6 +73,11 @@ internal sealed class RequestChecks(
             return ProblemDetails.NotAuthorized;
         }
 
+        if (caller is not null && context.Features.Get<ConnectionLogin>() is { IsComplete: null } login)
+        {
+            login.IsComplete = static () => true;
+        }
+
         if (FindPathProblem(context, path) is { } problem)
         {
             return problem;
@@ -114,7 +119,7 @@ internal sealed class RequestChecks(
 
     /// <summary>Tells the operator of a refusal for a limit or a right.</summary>
     public void Report(HttpContext context, Refusal refusal) =>
-        refusals.Report(refusal, Refusals.NameOf(context.Connection.RemoteIpAddress));
+        refusals.Report(refusal, Refusals.NameOf(context.Connection.RemoteIpAddress), isLoggedIn: refusal != Refusal.NotLoggedIn);
 
     public ProblemDetails? FindBodyProblem(HttpContext context, in RequestBody body)
     {

@@ -32,7 +32,7 @@ internal sealed class ProxyConnection : ICommandHandler, IDisposable
 
     public long MaxArgumentBytes => _services.Limits.CommandValueBytes.Most;
 
-    public bool IsLoggedIn => !_services.Pool.NeedsLogin || _relay.HasToken;
+    public bool IsLoggedIn => _relay.IsLoggedIn;
 
     public bool IsIdle => _relay.Burst.IsEmpty;
 

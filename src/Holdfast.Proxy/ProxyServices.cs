@@ -40,6 +40,7 @@ internal sealed class ProxyServices
         Limits = new(limits, redis, meters);
         Refusals = new(meters, time, logger);
         Writers = new(time);
+        Failures = new(time);
         Pool = new(new InstanceNames(proxy.Instances, network, time, logger), network, Limits, time, logger);
         Abandoned = new(Pool, Scripts, time, logger);
         Trials = new(Scripts, time);
@@ -57,8 +58,10 @@ internal sealed class ProxyServices
 
     public Refusals Refusals { get; }
 
-    /// <summary>The instances see only the address of the proxy, so it counts its clients itself.</summary>
+    /// <summary>The instances count all writes under the address of the proxy, so it counts its clients itself.</summary>
     public RecentWriters Writers { get; }
+
+    public ClientFailures Failures { get; }
 
     public InstancePool Pool { get; }
 
@@ -109,7 +112,9 @@ internal sealed class ProxyServices
         {
             await Task.Delay(HangWatch.TickInterval, Time, stopping);
             Pool.Tick(HangWatch.TickInterval);
-            _waiting = _relays.Count(relay => relay.Value.Tick());
+            var waiting = _relays.Where(relay => relay.Value.Tick()).ToList();
+            _waiting = waiting.Count;
+            Failures.Tick(HangWatch.TickInterval, waiting.Exists(relay => relay.Value.IsLoggedIn));
         }
     }
 }

@@ -139,7 +139,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         var error = failure as CommandException ?? Errors.Of((OperationException)failure);
         if (error.Refusal is { } refusal)
         {
-            server.Sessions.Refusals.Report(refusal, client.Address);
+            server.Sessions.Refusals.Report(refusal, client.Address, client.Login.IsComplete);
         }
 
         return (error.Outcome, Reply.Error(error.Message));

@@ -8,15 +8,14 @@ internal sealed class Limit
     private readonly Counter<long> _hits;
     private readonly KeyValuePair<string, object?> _label;
 
-    public Limit(string name, long most, Counter<long> hits)
+    public Limit(string name, long most, Counter<long> hits, bool isOnlyWarning = false)
     {
         Setting = $"limits.{name}";
         Most = most;
-        Refusal = new(
-            RefusalKind.Limit,
-            $"it is beyond {Setting} ({most})",
-            "Raise that setting, if the application needs more."
-        );
+        Refusal = new(RefusalKind.Limit, $"it is beyond {Setting} ({most})", "Raise that setting, if the application needs more.")
+        {
+            IsOnlyWarning = isOnlyWarning,
+        };
         _hits = hits;
         _label = new("limit", name);
         hits.Add(0, _label); // alerts need a series that exists

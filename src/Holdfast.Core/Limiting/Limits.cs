@@ -21,7 +21,7 @@ internal sealed class Limits
                 "Requests and connections refused because of a configured limit."
             );
         AllowsEndlessLife = options.MaxTtl.IsNever;
-        KeyBytes = new("max_key_bytes", options.MaxKeyBytes, hits);
+        KeyBytes = new("max_key_bytes", options.MaxKeyBytes, hits, isOnlyWarning: true); // any visitor can send a long cookie
         ValueBytes = new("max_value_bytes", options.MaxValueBytes, hits);
         LifeSeconds = new("max_ttl", AllowsEndlessLife ? SessionTtl.MaxSeconds : options.MaxTtl.Seconds, hits);
         CommandValueBytes = new("max_value_bytes", commands.MaxValueBytes, hits);

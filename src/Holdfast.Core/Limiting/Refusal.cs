@@ -21,7 +21,13 @@ internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
             RefusalKind.Right,
             "it has no valid token, password or certificate",
             "Give the application redis.password, or a token from the access file."
-        );
+        )
+        {
+            IsOnlyWarning = true,
+        };
+
+    /// <summary>True if applications work despite it, or if a stranger can cause it. It then never changes the state of the status.</summary>
+    public bool IsOnlyWarning { get; init; }
 
     public static Refusal FlushTurnedOff { get; } =
         new(

@@ -13,7 +13,8 @@ internal sealed class Refusals
     /// <summary>Causes name callers, and an access file can have many.</summary>
     private const int CausesMax = 1024;
 
-    private readonly Dictionary<Refusal, (RefusalReport Report, OnceAMinute Log)> _seen = [];
+    private readonly Dictionary<Refusal, (RefusalReport Report, OnceAMinute Log, Recurrence Series)> _seen = [];
+    private readonly long _started;
     private readonly Counter<long> _counter;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -22,6 +23,7 @@ internal sealed class Refusals
     public Refusals(IMeterFactory meters, TimeProvider time, ILogger logger)
     {
         _time = time;
+        _started = time.GetTimestamp();
         _logger = logger;
         _counter = meters
             .Create(RequestMetrics.MeterName)
@@ -50,7 +52,8 @@ internal sealed class Refusals
         (client is { IsIPv4MappedToIPv6: true } ? client.MapToIPv4() : client)?.ToString() ?? "the Unix socket";
 
     /// <param name="client">The address of the client.</param>
-    public void Report(Refusal refusal, string client)
+    /// <param name="isLoggedIn">True for a request of a client that has logged in, or needs no login. Only those can recur.</param>
+    public void Report(Refusal refusal, string client, bool isLoggedIn = false)
     {
         Count(refusal.Kind, 1);
         bool isDue;
@@ -65,7 +68,8 @@ internal sealed class Refusals
             var log = isKnown ? seen.Log : new OnceAMinute(_time);
             isDue = log.TryTake();
             RefusalReport report = new(refusal, (seen.Report?.Count ?? 0) + 1, _time.GetUtcNow(), client);
-            _seen[refusal] = (report, log);
+            var counts = isLoggedIn && !refusal.IsOnlyWarning;
+            _seen[refusal] = (report, log, counts ? seen.Series.Add(_time.GetElapsedTime(_started)) : seen.Series);
         }
 
         if (isDue)
@@ -85,6 +89,22 @@ internal sealed class Refusals
                     .Values.Select(seen => seen.Report)
                     .Where(report => report.Last >= since)
                     .OrderByDescending(report => report.Last),
+            ];
+        }
+    }
+
+    /// <summary>The causes for which an application is refused again and again, the most frequent first.</summary>
+    public List<RefusalReport> ReadRecurring()
+    {
+        lock (_seen)
+        {
+            var now = _time.GetElapsedTime(_started);
+            return
+            [
+                .. _seen
+                    .Values.Where(seen => seen.Series.IsActive(now))
+                    .Select(seen => seen.Report)
+                    .OrderByDescending(report => report.Count),
             ];
         }
     }

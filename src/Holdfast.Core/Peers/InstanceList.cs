@@ -9,10 +9,13 @@ namespace Holdfast.Peers;
 internal sealed class InstanceList(IEntryStore store)
 {
     public const int MaxRows = 256;
+    public const long ForgetAfterMs = 10 * TimeSpan.MillisecondsPerMinute;
 
     private const long RenewAfterMs = 30_000;
     private const long OutdatedAfterMs = 3 * RenewAfterMs;
-    private const long ForgetAfterMs = 10 * TimeSpan.MillisecondsPerMinute;
+    private const long MissedAfterMs = RenewAfterMs + 10_000;
+
+    public static bool HasMissedRenewal(InstanceRow row, long nowMs) => nowMs - row.NotedMs > MissedAfterMs;
 
     public static bool IsOutdated(InstanceRow row, long nowMs) => nowMs - row.NotedMs > OutdatedAfterMs;
 

@@ -16,8 +16,10 @@ internal sealed class PeerWatch : IDisposable
     private static readonly TimeSpan s_askInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_listInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_signOffTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_firstRoundTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
+    private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PoolRule _rule = new();
     private readonly InstanceRow _own;
     private readonly bool _mayLeave;
@@ -79,13 +81,21 @@ internal sealed class PeerWatch : IDisposable
     /// <summary>This instance first, then its peers.</summary>
     public IReadOnlyList<Peer> Read() => [new(_own, ReadOwnState()), .. _peers];
 
+    /// <summary>Waits briefly until the listed peers have been asked once. Just after the start, a dead one would go unnoticed.</summary>
+    public async Task WaitForFirstRoundAsync(CancellationToken cancellation) =>
+        await _firstRound
+            .Task.WaitAsync(s_firstRoundTimeout, _time, cancellation)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
     /// <summary>Runs until the service stops.</summary>
     public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
         [
             ("pool", stopping => RepeatAsync(Judge, () => s_tick, stopping)),
             ("storage probe", stopping => RepeatAsync(ReadAsync, () => s_readInterval, stopping)),
             ("instance list", stopping => RepeatAsync(ListAsync, () => _isListed ? s_listInterval : s_tick, stopping)),
-            ("peers", stopping => RepeatAsync(AskAsync, () => CanRead() ? s_askInterval : s_tick, stopping)),
+            ("peers", stopping =>
+                RepeatAsync(AskAsync, () => CanRead() && _firstRound.Task.IsCompleted ? s_askInterval : s_tick, stopping)
+            ),
         ];
 
     /// <summary>Removes this instance's row, if the storage answers soon. Call this after the loops have ended.</summary>
@@ -185,7 +195,7 @@ internal sealed class PeerWatch : IDisposable
 
     private async Task AskAsync(CancellationToken stopping)
     {
-        var (listed, urls) = (_listed, _peers.ToLookup(peer => peer.Row.Id, peer => peer.Url));
+        var (listed, before) = (_listed, _peers.ToLookup(peer => peer.Row.Id));
         var peers = await Task.WhenAll(listed.Rows.Select(AskOneAsync));
         _peers =
         [
@@ -198,10 +208,15 @@ internal sealed class PeerWatch : IDisposable
             _rule.PeersAnswered([.. peers.Select(peer => peer.State)], _now);
         }
 
+        if (listed.AtMs > 0)
+        {
+            _firstRound.TrySetResult();
+        }
+
         async Task<Peer> AskOneAsync(InstanceRow row) =>
-            await _client.AskAsync(row, urls[row.Id].FirstOrDefault(), stopping) is var (url, state)
+            await _client.AskAsync(row, before[row.Id].FirstOrDefault()?.Url, stopping) is var (url, state)
                 ? new(row, state, url)
-                : new(row, InstanceList.IsOutdated(row, listed.AtMs) ? PeerState.Gone : PeerState.Unreachable);
+                : Peer.Silent(row, before[row.Id].FirstOrDefault(), listed.AtMs, _store.NowMs);
     }
 
     /// <summary>The rows of the peers, and when they were read.</summary>

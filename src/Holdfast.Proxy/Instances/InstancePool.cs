@@ -1,5 +1,6 @@
 using Holdfast.Limiting;
 using Holdfast.Proxy.Links;
+using Holdfast.Resp.Proxying;
 using Holdfast.Threading;
 
 namespace Holdfast.Proxy.Instances;
@@ -68,6 +69,15 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
         lock (_lock)
         {
             return [.. _all.Select(one => _views[one] with { Clients = one.Clients })];
+        }
+    }
+
+    /// <summary>The last reports of the admitted instances that still answer.</summary>
+    public List<(string Address, InstanceReport Report)> ReadReports()
+    {
+        lock (_lock)
+        {
+            return [.. _all.Where(one => one.State < InstanceState.Silent).Select(one => (one.Address.ToString(), one.Report!))];
         }
     }
 

@@ -34,6 +34,8 @@ internal sealed record InstanceStatus(
         return new(address, instance.State.ToName(), now, Explain(instance.State, instance.Health), report?.Version, warning);
     }
 
+    public bool Is(InstanceState state) => State == state.ToName();
+
     private static string? Explain(InstanceState state, InstanceHealth health) =>
         state switch
         {
@@ -44,7 +46,8 @@ internal sealed record InstanceStatus(
             InstanceState.Silent => "it does not answer. Check its machine, and the network",
             InstanceState.Stopped => "it has closed its connections in order",
             InstanceState.Down when health.Problem is { } problem =>
-                $"{problem.TrimEnd('.')}. Check that it runs, that this is its Redis port, and that both or neither use TLS",
+                $"{problem.TrimEnd('.')}. Check that it runs, that this is its Redis port, that both or neither use TLS, "
+                    + "and that it has not reached limits.max_connections",
             InstanceState.Down => "it has not answered yet",
             InstanceState.Unconfirmed when health.Membership.Login == LoginVerdict.Pending =>
                 "it has no password, and the other instances have not answered yet",

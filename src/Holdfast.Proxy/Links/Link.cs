@@ -1,3 +1,4 @@
+using System.Net;
 using Holdfast.Limiting;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
@@ -8,6 +9,7 @@ namespace Holdfast.Proxy.Links;
 internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Stream, budget)
 {
     private int _ownReplies;
+    private IPAddress? _client;
 
     /// <summary>The name of its fence.</summary>
     public string Name => wire.Name;
@@ -52,6 +54,15 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
     {
         Add(command);
         _ownReplies++;
+    }
+
+    /// <summary>Tells the instance whose commands follow, unless it knows. This travels with the next command.</summary>
+    public void NameClient(IPAddress? address)
+    {
+        if (!Equals(address, _client))
+        {
+            AddOwn(ProxyProtocol.Client(_client = address));
+        }
     }
 
     /// <summary>Skips push messages, and the replies to the proxy's own commands.</summary>

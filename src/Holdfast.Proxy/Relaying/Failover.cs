@@ -57,6 +57,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         if (Link is null && context.Client.IsInitial && !context.Attempts.HasFailed && _services.Pool.Choose() is { } chosen)
         {
             (_instance, Link) = (chosen, chosen.TryTake(asksSocket));
+            NameClient();
         }
 
         return Link is not null && !MustFenceBefore(context.Burst.First);
@@ -123,6 +124,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
     {
         Release(isReusable: false);
         (_instance, Link) = (instance, link);
+        NameClient();
     }
 
     /// <summary>Gives the link back.</summary>
@@ -157,6 +159,14 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         }
 
         Fencing.EndBurst();
+    }
+
+    private void NameClient()
+    {
+        if (Link is not null && Instance.Report is { TakesClientAddress: true } report && report.Process == Link.Process)
+        {
+            Link.NameClient(context.Connection.Wire.Address);
+        }
     }
 
     /// <summary>A transaction stays while its instance can serve, because it would lose its watches. A subscriber would lose messages.</summary>
@@ -197,6 +207,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
             if (Link is null)
             {
                 (_instance, Link) = (instance, await instance.TakeAsync(abandoned.Token));
+                NameClient();
                 var state = context.Client;
                 if (state.IsSubscribed)
                 {
@@ -226,6 +237,11 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         }
         catch (Exception failed) when (failed is IOException or OperationCanceledException)
         {
+            if (Link is null && failed is IOException && instance.State == InstanceState.Serving)
+            {
+                context.Note(ClientFailure.LinkRefused);
+            }
+
             NoteFailure(instance, Link?.Goodbye, watch.End());
             return Preparation.Failed;
         }

@@ -41,7 +41,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
         else if (LacksDatabase(request))
         {
             var refused = RefusedSelect.Error();
-            context.Services.Refusals.Report(refused.Refusal!, context.Connection.Address);
+            context.Services.Refusals.Report(refused.Refusal!, context.Connection.Address, context.IsLoggedIn);
             Fail(request, refused.Message);
         }
         else if (request.Error is { } error)
@@ -93,7 +93,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
     {
         if (error.Refusal is { } refusal)
         {
-            context.Services.Refusals.Report(refusal, context.Connection.Address);
+            context.Services.Refusals.Report(refusal, context.Connection.Address, context.IsLoggedIn);
         }
 
         Client.Spoil();
@@ -106,6 +106,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
     private void CountAndFail(Request request, string error)
     {
         context.Services.NoteFailedCommand(request.Command, error);
+        context.Note(ClientFailure.NotServed);
         Fail(request, error);
     }
 

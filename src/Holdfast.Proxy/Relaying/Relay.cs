@@ -45,7 +45,7 @@ internal sealed class Relay : IDisposable
     /// <summary>The commands that the next run answers.</summary>
     public Burst Burst => _burst;
 
-    public bool HasToken => _context.Client.Handshake.Token is not null;
+    public bool IsLoggedIn => _context.IsLoggedIn;
 
     public bool IsSubscribed => _context.Client.IsSubscribed;
 
@@ -287,6 +287,11 @@ internal sealed class Relay : IDisposable
         var (request, services) = (_burst.First, _context.Services);
         _context.CloseIf(_context.Client.Queued is null && UnreadErrors.MustClose(request.Arguments, reply.Span));
         services.Scripts.Note(request, reply.Span, _failover.Link);
+        if (reply.Span.StartsWith("-OOM"u8))
+        {
+            _context.Note(ClientFailure.NoRoom);
+        }
+
         var queued = _context.Client.Queued;
         if (request.IsOfProxy)
         {

@@ -31,6 +31,8 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
     /// <summary>What is left of the time that the pending commands may wait.</summary>
     public TimeSpan TimeLeft => Services.StorageWait - Services.Time.GetElapsedTime(Burst.ArrivedAt);
 
+    public bool IsLoggedIn => !services.Pool.NeedsLogin || Client.Handshake.Token is not null;
+
     public bool IsLate => TimeLeft <= TimeSpan.Zero;
 
     public bool IsOverdue => TimeLeft <= -s_grace;
@@ -51,6 +53,15 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
         if (next == RelayState.Closing)
         {
             connection.Close();
+        }
+    }
+
+    /// <summary>Tells the status, which a client without a login must not change.</summary>
+    public void Note(ClientFailure failure)
+    {
+        if (IsLoggedIn)
+        {
+            services.Failures.Note(failure);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Holdfast.Limiting;
 using Holdfast.Resp;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
@@ -19,6 +20,7 @@ internal sealed class Client(
 {
     private readonly long _connected = sessions.Time.GetTimestamp();
     private long _active;
+    private string? _proxiedAddress;
 
     /// <summary>Different for each connection of the process.</summary>
     public long Id { get; } = clients.NextId();
@@ -27,8 +29,8 @@ internal sealed class Client(
 
     public IPEndPoint? Remote => connection.Wire.Remote as IPEndPoint;
 
-    /// <summary>For the log.</summary>
-    public string Address => connection.Address;
+    /// <summary>For the operator, such as "10.0.0.5" or "10.0.0.5 through the proxy 10.0.0.9".</summary>
+    public string Address => _proxiedAddress ?? connection.Address;
 
     /// <summary>The user of its process, if it is on the Unix socket and the system tells.</summary>
     public uint? UnixUser { get; } = ClientSockets.UserOf(connection.Wire.Socket);
@@ -80,6 +82,10 @@ internal sealed class Client(
         && HasAskedForResp3
         && !UsesSubscriptions
         && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
+
+    /// <param name="address">That of the proxy's client; null if it has none.</param>
+    public void NameProxiedClient(IPAddress? address) =>
+        _proxiedAddress = address is null ? null : $"{Refusals.NameOf(address)} through the proxy {connection.Address}";
 
     public void NoteCommand(string? name, string? subcommand, long timestamp) =>
         (LastCommand, _active) = ((name, subcommand), timestamp);

@@ -222,7 +222,7 @@ internal sealed class Call
     {
         if (refusal is not null)
         {
-            Server.Sessions.Refusals.Report(refusal, Client.Address);
+            Server.Sessions.Refusals.Report(refusal, Client.Address, Client.Login.IsComplete);
         }
     }
 

@@ -52,7 +52,11 @@ internal static class ConfigCommands
 
         if (arguments.Count > 4 || !Ascii.EqualsIgnoreCase(arguments[2].Span, KeyEventClasses.Name))
         {
-            throw Errors.NotOffered($"CONFIG SET can change only {KeyEventClasses.Name} in Holdfast", UseFile);
+            throw Errors.NotOffered(
+                $"CONFIG SET can change only {KeyEventClasses.Name} in Holdfast",
+                UseFile,
+                isOnlyWarning: true
+            );
         }
 
         var classes = KeyEventClasses.Parse(Encoding.Latin1.GetString(arguments[3].Span))
@@ -85,6 +89,9 @@ internal static class ConfigCommands
                     $"the caller {caller.Name} may not {verb} key events",
                     $"Set redis.notify_keyspace_events instead, or give the caller the right {right}."
                 )
+                {
+                    IsOnlyWarning = true,
+                }
             );
         }
     }

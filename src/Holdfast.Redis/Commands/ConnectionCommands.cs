@@ -32,7 +32,10 @@ internal static class ConnectionCommands
         RefusalKind.Right,
         "it has a password, but neither redis.password nor access.file is set",
         "Set redis.password to the application's password, or remove it there."
-    );
+    )
+    {
+        IsOnlyWarning = true,
+    };
 
     /// <summary>The reply to HELLO. Clients need all of its entries.</summary>
     public static Reply Greeting(bool isResp3, long id, string mode, string role)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Limiting;
@@ -29,6 +30,7 @@ internal static class ProxyCommands
         [
             new("PROBE", 2, ProbeAsync),
             new("RESET", 2, Reset),
+            new("CLIENT", -2, NameClient),
             new("WINDOW", 4, OpenWindow),
             new("FENCE", 3, FenceAsync),
             new("AGE", 3, AskForResend),
@@ -75,6 +77,8 @@ internal static class ProxyCommands
             HasFences = sessions.Store.Supports(Need.Fences),
             NeedsLogin = !call.Client.Login.IsComplete,
             MaxValueBytes = sessions.Limits.CommandValueBytes.Most,
+            TakesClientAddress = true,
+            Clients = call.Server.Report.ReadClients(call.Client.Login.IsComplete),
         };
         return Reply.String(report.ToJson());
     }
@@ -85,6 +89,21 @@ internal static class ProxyCommands
         LinkOf(call);
         call.Client.Reset();
         (call.Client.LibraryName, call.Client.LibraryVersion) = (null, null);
+        return Reply.Ok;
+    }
+
+    /// <summary>Any client can send this. So the address gives no right, and the operator always sees the connection's own beside it.</summary>
+    private static Reply NameClient(Call call)
+    {
+        LinkOf(call);
+        call.Client.NameProxiedClient(
+            call.Arguments.Count switch
+            {
+                2 => null,
+                3 when IPAddress.TryParse(call.Arguments[2].Span, out var address) => address,
+                _ => throw Errors.Syntax(),
+            }
+        );
         return Reply.Ok;
     }
 

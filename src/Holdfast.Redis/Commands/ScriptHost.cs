@@ -14,7 +14,10 @@ internal sealed class ScriptHost(Call call, bool isReadOnly) : IScriptHost
         RefusalKind.UnknownCommand,
         "a script calls redis.log, and Holdfast drops the text because it may have keys",
         "The script goes on. Remove the call, or lower its level to redis.LOG_VERBOSE."
-    );
+    )
+    {
+        IsOnlyWarning = true,
+    };
 
     /// <summary>Call this on a thread of <see cref="ScriptThreads"/>.</summary>
     public Reply Run(Script script, int keyCount, ScriptMeter meter)

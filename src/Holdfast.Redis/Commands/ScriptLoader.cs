@@ -13,7 +13,10 @@ internal static class ScriptLoader
         RefusalKind.Limit,
         "the cache of scripts is full, so the oldest left it and their EVALSHA answers NOSCRIPT",
         "Have the application pass values as arguments, and not in the text of its scripts."
-    );
+    )
+    {
+        IsOnlyWarning = true,
+    };
 
     public static async ValueTask<Script> LoadAsync(Call call, ReadOnlyMemory<byte> text)
     {

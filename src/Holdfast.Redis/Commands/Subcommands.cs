@@ -46,7 +46,10 @@ internal sealed class Subcommands(Subcommand[] offered, string notOffered, strin
         var start = $"ERR unknown subcommand '{UnknownCommands.Printable(call.Arguments[1].Span)}'";
         if (Refuses(name))
         {
-            Refusal refusal = new(RefusalKind.UnknownCommand, $"Holdfast has no {command.Name} {name}", remedy);
+            Refusal refusal = new(RefusalKind.UnknownCommand, $"Holdfast has no {command.Name} {name}", remedy)
+            {
+                IsOnlyWarning = true,
+            };
             throw new CommandException($"{start}: {refusal.Cause}", refusal: refusal);
         }
 

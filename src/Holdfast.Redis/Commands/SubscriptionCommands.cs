@@ -34,7 +34,10 @@ internal static class SubscriptionCommands
         RefusalKind.UnknownCommand,
         "it subscribes to a key event that Holdfast does not send",
         "Holdfast sends only 'del' and 'expired'. Use Redis for the part of the application that needs other events."
-    );
+    )
+    {
+        IsOnlyWarning = true,
+    };
 
     private static Reply Subscribe(Call call, TopicKind kind)
     {

@@ -24,6 +24,7 @@ internal sealed class SelfReport(
     private static readonly TimeSpan s_hang = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_firstWait = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_createInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_clientsInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _lock = new();
     private readonly IWriteTimestamps? _timestamps = store.Capabilities.WriteTimestamps;
@@ -32,6 +33,7 @@ internal sealed class SelfReport(
     private long? _failedToCreate;
     private volatile bool _hasRead;
     private volatile string? _storage;
+    private volatile CachedClients? _clients;
 
     public string Process { get; } = readIds?.Invoke().Own ?? DrawId();
 
@@ -40,6 +42,22 @@ internal sealed class SelfReport(
 
     /// <summary>Ends before the store may close. It never fails.</summary>
     public Task Reading { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Returns a report for probes that have logged in, and one without callers and addresses.</summary>
+    public Func<(ClientReport Full, ClientReport Public)>? ClientSource { get; set; }
+
+    /// <summary>All probes share a recent report.</summary>
+    public ClientReport? ReadClients(bool isLoggedIn)
+    {
+        var cached = _clients;
+        if (ClientSource is { } read && (cached is null || time.GetElapsedTime(cached.At) >= s_clientsInterval))
+        {
+            var (full, anonymous) = read();
+            _clients = cached = new(full, anonymous, time.GetTimestamp());
+        }
+
+        return isLoggedIn ? cached?.Full : cached?.Public;
+    }
 
     /// <summary>Answers from the last read, so that a proxy can tell a lost storage from a frozen instance.</summary>
     public async ValueTask<InstanceReport> ReadAsync()
@@ -130,4 +148,6 @@ internal sealed class SelfReport(
         _failedToCreate = isThere ? null : time.GetTimestamp();
         return isThere;
     }
+
+    private sealed record CachedClients(ClientReport Full, ClientReport Public, long At);
 }

@@ -67,6 +67,9 @@ internal static class Errors
                 "it is not the Redis protocol",
                 "Check the client's port, and whether it uses TLS."
             )
+            {
+                IsOnlyWarning = true,
+            }
         );
 
     /// <summary>The same failure with the text of its reply.</summary>
@@ -110,8 +113,8 @@ internal static class Errors
 
     /// <summary>For what this engine or configuration cannot do.</summary>
     /// <param name="cause">Has nothing that a client sent.</param>
-    public static CommandException NotOffered(string cause, string remedy) =>
-        new($"ERR {cause}. {remedy}", refusal: new(RefusalKind.UnknownCommand, cause, remedy));
+    public static CommandException NotOffered(string cause, string remedy, bool isOnlyWarning = false) =>
+        new($"ERR {cause}. {remedy}", refusal: new(RefusalKind.UnknownCommand, cause, remedy) { IsOnlyWarning = isOnlyWarning });
 
     /// <param name="asked">Has nothing that a client sent.</param>
     public static CommandException Unsupported(Limitation reason, string asked) =>

@@ -58,6 +58,9 @@ internal static class UnknownCommands
             refusal: Probes.Include(arguments)
                 ? null
                 : new(RefusalKind.UnknownCommand, $"Holdfast does not support {name}", advice ?? Elsewhere)
+                {
+                    IsOnlyWarning = FamilyOf(name) == Management,
+                }
         );
     }
 

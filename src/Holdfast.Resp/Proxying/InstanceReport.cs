@@ -46,6 +46,12 @@ internal sealed record InstanceReport(string Process, string Version)
 
     public long? MaxValueBytes { get; init; }
 
+    /// <summary>Whether it knows <see cref="ProxyProtocol.Client"/>. 0.4.0 does not.</summary>
+    public bool TakesClientAddress { get; init; }
+
+    /// <summary>0.4.0 does not tell.</summary>
+    public ClientReport? Clients { get; init; }
+
     /// <exception cref="JsonException">It is no report.</exception>
     public static InstanceReport Parse(ReadOnlySpan<byte> json) =>
         JsonSerializer.Deserialize(json, InstanceReportJson.Default.InstanceReport)

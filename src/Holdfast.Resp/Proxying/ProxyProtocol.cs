@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Proxying;
@@ -23,6 +24,11 @@ internal static class ProxyProtocol
     public static Arguments Hello(string link) => Arguments.Of("HELLO", "PROXY", link);
 
     public static bool IsHello(Arguments command) => command.Is(0, "HELLO"u8) && command.Is(1, "PROXY"u8);
+
+    /// <summary>Names the client of the next commands. <see cref="Reset"/> keeps the address, because the next client often has the same.</summary>
+    /// <param name="address">Null for a client on the proxy's Unix socket.</param>
+    public static Arguments Client(IPAddress? address) =>
+        address is null ? Arguments.Of("PROXY", "CLIENT") : Arguments.Of("PROXY", "CLIENT", address.ToString());
 
     public static Arguments Fence(string link) => Arguments.Of("PROXY", "FENCE", link);
 

@@ -1,46 +1,46 @@
-using Holdfast.Engines;
 using Holdfast.Peers;
 
 namespace Holdfast.Admin;
 
-/// <summary>Adds the instances to the status, with what keeps them from working together.</summary>
+/// <summary>Findings about the other instances that share the storage.</summary>
 internal static class PeerFindings
 {
     /// <param name="instances">This instance first; empty if the engine has only one.</param>
-    public static StatusView AddTo(StatusView status, IReadOnlyList<Peer> instances)
-    {
-        status = status with
-        {
-            Instances = [.. instances.Select((instance, index) => ViewOf(instance, isThis: index == 0))],
-            Warnings = [.. status.Warnings, .. instances.SelectMany(WarnOfState), .. WarnOfSettings(instances)],
-        };
-        if (status.Instance.LeftPool is not { } reason)
-        {
-            return status;
-        }
-
-        var cause = status.Health == StatusHealth.Unavailable ? $" {status.Summary}" : "";
-        return status with { Health = StatusHealth.Unavailable, Summary = $"This instance has left the pool: {reason}.{cause}" };
-    }
-
-    private static PeerView ViewOf(Peer instance, bool isThis) =>
-        new(instance.Row.Machine, instance.Row.Address, instance.Row.Version, instance.State, instance.Row.Started, isThis);
+    public static IEnumerable<Finding> Of(IReadOnlyList<Peer> instances) =>
+        [
+            .. instances.Skip(1).Select(OfState).OfType<Finding>(),
+            .. WarnOfSettings(instances).Select(text => new Finding(Impact.Warning, text)),
+        ];
 
     private static string NameOf(Peer instance) => $"{instance.Row.Machine} ({instance.Row.Address})";
 
-    private static IEnumerable<string> WarnOfState(Peer instance, int index)
+    private static Finding? OfState(Peer peer)
     {
-        if (instance.State == PeerState.Unreachable)
+        const string IfRunning = "check the network, or set its readiness.advertise_url.";
+        var name = $"The instance on {NameOf(peer)}";
+        var silent = $"{name} does not answer{(peer.Row.Urls.Count == 0 ? "" : $" at {string.Join(" or ", peer.Row.Urls)}")}";
+        return peer.State switch
         {
-            var tried = instance.Row.Urls.Count == 0 ? "" : $" at {string.Join(" or ", instance.Row.Urls)}";
-            yield return $"The instance on {NameOf(instance)} does not answer{tried}. If this instance loses the storage and reaches no "
-                + "other instance, it keeps reporting ready. If that instance is running, check the network, or set its readiness.advertise_url.";
-        }
-
-        if (instance.State == PeerState.LeftPool && index > 0)
-        {
-            yield return $"The instance on {NameOf(instance)} cannot read the storage, and has left the pool. Its status has the cause.";
-        }
+            PeerState.Serving or PeerState.Depooled => null,
+            PeerState.Starting => new(Impact.AtRisk, $"{name} is starting. Stop no other instance until it serves."),
+            PeerState.Stopping => new(Impact.AtRisk, $"{name} is stopping. Stop no other instance meanwhile."),
+            PeerState.NoStorage => new(Impact.AtRisk, $"{name} cannot read the storage. Its status has the cause."),
+            PeerState.LeftPool => new(
+                Impact.AtRisk,
+                $"{name} cannot read the storage, and has left the pool. Its status has the cause."
+            ),
+            _ when peer.WasDepooled => new(Impact.Warning, $"{silent}. An operator had taken it out of use."),
+            _ when peer.RenewsRow => new(
+                Impact.Warning,
+                $"{silent}, but it runs. If this instance loses the storage and reaches no other instance, "
+                    + $"it keeps reporting ready. So {IfRunning}"
+            ),
+            _ => new(
+                Impact.AtRisk,
+                $"{silent}. Restart it before you stop another one. If it is running, {IfRunning} "
+                    + "A dead instance is forgotten after ten minutes."
+            ),
+        };
     }
 
     /// <summary>A peer of another version may not tell all settings.</summary>

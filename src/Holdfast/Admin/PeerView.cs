@@ -12,4 +12,8 @@ internal sealed record PeerView(
     PeerState State,
     DateTimeOffset Started,
     bool IsThis
-);
+)
+{
+    public static PeerView Of(Peer instance, bool isThis) =>
+        new(instance.Row.Machine, instance.Row.Address, instance.Row.Version, instance.State, instance.Row.Started, isThis);
+}

@@ -2,9 +2,7 @@ using System.Text.Json.Serialization;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Http;
-using Holdfast.Limiting;
 using Holdfast.Move;
-using Holdfast.Peers;
 using Holdfast.Telemetry;
 using Holdfast.Users;
 
@@ -18,17 +16,11 @@ internal static class StatusEndpoints
     public const string PoolPath = "/admin/pool";
 
     public static IEnumerable<AdminEndpoint> Create(
-        IEngine engine, Func<InstanceView> instance, Func<RequestReport> requests,
-        Depooling depooling, Func<CanaryReport> canaries, Refusals refusals, SessionCounter sessions, Mover mover, PeerWatch? peers,
-        TimeProvider time, ILogger logger) =>
+        StatusReader status, Func<InstanceView> instance, Func<RequestReport> requests,
+        Depooling depooling, TimeProvider time, ILogger logger) =>
     [
         new("GET", StatusPath, async context =>
-        {
-            var count = await sessions.ReadSoonAsync();
-            var status = await ReadAsync(instance(), engine, canaries(), RefusalView.ReadRecent(refusals, time), context.RequestAborted);
-            status = MoveFindings.AddTo(status with { Sessions = count }, mover.Describe(), mover.Health);
-            await AdminHttp.AnswerAsync(context, PeerFindings.AddTo(status, peers?.Read() ?? []), AdminJson.Default.StatusView);
-        }),
+            await AdminHttp.AnswerAsync(context, await status.ReadAsync(instance(), context.RequestAborted), AdminJson.Default.StatusView)),
         new("GET", RequestsPath, context => AdminHttp.AnswerAsync(context, requests(), AdminJson.Default.RequestReport)),
         new("POST", PoolPath, async context =>
         {
@@ -48,21 +40,6 @@ internal static class StatusEndpoints
             }
         }),
     ];
-
-    private static async Task<StatusView> ReadAsync(
-        InstanceView instance, IEngine engine, CanaryReport canaries, List<RefusalView> refusals, CancellationToken cancellation)
-    {
-        var status = await engine.ReadStatusAsync(cancellation);
-        StatusView view = new(status.Health, status.Summary, status.MayHostStop, instance)
-        {
-            DataCenter = status.DataCenter,
-            Copies = status.Copies,
-            Hosts = status.Hosts,
-            Embedded = status.Disk,
-            Refusals = refusals,
-        };
-        return new StatusFindings(status.WriteProblem, status.Warnings, canaries).AddTo(view);
-    }
 }
 
 /// <param name="Summary">The state and its cause, in one sentence.</param>
@@ -91,7 +68,7 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
     /// <summary>Null without a move.</summary>
     public MoveView? Move { get; init; }
 
-    /// <summary>What can lose sessions or undo logouts, checks that could not run, and failing canaries.</summary>
+    /// <summary>All findings except that of the summary, the worst first.</summary>
     /// <remarks>A server of an older version sends none.</remarks>
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 

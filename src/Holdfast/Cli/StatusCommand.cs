@@ -2,7 +2,10 @@ using System.CommandLine;
 using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Health;
+using Holdfast.Peers;
+using Holdfast.Proxy.Instances;
 using Holdfast.Proxying;
+using Holdfast.Users;
 using Spectre.Console;
 using static System.FormattableString;
 
@@ -13,6 +16,7 @@ internal static class StatusCommand
 {
     private const int AddressWidth = 22;
     private const string NotReady = "the instance waits for the storage, or is stopping";
+    private const string NoOther = "No other instance is known to serve. Start one before you stop the last.";
 
     public static Command Create(Terminal terminal)
     {
@@ -25,23 +29,29 @@ internal static class StatusCommand
             Description =
                 "Asks the proxy on this machine. Without this option, the proxy is asked only if no instance answers, and never with --wait.",
         };
+        Option<bool> redundant = new("--redundant")
+        {
+            Description =
+                "Exits with 75 unless the state is healthy and another instance serves. Ask this before you stop an instance.",
+        };
         Command command = new("status", "Shows whether sessions are served, and whether a host of the storage may go down.")
         {
             wait,
             json,
             ofProxy,
+            redundant,
         };
         return AdminListener.Attach(terminal, command, changes: false, async (listener, parsed, cancellation) =>
         {
-            var time = parsed.GetValue(wait);
+            var (time, needsOther) = (parsed.GetValue(wait), parsed.GetValue(redundant));
+            var isCheck = time > TimeSpan.Zero || needsOther;
 
             // A loop that restarts instances waits for this one. A healthy proxy beside it must not end that wait.
-            var mayFallBack =
-                listener is { SessionPort: 0, Data: null } && (time <= TimeSpan.Zero || listener.Sockets.Count == 0);
+            var mayFallBack = listener is { SessionPort: 0, Data: null } && (!isCheck || listener.Sockets.Count == 0);
             var answer = await WaitOption.AskAsync(
                 time,
                 () => AskEitherAsync(listener, parsed.GetValue(ofProxy) || listener.IsProxy, mayFallBack, cancellation),
-                FindObstacle,
+                found => FindObstacle(found) ?? (needsOther && !IsRedundant(found) ? NoOther : null),
                 terminal.ReportWaiting,
                 cancellation
             );
@@ -61,7 +71,12 @@ internal static class StatusCommand
                     break;
             }
 
-            return time > TimeSpan.Zero && FindObstacle(answer) is not null ? ExitCode.NotNow : ExitCode.Success;
+            if (needsOther && !IsRedundant(answer))
+            {
+                return terminal.Fail(NoOther, ExitCode.NotNow);
+            }
+
+            return isCheck && FindObstacle(answer) is not null ? ExitCode.NotNow : ExitCode.Success;
         });
     }
 
@@ -140,6 +155,14 @@ internal static class StatusCommand
         : status.Instance.IsInUse || status.Instance.Depooled is not null ? null
         : NotReady;
 
+    private static bool IsRedundant(Answer answer) =>
+        answer.Proxy is { } proxy
+            ? proxy.Instances.Count(one => one.Is(InstanceState.Serving)) > 1
+            : HasServingPeer(answer.Instance!.Instances);
+
+    private static bool HasServingPeer(IEnumerable<PeerView> instances) =>
+        instances.Any(one => one is { IsThis: false, State: PeerState.Serving });
+
     internal static void WriteHealth(IAnsiConsole console, StatusHealth health, string summary)
     {
         console.Profile.Width = 80;
@@ -157,6 +180,7 @@ internal static class StatusCommand
     internal static void Write(IAnsiConsole console, StatusView status)
     {
         WriteHealth(console, status.Health, status.Copies is null ? status.Summary : $"{status.Summary}\n{status.Copies}");
+        WriteUsers(console, status.Users);
         var addresses = status.Hosts.Select(host => host.Address.Length + 1).Append(AddressWidth).Max(); // an IPv6 address can be longer
         var times = status.Hosts.Select(host => Time(host.Since).Length + 1).Append(0).Max();
         foreach (var host in status.Hosts)
@@ -212,6 +236,29 @@ internal static class StatusCommand
         WriteFindings(console, status.Warnings, status.Refusals);
     }
 
+    internal static void WriteUsers(IAnsiConsole console, UserReport? users)
+    {
+        if (users is null)
+        {
+            return;
+        }
+
+        var (expired, deleted, flushed, unknown) = users.Misses;
+        console.WriteLine(Invariant($"users          sessions in use: {(users.IsEstimate ? "about " : "")}{users.InUse:N0}"));
+        console.WriteLine(Invariant($"since start    logins: {users.Logins:N0}, logouts: {users.Logouts:N0}"));
+        console.WriteLine(
+            Invariant(
+                $"misses         expired: {expired:N0}, deleted: {deleted:N0}, flushed: {flushed:N0}, unknown: {unknown:N0}"
+            )
+        );
+        foreach (var flush in users.Flushes)
+        {
+            console.WriteLine($"flush          {flush.Summary}", new Style(Color.Yellow));
+        }
+
+        console.WriteLine();
+    }
+
     internal static void WriteFindings(IAnsiConsole console, IEnumerable<string> warnings, IEnumerable<RefusalView> refusals)
     {
         foreach (var warning in warnings)
@@ -247,6 +294,11 @@ internal static class StatusCommand
         {
             var place = one.Machine.PadRight(machines) + one.Address.PadRight(addresses);
             console.WriteLine($"  {place}{one.State, -12}{one.Version.Split('+')[0]}{(one.IsThis ? " (this one)" : "")}");
+        }
+
+        if (!HasServingPeer(instances))
+        {
+            console.WriteLine($"  {NoOther}");
         }
     }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Holdfast.Limiting;
 using Holdfast.Resp;
 using Holdfast.Resp.Connections;
 using Microsoft.AspNetCore.Connections;
@@ -40,7 +41,11 @@ internal sealed class BareConnection : DefaultConnectionContext
             await using var secure = certificate is null ? null : new SslStream(plain);
             if (secure is null || await TryHandshakeAsync(secure, certificate!, time))
             {
-                await ClientConnection.RunAsync(bare.WireOf((Stream?)secure ?? plain), time, serve);
+                await ClientConnection.RunAsync(bare.WireOf((Stream?)secure ?? plain), time, client =>
+                {
+                    bare.Features.Get<ConnectionLogin>()?.IsComplete = () => client.Handler is { IsLoggedIn: true };
+                    return serve(client);
+                });
             }
         };
 

@@ -19,7 +19,11 @@ namespace Holdfast.Hosting;
 /// <param name="counted">Where refusals are counted and reported; null for nowhere.</param>
 internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, Func<(Limits Limits, Refusals Refusals)?> counted)
 {
+    private static readonly TimeSpan s_lately = TimeSpan.FromSeconds(15);
+
     private readonly Dictionary<IPAddress, int> _clients = [];
+    private readonly Dictionary<ConnectionLogin, IPAddress?> _logins = [];
+    private long? _refusedAt;
     private int _open;
 
     /// <summary>True when each answer closes its connection, so that clients leave.</summary>
@@ -47,19 +51,46 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
     /// <summary>A connection middleware that counts the connection until it ends.</summary>
     public ConnectionDelegate Count(ConnectionDelegate next) => async connection =>
     {
+        ConnectionLogin login = new();
+        connection.Features.Set(login);
+        lock (_clients)
+        {
+            _logins[login] = ClientOf(connection);
+        }
+
         try
         {
             await next(connection);
         }
         finally
         {
-            Remove(ClientOf(connection));
+            Remove(login);
         }
     };
 
     /// <summary>As <see cref="Count"/>, for a listener that does not accept through <see cref="AcceptAsync"/>.</summary>
     public ConnectionDelegate AdmitAndCount(ConnectionDelegate next) =>
         connection => TryAdd(ClientOf(connection)) ? Count(next)(connection) : Task.CompletedTask;
+
+    /// <summary>Returns null while new clients can connect.</summary>
+    /// <param name="needsLogin">False if everybody may do everything.</param>
+    public Lockout? FindLockout(bool needsLogin)
+    {
+        KeyValuePair<ConnectionLogin, IPAddress?>[] open;
+        bool hasRefusedLately;
+        lock (_clients)
+        {
+            hasRefusedLately = _refusedAt is { } at && time.GetElapsedTime(at) < s_lately;
+            if (!hasRefusedLately && _open < limits.MaxConnections && !_clients.ContainsValue(limits.MaxConnectionsPerClient))
+            {
+                return null;
+            }
+
+            open = [.. _logins];
+        }
+
+        return Lockout.Find(Array.ConvertAll(open, one => (one.Value, !needsLogin || one.Key.IsComplete?.Invoke() is true)), limits, hasRefusedLately);
+    }
 
     /// <summary>
     /// At the end of a drain, some clients have just connected or are about to send their next request. This waits as long as connections
@@ -110,6 +141,7 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
 
     private void Refuse(IPAddress? client, Func<Limits, Limit> choose)
     {
+        _refusedAt = time.GetTimestamp();
         if (counted() is var (all, refusals))
         {
             var limit = choose(all);
@@ -118,11 +150,12 @@ internal sealed class ConnectionLimits(LimitsOptions limits, TimeProvider time, 
         }
     }
 
-    private void Remove(IPAddress? client)
+    private void Remove(ConnectionLogin login)
     {
         lock (_clients)
         {
             _open--;
+            _logins.Remove(login, out var client);
             if (client is not null && --_clients[client] == 0)
             {
                 _clients.Remove(client);

@@ -290,8 +290,12 @@ internal sealed class HoldfastServer : IAsyncDisposable
     /// <summary>The endpoints of the admin listener, each behind the guard.</summary>
     private IEnumerable<AdminEndpoint> Actions(StatusHistory history, Doors doors, SessionCounter sessions, Mover mover)
     {
+        StatusReader reader = new(
+            _engine, doors.Sessions, _health, sessions, mover, _peers, () => _canary?.Report() ?? CanaryReport.None,
+            () => _kestrel.FindLockout(needsLogin: _access is not null));
+        _report!.ClientSource = reader.ReadForProxies;
         var status = StatusEndpoints.Create(
-            _engine,
+            reader,
             () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current)
             {
                 Machine = Environment.MachineName,
@@ -304,11 +308,6 @@ internal sealed class HoldfastServer : IAsyncDisposable
                 Writers = doors.Sessions.Writers.Read(),
             },
             _depooling,
-            () => _canary?.Report() ?? CanaryReport.None,
-            doors.Sessions.Refusals,
-            sessions,
-            mover,
-            _peers,
             _time,
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);

@@ -30,6 +30,7 @@ internal sealed class KestrelConfiguration : IListeners
     private readonly TimeProvider _time;
     private readonly ConnectionLimits _mainConnections;
     private readonly ConnectionLimits _adminConnections;
+    private readonly ConnectionLimits _socketConnections;
     private readonly TaskCompletionSource<ServeClient> _serveRedis = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<EndPoint, Socket> _bound = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<EndPoint, Func<bool>> _late = new(ReferenceEqualityComparer.Instance);
@@ -41,6 +42,7 @@ internal sealed class KestrelConfiguration : IListeners
         _options = options;
         _time = time;
         _adminConnections = ConnectionLimits.ForOperators(time);
+        _socketConnections = ConnectionLimits.ForOperators(time); // connections that leak at the admin port must not lock out the commands
         _mainConnections = new ConnectionLimits(options.Limits, time, () => Sessions is { } sessions ? (sessions.Limits, sessions.Refusals) : null);
 
         // Some proxies do not end a line at a bare line feed. Such a proxy would see other headers than Kestrel.
@@ -94,6 +96,9 @@ internal sealed class KestrelConfiguration : IListeners
     /// <summary>Says that from now on, each answer closes its connection.</summary>
     public void BeginDraining() => _mainConnections.IsDraining = true;
 
+    /// <inheritdoc cref="ConnectionLimits.FindLockout"/>
+    public Lockout? FindLockout(bool needsLogin) => _mainConnections.FindLockout(needsLogin);
+
     /// <summary>True for a request on the Unix socket, which has no port.</summary>
     public static bool IsAdminSocket(HttpContext context) => context.Connection.LocalPort == 0;
 
@@ -142,7 +147,9 @@ internal sealed class KestrelConfiguration : IListeners
     {
         return new LimitedSockets(
             new LateSockets(ListeningSockets.CreateFactory(services, isBare: Redis.Includes), _late, _time),
-            endpoint => Redis.Includes(endpoint) || ReferenceEquals(endpoint, _main?.EndPoint) ? _mainConnections : _adminConnections);
+            endpoint => Redis.Includes(endpoint) || ReferenceEquals(endpoint, _main?.EndPoint) ? _mainConnections
+                : endpoint is UnixDomainSocketEndPoint ? _socketConnections
+                : _adminConnections);
     }
 
     /// <summary>Closes the sockets that Kestrel did not take because the start failed. Otherwise the file of the Unix socket would stay.</summary>
@@ -198,7 +205,7 @@ internal sealed class KestrelConfiguration : IListeners
         }
 
         SocketPath = path;
-        kestrel.ListenNamedPipe(WindowsPlatform.PipeName(path), listen => listen.Use(_adminConnections.AdmitAndCount));
+        kestrel.ListenNamedPipe(WindowsPlatform.PipeName(path), listen => listen.Use(_socketConnections.AdmitAndCount));
     }
 
     [UnsupportedOSPlatform("windows")]
@@ -215,7 +222,7 @@ internal sealed class KestrelConfiguration : IListeners
             return;
         }
 
-        kestrel.Listen(path, listen => listen.Use(_adminConnections.Count));
+        kestrel.Listen(path, listen => listen.Use(_socketConnections.Count));
         if (!TryUse(socket))
         {
             _late.Add(path, () => TryUse(AdminSocket.Listen([taken!]).Socket));

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
+using Holdfast.Limiting;
 using Holdfast.Proxy;
 using Holdfast.Resp.Connections;
 using Microsoft.AspNetCore.Connections;
@@ -50,6 +51,8 @@ internal sealed class ProxyListeners : IListeners
 
     /// <summary>Why there is no admin port; null if there is one.</summary>
     public string? AdminProblem { get; private set; }
+
+    public Lockout? FindLockout() => _clientLimits.FindLockout(Services is not { Pool.NeedsLogin: false });
 
     public void Serve(ProxyServices services) => _services.SetResult(Services = services);
 

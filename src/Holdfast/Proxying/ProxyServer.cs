@@ -89,7 +89,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         ProxyEndpoints endpoints = new(
             _options.Admin.ListenAddress,
             ScrapeEndpoint.Create(_app.Services, isAdmin: _ => true),
-            () => ProxyStatus.Read(services, addresses, started),
+            () => ProxyStatus.Read(services, addresses, started, _listeners.FindLockout()),
             PageEndpoints.Create(ProxyStatus.Path, history, _events),
             () => _isDraining
         );

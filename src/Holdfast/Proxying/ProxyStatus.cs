@@ -2,8 +2,10 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Admin;
 using Holdfast.Engines;
+using Holdfast.Limiting;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Instances;
+using Holdfast.Resp.Proxying;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Users;
 
@@ -28,24 +30,36 @@ internal sealed record ProxyStatus(
     /// <summary>A proxy of an older version sends none.</summary>
     public WriterReport? Writers { get; init; }
 
-    /// <summary>The sum over its instances; null while none tells. A proxy of an older version sends none.</summary>
+    /// <summary>Combined from its instances; null while none tells. A proxy of an older version sends none.</summary>
     public UserReport? Users { get; init; }
 
-    public static ProxyStatus Read(ProxyServices proxy, IReadOnlyList<string> addresses, DateTimeOffset started)
+    public static ProxyStatus Read(
+        ProxyServices proxy,
+        IReadOnlyList<string> addresses,
+        DateTimeOffset started,
+        Lockout? lockout = null
+    )
     {
         var (instances, metrics) = (proxy.Pool.Describe(), proxy.Metrics);
-        List<string> unresolved = [.. proxy.Pool.NameProblems];
-        var serving = instances.Count(one => one.State == InstanceState.Serving.ToName());
-        var (health, summary) = proxy.Pool.Best.CanServe() switch
-        {
-            false => (StatusHealth.Unavailable, "No instance can serve. Commands wait, and then get LOADING."),
-            _ when serving < instances.Count || unresolved.Count > 0 => (
-                StatusHealth.Degraded,
-                "The proxy serves, but not with all of its instances."
-            ),
-            _ when serving == 1 => (StatusHealth.Healthy, "The proxy serves. While its one instance restarts, commands wait."),
-            _ => (StatusHealth.Healthy, "The proxy serves with all of its instances. You can stop one without an outage."),
-        };
+        var reports = proxy.Pool.ReadReports();
+        var users = ProxiedUsers.Combine([.. reports.Select(one => one.Report.Clients?.Users).OfType<UserReport>()]);
+        var (health, summary, warnings) = StatusRule.Decide(
+            [
+                .. ProxyFindings.OfInstances(instances, proxy.Pool.Best, proxy.Time.GetUtcNow()),
+                .. proxy.Pool.NameProblems.Select(problem => new Finding(Impact.AtRisk, problem)),
+                .. ClientFindings.OfUsers(users),
+                .. ClientFindings.Of(lockout, proxy.Refusals.ReadRecurring()),
+                .. ProxyFindings.OfReports(reports),
+                .. ProxyFindings.OfFailures(proxy.Failures.ReadRecurring(), proxy.Failures.KeepWaiting),
+            ],
+            instances.Count(one => one.Is(InstanceState.Serving)) switch
+            {
+                1 => "The proxy serves. While its one instance restarts, commands wait.",
+                var serving when serving < instances.Count =>
+                    $"The proxy serves with {serving} instances. You can stop one without an outage.",
+                _ => "The proxy serves with all of its instances. You can stop one without an outage.",
+            }
+        );
         return new(
             health,
             summary,
@@ -54,11 +68,12 @@ internal sealed record ProxyStatus(
             started,
             instances,
             new(proxy.Clients, proxy.WaitingClients, metrics.Commands, metrics.Repeats, metrics.Unavailable, metrics.InDoubt),
-            [.. unresolved, .. instances.Select(one => one.Warning).OfType<string>()],
+            warnings,
             RefusalView.ReadRecent(proxy.Refusals, proxy.Time)
         )
         {
             Writers = proxy.Writers.Read(),
+            Users = users,
         };
     }
 }

@@ -1,0 +1,7 @@
+using Holdfast.Users;
+
+namespace Holdfast.Resp.Proxying;
+
+/// <summary>What the clients of an instance experience, for the status of its proxies.</summary>
+/// <param name="Problems">Why requests or connections fail now, in sentences.</param>
+internal sealed record ClientReport(UserReport? Users, IReadOnlyList<string>? Problems);

@@ -1,0 +1,45 @@
+using Holdfast.Limiting;
+using Holdfast.Users;
+
+namespace Holdfast.Admin;
+
+/// <summary>Findings about what clients experience. An instance and a proxy have the same ones.</summary>
+internal static class ClientFindings
+{
+    private const int MaxRefusals = 3;
+
+    public static IEnumerable<Finding> OfUsers(UserReport? users) =>
+        users?.Loss switch
+        {
+            null => [],
+            { IsActive: true } loss => [new(Impact.UsersLost, loss.Summary)],
+            var loss => [new(Impact.Warning, $"Within the last hour: {loss.Summary}")],
+        };
+
+    /// <param name="recurring">As <see cref="Refusals.ReadRecurring"/>.</param>
+    public static IEnumerable<Finding> Of(Lockout? lockout, IEnumerable<RefusalReport> recurring)
+    {
+        var refused = recurring.Take(MaxRefusals).Select(Describe);
+        return lockout is null ? refused : refused.Prepend(Describe(lockout));
+    }
+
+    private static Finding Describe(Lockout lockout)
+    {
+        const string Remedy = "Restart the program that leaks connections, or raise that setting.";
+        var cause = $"New connections are refused, because {lockout.Setting} ({lockout.Limit}) is reached.";
+        var holder = $"{lockout.Held} connections are from {lockout.Holder}.";
+        return lockout.IsByStrangers
+            ? new(Impact.Warning, $"{cause} {holder} Clients without a login have filled the limit: block them in the firewall.")
+            : new(Impact.ClientsFail, $"{cause} {holder} {Remedy}") { PublicText = $"{cause} {Remedy}" };
+    }
+
+    private static Finding Describe(RefusalReport report)
+    {
+        var (kind, cause, remedy) = report.Refusal;
+        var anonymousCause = kind == RefusalKind.Right ? "its caller lacks a right" : cause;
+        return new(Impact.ClientsFail, $"A request from {report.LastClient} is refused again and again: {cause}. {remedy}")
+        {
+            PublicText = $"A request is refused again and again: {anonymousCause}. {remedy}",
+        };
+    }
+}

@@ -1,0 +1,79 @@
+using Holdfast.Engines;
+using Holdfast.Health;
+using Holdfast.Limiting;
+using Holdfast.Move;
+using Holdfast.Peers;
+using Holdfast.Resp.Proxying;
+using Holdfast.Transactions;
+using Holdfast.Users;
+
+namespace Holdfast.Admin;
+
+/// <summary>Collects the findings of an instance, for its operator and for its proxies. Thread-safe.</summary>
+/// <param name="peers">Null for an engine that has only one instance.</param>
+internal sealed class StatusReader(
+    IEngine engine,
+    SessionService service,
+    ServiceHealth health,
+    SessionCounter sessions,
+    Mover mover,
+    PeerWatch? peers,
+    Func<CanaryReport> canaries,
+    Func<Lockout?> findLockout
+)
+{
+    public async Task<StatusView> ReadAsync(InstanceView instance, CancellationToken cancellation)
+    {
+        var count = await sessions.ReadSoonAsync();
+        var storage = await engine.ReadStatusAsync(cancellation);
+        if (peers is not null && storage.Health == StatusHealth.Healthy)
+        {
+            await peers.WaitForFirstRoundAsync(cancellation);
+        }
+
+        var (move, instances, users) = (mover.Describe(), peers?.Read() ?? [], ReadUsers());
+        var (state, summary, warnings) = StatusRule.Decide(
+            [
+                .. StorageFindings.Of(storage, canaries(), instance.LeftPool),
+                .. StorageFindings.OfMove(move, mover.Health),
+                .. ClientFindings.OfUsers(users),
+                .. FindRefusedClients(),
+                .. PeerFindings.Of(instances),
+            ],
+            storage.Summary
+        );
+        return new(state, summary, storage.MayHostStop, instance)
+        {
+            DataCenter = storage.DataCenter,
+            Copies = storage.Copies,
+            Hosts = storage.Hosts,
+            Instances = [.. instances.Select((one, index) => PeerView.Of(one, isThis: index == 0))],
+            Embedded = storage.Disk,
+            Sessions = count,
+            Users = users,
+            Move = move.IsShown ? move : null,
+            Warnings = warnings,
+            Refusals = RefusalView.ReadRecent(service.Refusals, service.Time),
+        };
+    }
+
+    /// <summary>Does no input or output.</summary>
+    public (ClientReport Full, ClientReport Public) ReadForProxies()
+    {
+        var users = ReadUsers();
+        var problem = health.Phase == ServicePhase.Starting ? null : health.StorageProblem;
+        var findings = StorageFindings
+            .OfLastChecks(problem, canaries())
+            .Concat(FindRefusedClients())
+            .Where(finding => finding.Impact == Impact.ClientsFail)
+            .ToList();
+        return (
+            new(users, findings.ConvertAll(finding => finding.Text)),
+            new(ProxiedUsers.Anonymize(users), [.. findings.Select(finding => finding.PublicText).OfType<string>()])
+        );
+    }
+
+    private static UserReport? ReadUsers() => null;
+
+    private IEnumerable<Finding> FindRefusedClients() => ClientFindings.Of(findLockout(), service.Refusals.ReadRecurring());
+}

@@ -1,0 +1,75 @@
+using Holdfast.Admin;
+using Holdfast.Peers;
+using Holdfast.Proxy;
+using Holdfast.Proxy.Instances;
+using Holdfast.Resp.Proxying;
+
+namespace Holdfast.Proxying;
+
+/// <summary>The findings that only a proxy has.</summary>
+internal static class ProxyFindings
+{
+    private const string AskInstances = "Run 'holdfast status' on the instances.";
+
+    public static IEnumerable<Finding> OfInstances(
+        IReadOnlyList<InstanceStatus> instances,
+        InstanceState best,
+        DateTimeOffset now
+    )
+    {
+        if (!best.CanServe())
+        {
+            var example = instances.FirstOrDefault(one => one.Reason is not null) is { } first
+                ? $" {first.Address}: {first.Reason}."
+                : "";
+            yield return new(Impact.Outage, $"No instance can serve. Commands wait, and then get LOADING.{example}");
+        }
+
+        foreach (var one in instances.Where(one => best.CanServe() && !one.Is(InstanceState.Serving)))
+        {
+            yield return best == InstanceState.Serving && IsRetired(one, now)
+                ? new(
+                    Impact.Warning,
+                    $"The proxy serves without {one.Address}. If that instance will not return, remove it from proxy.to."
+                )
+                : new(Impact.AtRisk, $"The proxy serves, but not with all of its instances. {one.Address}: {one.Reason}.");
+        }
+
+        foreach (var warning in instances.Select(one => one.Warning).OfType<string>())
+        {
+            yield return new(Impact.Warning, warning);
+        }
+    }
+
+    public static IEnumerable<Finding> OfReports(IEnumerable<(string Address, InstanceReport Report)> reports) =>
+        from one in reports
+        where one.Report.CanRead
+        from problem in one.Report.Clients?.Problems ?? []
+        group one.Address by problem into same
+        select new Finding(Impact.ClientsFail, $"At {string.Join(" and ", same)}: {same.Key} Run 'holdfast status' there.");
+
+    public static IEnumerable<Finding> OfFailures(IEnumerable<ClientFailure> recurring, bool keepWaiting) =>
+        recurring
+            .Select(Describe)
+            .Concat(keepWaiting ? [$"Commands keep waiting for an instance or its storage. {AskInstances}"] : [])
+            .Select(text => new Finding(Impact.ClientsFail, text));
+
+    /// <summary>The proxy gives up on a dead instance when its peers do.</summary>
+    private static bool IsRetired(InstanceStatus one, DateTimeOffset now) =>
+        one.Is(InstanceState.Leaving)
+        || one.Is(InstanceState.Stopped)
+        || (
+            (one.Is(InstanceState.Down) || one.Is(InstanceState.Silent))
+            && (now - one.Since).TotalMilliseconds >= InstanceList.ForgetAfterMs
+        );
+
+    private static string Describe(ClientFailure failure) =>
+        failure switch
+        {
+            ClientFailure.LinkRefused =>
+                "An instance refuses new connections of this proxy, probably for limits.max_connections or "
+                    + $"limits.max_connections_per_client. {AskInstances}",
+            ClientFailure.NoRoom => $"Writes fail again and again, because an instance has no room for them. {AskInstances}",
+            _ => $"Commands fail again and again, because no instance serves them. {AskInstances}",
+        };
+}

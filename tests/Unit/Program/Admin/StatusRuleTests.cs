@@ -1,0 +1,129 @@
+using Holdfast.Admin;
+using Holdfast.Engines;
+using Holdfast.Health;
+using Holdfast.Peers;
+using Holdfast.Proxy.Instances;
+using Holdfast.Proxying;
+using Holdfast.Users;
+using Xunit;
+
+namespace Holdfast.Tests.Admin;
+
+public sealed class StatusRuleTests
+{
+    private static readonly EngineStatus s_healthy = new(StatusHealth.Healthy, "All is well.");
+    private static readonly InstanceRow s_row = new(
+        "id",
+        "app2",
+        "10.0.0.2:80",
+        [],
+        "1",
+        default,
+        new Dictionary<string, string>()
+    );
+
+    [Fact]
+    public void Failing_writes_are_degraded_and_say_that_reads_work()
+    {
+        var (health, summary, _) = Decide(s_healthy with { WriteProblem = "OutOfSpace: full" });
+
+        Assert.Equal((StatusHealth.Degraded, "Sessions can be read, but writes fail: OutOfSpace: full."), (health, summary));
+    }
+
+    [Fact]
+    public void An_outage_keeps_its_summary_and_still_shows_lost_users()
+    {
+        var (health, summary, warnings) = Decide(
+            new(StatusHealth.Unavailable, "None.") { WriteProblem = "full" },
+            loss: Loss(isActive: true)
+        );
+
+        Assert.Equal((StatusHealth.Unavailable, "None.", "Lost."), (health, summary, Assert.Single(warnings)));
+    }
+
+    [Fact]
+    public void Lost_users_come_before_other_causes_and_are_a_warning_afterwards()
+    {
+        var during = Decide(s_healthy with { WriteProblem = "full" }, loss: Loss(isActive: true));
+        var after = Decide(s_healthy, loss: Loss(isActive: false));
+
+        Assert.Equal((StatusHealth.Degraded, "Lost."), (during.Health, during.Summary));
+        Assert.Equal(["Sessions can be read, but writes fail: full."], during.Warnings);
+        Assert.Equal((StatusHealth.Healthy, "Within the last hour: Lost."), (after.Health, Assert.Single(after.Warnings)));
+    }
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(1, false)]
+    public void A_failing_canary_is_a_warning_and_degraded_if_no_other_works(int coordinators, bool isHealthy)
+    {
+        var (health, _, warnings) = Decide(s_healthy, new(coordinators, [new("a", "delete", "refused")]));
+
+        Assert.Equal(["The canary through a fails at its step 'delete': refused"], warnings);
+        Assert.Equal(isHealthy ? StatusHealth.Healthy : StatusHealth.Degraded, health);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_warning_is_degraded_only_if_it_loses_writes_now(bool losesWrites)
+    {
+        var (health, _, warnings) = Decide(s_healthy with { Warnings = [new("Clock: wrong", losesWrites)] });
+
+        Assert.Equal(["Clock: wrong"], warnings);
+        Assert.Equal(losesWrites ? StatusHealth.Degraded : StatusHealth.Healthy, health);
+    }
+
+    [Theory]
+    [InlineData("Serving", 0, 2_000, false)]
+    [InlineData("Serving", 0, 300_000, false)]
+    [InlineData("Serving", 30_000, 62_000, true)]
+    [InlineData("Serving", 30_000, 71_000, false)]
+    [InlineData("Depooled", 0, 300_000, true)]
+    public void A_silent_peer_is_degraded_unless_it_renews_its_row_or_was_depooled(
+        string last,
+        long renewedMs,
+        long nowMs,
+        bool isHealthy
+    )
+    {
+        var first = Peer.Silent(s_row, new(s_row, Enum.Parse<PeerState>(last)), 1_000, 1_000);
+        var peer = Peer.Silent(s_row with { NotedMs = renewedMs }, first, nowMs, nowMs);
+
+        var health = StatusRule.Decide(PeerFindings.Of([new(s_row, PeerState.Serving), peer]), "").Health;
+
+        Assert.Equal(isHealthy ? StatusHealth.Healthy : StatusHealth.Degraded, health);
+    }
+
+    [Theory]
+    [InlineData("down", 9, false)]
+    [InlineData("down", 10, true)]
+    [InlineData("silent", 10, true)]
+    [InlineData("stopped", 0, true)]
+    [InlineData("leaving", 0, true)]
+    [InlineData("no_storage", 60, false)]
+    [InlineData("refused", 60, false)]
+    public void A_proxy_is_healthy_without_an_instance_that_was_retired_or_is_long_dead(string state, int minutes, bool isHealthy)
+    {
+        InstanceStatus other = new("b", state, DateTimeOffset.UnixEpoch, "a reason", null, null);
+
+        var findings = ProxyFindings.OfInstances([other], InstanceState.Serving, other.Since.AddMinutes(minutes));
+
+        Assert.Equal(isHealthy ? StatusHealth.Healthy : StatusHealth.Degraded, StatusRule.Decide(findings, "").Health);
+    }
+
+    private static UserLoss Loss(bool isActive) => new("flushed", "Lost.", default, isActive);
+
+    private static (StatusHealth Health, string Summary, IReadOnlyList<string> Warnings) Decide(
+        EngineStatus engine,
+        CanaryReport? canaries = null,
+        UserLoss? loss = null
+    ) =>
+        StatusRule.Decide(
+            [
+                .. StorageFindings.Of(engine, canaries ?? CanaryReport.None, leftPool: null),
+                .. ClientFindings.OfUsers(new(0, 0, 0, new(0, 0, 0, 0)) { Loss = loss }),
+            ],
+            engine.Summary
+        );
+}
