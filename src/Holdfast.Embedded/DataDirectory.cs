@@ -53,8 +53,9 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     private string Creating => System.IO.Path.Combine(Path, CreatingName);
 
     /// <summary>Checks, locks and opens or creates.</summary>
+    /// <param name="history">For <see cref="ExpiryClock.History"/>. A compaction can begin while the database opens.</param>
     /// <exception cref="StoreOpenException">The folder cannot be used; nothing in it was changed.</exception>
-    public static (DataDirectory Folder, RocksDatabase Database) Open(string path, TimeProvider time, ILogger logger)
+    public static (DataDirectory Folder, RocksDatabase Database) Open(string path, TimeProvider time, ILogger logger, TimeSpan history = default)
     {
         string full = System.IO.Path.GetFullPath(path);
         DataDirectory? folder = null;
@@ -62,6 +63,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         try
         {
             folder = Lock(full, RefuseForeign, time, logger);
+            folder.Clock.History = history;
             folder.Restrict();
             database = AtomicFile.IsThere(folder.Format.Path) ? folder.OpenExisting() : folder.Create();
             folder.Finish();

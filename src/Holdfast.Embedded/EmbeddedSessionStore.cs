@@ -64,6 +64,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         Capabilities = new()
         {
             KeepsDefaultTtl = !folder.IsMarkedAsNew,
+            KeepsExpired = true,
             Listing = listing,
             SealedExport = listing,
             ExpiredEntries = _expired,
@@ -86,7 +87,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             _syncer.Start();
         }
 
-        SpaceReclaimer reclaimer = new(folder, _current, recovery, _space, MergeAsync, time, logger);
+        HistoryRoom history = new(folder.Clock, () => FreeBytes - _minFreeBytes, () => Property("rocksdb.live-sst-files-size"), logger);
+        SpaceReclaimer reclaimer = new(folder, _current, recovery, _space, history, MergeAsync, time, logger);
         _expiry = new ExpiryThread(folder.Clock, reclaimer, logger);
         _expiry.Start();
         _commitThread.Start();
@@ -101,7 +103,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     public static EmbeddedSessionStore Open(
         EmbeddedStoreOptions options, TimeProvider timeProvider, ILogger<EmbeddedSessionStore> logger, IMeterFactory? meters = null)
     {
-        (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(options.Path, timeProvider, logger);
+        (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(options.Path, timeProvider, logger, options.History);
         try
         {
             StoreBackup.RemoveLeftovers(folder.Path);

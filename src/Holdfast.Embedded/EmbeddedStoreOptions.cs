@@ -44,6 +44,9 @@ public sealed class EmbeddedStoreOptions
 
     /// <summary>Writes that may wait for the disk at one time; further ones are answered 'unavailable'.</summary>
     public int MaxQueuedWrites { get; set; } = 16_384;
+
+    /// <summary>For so long, an expired entry stays, so that a read can tell that it has expired.</summary>
+    internal TimeSpan History { get; set; }
 }
 
 /// <summary>The store's folder cannot be used. The message contains the path, the cause and the remedy.</summary>

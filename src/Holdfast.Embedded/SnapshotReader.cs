@@ -45,15 +45,19 @@ internal sealed class SnapshotReader(
 
         long nowMs = reader.NowMs;
         Entry?[] entries = new Entry?[found.Length];
+        ExpiredEntry?[]? expired = null;
         for (int index = 0; index < found.Length; index++)
         {
             (_, byte[] value, EntryState state) = found[index]!;
-            entries[index] = StoredSessionValue
-                .ResultOf(state, value, value.Length, isPooled: false, nowMs)
-                .Entry?.KeepValueIf(wantsValue, index);
+            EntryResult read = StoredSessionValue.ResultOf(state, value, value.Length, isPooled: false, nowMs);
+            entries[index] = read.Entry?.KeepValueIf(wantsValue, index);
+            if (read.Expired is not null)
+            {
+                (expired ??= new ExpiredEntry?[found.Length])[index] = read.Expired;
+            }
         }
 
-        return new Snapshot(WriteResult.Ok, entries);
+        return new Snapshot(WriteResult.Ok, entries) { Expired = expired };
     }
 
     private async ValueTask<Snapshot> ReadDatabaseAsync(
@@ -71,10 +75,10 @@ internal sealed class SnapshotReader(
         while (true)
         {
             int drops = database.Drops;
-            Snapshot snapshot = new(WriteResult.Ok, new Entry?[keys.Count]);
+            Snapshot snapshot = new(WriteResult.Ok, new Entry?[keys.Count]) { Expired = new ExpiredEntry?[keys.Count] };
             try
             {
-                Fill(snapshot.Entries, database, keys, wantsValue);
+                Fill(snapshot, database, keys, wantsValue);
             }
             catch (RocksDbException error)
             {
@@ -92,7 +96,7 @@ internal sealed class SnapshotReader(
         }
     }
 
-    private void Fill(Entry?[] entries, RocksDatabase database, IReadOnlyList<SessionKey> keys, WantsValue wantsValue)
+    private void Fill(Snapshot result, RocksDatabase database, IReadOnlyList<SessionKey> keys, WantsValue wantsValue)
     {
         // Before the snapshot, so that the cache refuses a value that has been replaced since.
         long[] cacheVersions = new long[keys.Count];
@@ -118,9 +122,13 @@ internal sealed class SnapshotReader(
             EntryState state = new(EntryKey.HeaderOf(pinned.Bytes), writeId, pinnedRenewals.Find(writeId));
             if (state.IsLive(nowMs))
             {
-                entries[index] = wantsValue(index, EntryKey.ValueLength(pinned.Bytes))
+                result.Entries[index] = wantsValue(index, EntryKey.ValueLength(pinned.Bytes))
                     ? reader.Open(key, keys[index], pinned.Bytes, state, cacheVersions[index], nowMs).Entry
                     : new Entry(state.Kind, BytesValue.Omitted, state.EndsAtMs, state.Version);
+            }
+            else
+            {
+                result.Expired![index] = state.ToExpired();
             }
         }
     }

@@ -37,10 +37,13 @@ internal sealed class StoredSessionValue : SessionValue
         if (endsAtMs != 0 && endsAtMs <= nowMs)
         {
             stored.Dispose();
-            return new EntryResult(StoreStatus.NotFound);
+            return new EntryResult(StoreStatus.NotFound) { Expired = state.ToExpired() };
         }
 
-        return new EntryResult(StoreStatus.Ok, new Entry(state.Kind, stored, endsAtMs, state.Version));
+        return new EntryResult(
+            StoreStatus.Ok,
+            new Entry(state.Kind, stored, endsAtMs, state.Version) { TtlSeconds = state.Header.TtlSeconds }
+        );
     }
 
     public override ReadOnlyMemory<byte> ToMemory() =>

@@ -10,13 +10,7 @@ using static Holdfast.Postgres.Connecting.Commands;
 namespace Holdfast.Postgres;
 
 /// <summary>Removes expired rows for their key events, before the <see cref="Sweeper"/> does. The instance that deletes a row has its key.</summary>
-/// <param name="readWithExpired">Reads rows whether or not they have expired, in a batch with the reads of sessions.</param>
-internal sealed class ExpiredEntries(
-    Func<IReadOnlyList<SessionKey>, CancellationToken, ValueTask<Snapshot>> readWithExpired,
-    Chores chores,
-    IdSeal ids,
-    RemovalClock clock
-) : IExpiredEntries
+internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal ids, RemovalClock clock) : IExpiredEntries
 {
     /// <summary>All sessions of a server share a few thousand locks.</summary>
     private const int BatchRows = 200;
@@ -49,7 +43,7 @@ internal sealed class ExpiredEntries(
 
     public async ValueTask<ExpiredKeys> TakeAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
     {
-        Snapshot rows = await readWithExpired(keys, cancellationToken).ConfigureAwait(false);
+        Snapshot rows = await store.ReadManyAsync(keys, static (_, _) => false, cancellationToken).ConfigureAwait(false);
         if (rows.Result.Status != StoreStatus.Ok)
         {
             return new(rows.Result, []);
@@ -57,10 +51,15 @@ internal sealed class ExpiredEntries(
 
         (long nowMs, long certainMs) = clock.Read();
         ExpiredKeys removed = await RemoveAsync(EndingBetween(0, certainMs), cancellationToken).ConfigureAwait(false);
-        return removed with { Unconfirmed = [.. EndingBetween(certainMs, nowMs)] };
+        ILookup<SessionKey, ExpiredEntry> entries = keys.Zip(rows.Expired ?? []).ToLookup(row => row.First, row => row.Second!);
+        return removed with
+        {
+            Entries = [.. removed.Keys.Select(key => entries[key].First())],
+            Unconfirmed = [.. EndingBetween(certainMs, nowMs)],
+        };
 
         IEnumerable<SessionKey> EndingBetween(long afterMs, long untilMs) =>
-            keys.Where((_, index) => rows.Entries[index]?.EndsAtMs is { } end && end > afterMs && end <= untilMs);
+            keys.Where((_, index) => rows.Expired?[index]?.AtMs is { } end && end > afterMs && end <= untilMs);
     }
 
     public async ValueTask<ExpiredKeys> TakeListedAsync(CancellationToken cancellationToken)
@@ -74,10 +73,13 @@ internal sealed class ExpiredEntries(
             return new(result, []);
         }
 
-        IEnumerable<SessionKey> listed = rows.Select(row => IdOf(row.Key, row.Header))
-            .OfType<byte[]>()
-            .Select(id => new SessionKey(id));
-        return await RemoveAsync(listed, cancellationToken).ConfigureAwait(false) with { HasMore = hasMore };
+        SessionKey[] listed =
+        [
+            .. rows.Select(row => IdOf(row.Key, row.Header)).OfType<byte[]>().Select(id => new SessionKey(id)),
+        ];
+        ExpiredKeys taken =
+            listed.Length == 0 ? ExpiredKeys.None : await TakeAsync(listed, cancellationToken).ConfigureAwait(false);
+        return taken with { HasMore = hasMore };
 
         async Task SearchAsync(NpgsqlConnection connection, Primary primary)
         {

@@ -78,10 +78,11 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             MayReadUnconfirmed = true,
             ClockErrorMs = () => Hosts.Clock.ErrorMs,
             MessageSecret = _ids is null ? null : Messages.DeriveSecret(options.ListingSecret.Span),
+            KeepsExpired = true,
             Listing = listing,
             SealedExport = listing,
             SealedImport = this,
-            ExpiredEntries = _ids is null ? null : new ExpiredEntries(ReadWithExpiredAsync, _chores, _ids, removals),
+            ExpiredEntries = _ids is null ? null : new ExpiredEntries(this, _chores, _ids, removals),
         };
         _writeHealth = new WriteHealth(Hosts);
         _links =
@@ -102,7 +103,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             time,
             options.EndOfRound
         );
-        Sweeper = new Sweeper(Hosts, _chores, metrics, removals, time, logger);
+        Sweeper = new Sweeper(Hosts, _chores, metrics, removals, options.History, time, logger);
         _background = OpenAndSweepAsync();
     }
 
@@ -142,9 +143,10 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
         RowChange[] rows = new RowChange[changes.Length];
+        long nowMs = NowMs;
         for (int index = 0; index < rows.Length; index++)
         {
-            rows[index] = RowChange.Of(changes.Span[index], _ids);
+            rows[index] = RowChange.Of(changes.Span[index], _ids, nowMs);
         }
 
         return CommitAsync(rows, cancellationToken);
@@ -165,7 +167,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
 
         RowChange[] rows =
         [
-            .. changes.Select(change => RowChange.Of(change, _ids)),
+            .. changes.Select(change => RowChange.Of(change, _ids, NowMs)),
             .. entries.Select(entry => RowChange.Of(database, entry)),
         ];
         return CommitAsync(rows, cancellationToken);
@@ -209,7 +211,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
 
     private static EntryResult SingleEntry(Snapshot read) =>
         read.Entries is [var entry]
-            ? new EntryResult(entry is null ? StoreStatus.NotFound : StoreStatus.Ok, entry)
+            ? new EntryResult(entry is null ? StoreStatus.NotFound : StoreStatus.Ok, entry) { Expired = read.Expired?[0] }
             : EntryResult.Failed(read.Result);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -230,13 +232,6 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
 
         return select(await read.Task.ConfigureAwait(false));
     }
-
-    private ValueTask<Snapshot> ReadWithExpiredAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken) =>
-        SendAsync(
-            new Read(keys, static (_, _) => false, WaitingFor(_options.Timeout)) { WantsExpired = true },
-            static read => read,
-            cancellationToken
-        );
 
     private ValueTask<WriteResult> CommitAsync(RowChange[] rows, CancellationToken cancellationToken)
     {

@@ -26,4 +26,7 @@ public sealed class PostgresStoreOptions
 
     /// <summary>Is asked at each login, and replaces <see cref="Password"/>.</summary>
     internal Func<string>? ReadPassword { get; set; }
+
+    /// <summary>For so long, an expired entry stays, so that a read can tell that it has expired.</summary>
+    internal TimeSpan History { get; set; }
 }

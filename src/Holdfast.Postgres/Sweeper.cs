@@ -10,11 +10,13 @@ using static Holdfast.Postgres.Connecting.Commands;
 namespace Holdfast.Postgres;
 
 /// <summary>Removes ended entries and old receipts in small batches. Each instance does, and none waits for a lock.</summary>
+/// <param name="history">For so long, the expired row of a client stays.</param>
 internal sealed class Sweeper(
     HostWatch hosts,
     Chores chores,
     StoreMetrics metrics,
     RemovalClock clock,
+    TimeSpan history,
     TimeProvider time,
     ILogger logger
 )
@@ -24,15 +26,16 @@ internal sealed class Sweeper(
     /// <summary>A commit that has just found an entry alive must still find its row.</summary>
     private const long GraceMs = 60_000;
 
-    /// <summary>A row that is due but was renewed gets its end as the next date.</summary>
+    /// <summary>A row that is due but was renewed gets its end as the next date. One that stays for the history gets the end of that.</summary>
     private const string EntriesSql = """
         WITH due AS (
-          SELECT key, ends_at_ms BETWEEN 1 AND $1 AS has_ended FROM holdfast_entries
-          WHERE due_at_ms <= $1 ORDER BY due_at_ms LIMIT $2 FOR UPDATE SKIP LOCKED
+          SELECT key, ends_at_ms BETWEEN 1 AND $1 - CASE WHEN get_byte(key, 0) < $4 THEN $3 ELSE 0 END AS has_ended
+          FROM holdfast_entries WHERE due_at_ms <= $1 ORDER BY due_at_ms LIMIT $2 FOR UPDATE SKIP LOCKED
         ), removed AS (
           DELETE FROM holdfast_entries WHERE key = ANY (ARRAY(SELECT key FROM due WHERE has_ended))
         ), postponed AS (
-          UPDATE holdfast_entries SET due_at_ms = nullif(ends_at_ms, 0) WHERE key = ANY (ARRAY(SELECT key FROM due WHERE NOT has_ended))
+          UPDATE holdfast_entries SET due_at_ms = nullif(ends_at_ms, 0) + CASE WHEN ends_at_ms <= $1 THEN $3 ELSE 0 END
+          WHERE key = ANY (ARRAY(SELECT key FROM due WHERE NOT has_ended))
         )
         SELECT count(*), count(*) FILTER (WHERE has_ended) FROM due
         """;
@@ -99,7 +102,13 @@ internal sealed class Sweeper(
                 primary.Guard(),
                 Statement("SET LOCAL synchronous_commit = off"),
                 Statement(ReceiptsSql, Value(BatchRows)),
-                Statement(EntriesSql, Value(clock.Read().CertainMs - GraceMs), Value(BatchRows))
+                Statement(
+                    EntriesSql,
+                    Value(clock.Read().CertainMs - GraceMs),
+                    Value(BatchRows),
+                    Value((long)history.TotalMilliseconds),
+                    Value(Databases.Count)
+                )
             );
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
             await primary.ConfirmAsync(row).ConfigureAwait(false);

@@ -20,6 +20,9 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <summary>True for version 3, which only a collection can have.</summary>
     public bool IsEdit { get; init; }
 
+    /// <summary>It is stored behind the header, as a <see cref="TtlStamp"/>. 0 if it is unknown.</summary>
+    public int TtlSeconds { get; init; }
+
     public bool NeedsVersion2 => Kind != EntryKind.Bytes || SealedIdBytes > 0;
 
     /// <summary>The size of this header, with the sealed id.</summary>
@@ -38,6 +41,7 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
         );
 
     /// <summary>False when these bytes are not an entry of a known version.</summary>
+    /// <remarks>It leaves out the TTL, which <see cref="TtlSecondsIn"/> reads.</remarks>
     public static bool TryRead(ReadOnlySpan<byte> entry, out EntryHeader header)
     {
         header = default;
@@ -60,6 +64,10 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
         };
         return header.NeedsVersion2 && header.Kind <= EntryKind.SortedSet && entry.Length >= header.Bytes;
     }
+
+    /// <param name="entry">The entry of this header, or its start.</param>
+    public int TtlSecondsIn(ReadOnlySpan<byte> entry) =>
+        entry.Length < Bytes + Cipher.NonceBytes ? 0 : TtlStamp.Read(entry.Slice(Bytes, Cipher.NonceBytes));
 
     public bool IsExpired(long nowMs) => ExpiresAtMs != 0 && ExpiresAtMs <= nowMs;
 

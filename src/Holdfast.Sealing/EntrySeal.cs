@@ -8,7 +8,7 @@ namespace Holdfast.Sealing;
 /// The name under which a session is stored, and the secret that encrypts its value. Both are halves of the SHA-512 of the id, so
 /// only the id opens the value (docs/internals/decisions/encryption.md).
 /// </summary>
-/// <remarks>An entry has the header, a random nonce, the encrypted value and a tag. The tag authenticates the header, too.</remarks>
+/// <remarks>An entry has the header, a nonce, the encrypted value and a tag. The tag authenticates the header, too.</remarks>
 internal readonly ref struct EntrySeal
 {
     public const int NameBytes = 32;
@@ -119,6 +119,7 @@ internal readonly ref struct EntrySeal
 
         Span<byte> nonce = entry.Slice(header.Bytes, NonceBytes);
         Nonces.Draw(nonce);
+        TtlStamp.Write(header.TtlSeconds, nonce);
         return nonce;
     }
 }

@@ -21,6 +21,9 @@ internal record Capabilities
     /// <inheritdoc cref="IEntryStore.MayLag"/>
     public bool MayLag { get; init; }
 
+    /// <summary>True if a read can have an <see cref="EntryResult.Expired"/>.</summary>
+    public bool KeepsExpired { get; init; }
+
     /// <summary>How far <see cref="IEntryStore.NowMs"/> can be from the clock that all instances share.</summary>
     public Func<long> ClockErrorMs { get; init; } = static () => 0;
 

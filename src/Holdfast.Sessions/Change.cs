@@ -93,6 +93,12 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// </summary>
     internal Func<IEntryStore, SessionKey, CancellationToken, ValueTask<WriteResult?>>? LastCheck { get; init; }
 
+    /// <summary>The <see cref="Entry.TtlSeconds"/> after the change. A change that keeps the expiry keeps the TTL too.</summary>
+    internal int TtlSecondsAt(long nowMs) =>
+        EndsAtMs == 0 ? 0
+        : EndsAtMs == Basis.EndsAtMs ? Basis.TtlSeconds
+        : (int)Math.Clamp((EndsAtMs - nowMs + 500) / 1000, 1, int.MaxValue);
+
     internal ValueTask<WriteResult?> RunLastCheckAsync(IEntryStore store, CancellationToken cancellationToken) =>
         LastCheck?.Invoke(store, Key, cancellationToken) ?? default;
 

@@ -26,6 +26,9 @@ public enum EntryKind : byte
 /// <param name="Version">Changes with each write of the value, and as a rule not with a renewal.</param>
 public readonly record struct Entry(EntryKind Kind, SessionValue Value, long EndsAtMs, long Version)
 {
+    /// <summary>The TTL from which its expiry was computed, rounded; 0 if the store does not know. It only informs operators.</summary>
+    internal int TtlSeconds { get; init; }
+
     /// <summary>The entry as a <see cref="Snapshot"/> has it. Disposes of a value that is not wanted.</summary>
     internal Entry KeepValueIf(WantsValue wantsValue, int index)
     {
@@ -50,6 +53,9 @@ public readonly record struct EntryResult(StoreStatus Status, Entry? Entry = nul
 
     /// <inheritdoc cref="WriteResult.IsDamaged"/>
     internal bool IsDamaged { get; init; }
+
+    /// <summary>Null unless the key is missing because its entry has expired, and the store still knows that.</summary>
+    internal ExpiredEntry? Expired { get; init; }
 
     /// <summary>The result without its entry.</summary>
     internal WriteResult Result => new(Status, Reason) { IsPermanent = IsPermanent, IsDamaged = IsDamaged };

@@ -25,6 +25,9 @@ internal readonly record struct ExpiredKeys(WriteResult Result, IReadOnlyList<Se
 {
     public static ExpiredKeys None { get; } = new(WriteResult.Ok, []);
 
+    /// <summary>The entries of <see cref="Keys"/>, in their order.</summary>
+    public IReadOnlyList<ExpiredEntry> Entries { get; init; } = [];
+
     /// <summary>The keys that were asked for and look expired, but not yet by the confirmed time. Ask for them again later.</summary>
     public IReadOnlyList<SessionKey> Unconfirmed { get; init; } = [];
 }

@@ -16,6 +16,9 @@ internal readonly record struct Snapshot(WriteResult Result, Entry?[] Entries)
     /// <summary>True if the entries may be those of different moments.</summary>
     public bool IsPiecemeal { get; init; }
 
+    /// <summary>The <see cref="EntryResult.Expired"/> of each key. The array may be null if no key has one.</summary>
+    public ExpiredEntry?[]? Expired { get; init; }
+
     public static Snapshot Failed(WriteResult failure) => new(failure, []);
 
     /// <summary>Reads the keys one after the other.</summary>

@@ -18,6 +18,9 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     /// <summary>For so long, compaction leaves an expired entry, so that its key event can be sent. Thread-safe.</summary>
     public TimeSpan Retention { get; set; }
 
+    /// <summary>The same, so that a read can tell that the entry has expired. Thread-safe.</summary>
+    public TimeSpan History { get; set; }
+
     /// <inheritdoc cref="ConfirmedTime.Confirms" path="/summary"/>
     public bool IsConfirmed => _last is var last && last.Time.Confirms(time.GetElapsedTime(last.Timestamp), time.GetUtcNow());
 
@@ -68,7 +71,7 @@ internal sealed class ExpiryClock(string folder, TimeProvider time)
     }
 
     /// <summary>Compaction may drop the entries that expired up to this time.</summary>
-    public long DroppableMs() => CertainMs() - (long)Retention.TotalMilliseconds;
+    public long DroppableMs() => CertainMs() - (long)Math.Max(Retention.TotalMilliseconds, History.TotalMilliseconds);
 
     private ClockRecord? Read()
     {

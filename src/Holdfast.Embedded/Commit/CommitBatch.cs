@@ -65,7 +65,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
                     break;
                 case ChangeKind.Put:
                     _lastTombstoneEndMs = Math.Max(_lastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
-                    PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.IsValueImmutable);
+                    PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.TtlSecondsAt(nowMs), change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew:
                     Renew(change, nowMs);
@@ -89,7 +89,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         {
             if (renewal.StoredEndMs > nowMs && Find(renewal.Key, needsValue: true) is { } found && found.State.Renewal == renewal)
             {
-                Put(renewal.Key, found.State.Kind, found.Value!.Value, renewal.EndsAtMs);
+                Put(renewal.Key, found.State.Kind, found.Value!.Value, renewal.EndsAtMs, found.State.Header.TtlSeconds);
             }
         }
         catch (RocksDbException)
@@ -158,10 +158,10 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     /// Each change of a collection reads it first. So a collection that is in the cache stays there. A large one always goes there, because
     /// its next change can then be an edit.
     /// </summary>
-    private EntryState PutAndCache(SessionKey key, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, bool isImmutable)
+    private EntryState PutAndCache(SessionKey key, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, bool isImmutable)
     {
         bool isWanted = CollectionEdits.Suits(kind, value.Length) || (kind != EntryKind.Bytes && _entries.GetValueOrDefault(key).IsCached);
-        EntryState written = Put(key, kind, value, endsAtMs);
+        EntryState written = Put(key, kind, value, endsAtMs, ttlSeconds);
         if (isWanted && value.Length < cache.EntryMaxBytes)
         {
             _toCache.Add((key, written.WriteId, isImmutable && WholeArrayOf(value) is { } array ? array : value.ToArray()));
@@ -245,9 +245,9 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         return new(state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
     }
 
-    private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs)
+    private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds)
     {
-        EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal);
+        EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds };
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
         JournalRecord? record = null;
         if (CollectionEdits.Suits(kind, value.Length))
@@ -277,7 +277,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         (SessionKey id, long endsAtMs) = (change.Key, change.EndsAtMs);
         (EntryState earlier, ReadOnlySequence<byte>? value, bool isWritten, _) = _entries[id];
         long storedEndMs = endsAtMs > nowMs && !change.IsAbsolute ? Renewal.WithMargin(endsAtMs, nowMs) : endsAtMs;
-        EntryState state = PutAndCache(id, earlier.Kind, value!.Value, storedEndMs, isImmutable: !isWritten);
+        EntryState state = PutAndCache(id, earlier.Kind, value!.Value, storedEndMs, change.TtlSecondsAt(nowMs), isImmutable: !isWritten);
         if (endsAtMs > nowMs)
         {
             Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier.Version, storedEndMs, endsAtMs);

@@ -65,7 +65,10 @@ internal sealed class ExpiredEntries(
             return new(
                 results.FirstOrDefault(result => result.Status is not (StoreStatus.Ok or StoreStatus.Exists), found.Result),
                 [.. found.Keys.Where((_, index) => results[index].Status == StoreStatus.Ok)]
-            );
+            )
+            {
+                Entries = [.. found.Entries.Where((_, index) => results[index].Status == StoreStatus.Ok)],
+            };
         }
         finally
         {
@@ -97,19 +100,29 @@ internal sealed class ExpiredEntries(
     private ExpiredKeys Find(RocksDatabase database, IReadOnlyList<SessionKey> keys)
     {
         (long nowMs, long certainMs) = (store.NowMs, clock.CertainMs());
-        (List<SessionKey> expired, List<SessionKey> unconfirmed) = ([], []);
+        (List<SessionKey> expired, List<SessionKey> unconfirmed, List<ExpiredEntry> entries) = ([], [], []);
         Span<byte> digest = stackalloc byte[EntryKey.DigestBytes];
         foreach (SessionKey key in keys.Distinct())
         {
             using PinnedEntry entry = recent.Get(database, new EntryKey(key.Utf8.Span, digest));
             EntryState state = EntryState.Of(entry.Bytes, renewals);
-            if (!entry.Bytes.IsEmpty && !state.IsLive(nowMs))
+            if (entry.Bytes.IsEmpty || state.IsLive(nowMs))
             {
-                (state.IsLive(certainMs) ? unconfirmed : expired).Add(key);
+                continue;
+            }
+
+            if (state.IsLive(certainMs))
+            {
+                unconfirmed.Add(key);
+            }
+            else
+            {
+                expired.Add(key);
+                entries.Add(state.ToExpired());
             }
         }
 
-        return new(WriteResult.Ok, expired) { Unconfirmed = unconfirmed };
+        return new(WriteResult.Ok, expired) { Entries = entries, Unconfirmed = unconfirmed };
     }
 
     private ExpiredKeys Search(RocksDatabase database)

@@ -17,6 +17,7 @@ internal sealed class SpaceReclaimer(
     CurrentDatabase current,
     DatabaseRecovery recovery,
     DiskSpaceMonitor space,
+    HistoryRoom history,
     Func<Task> merge,
     TimeProvider time,
     ILogger logger
@@ -43,6 +44,7 @@ internal sealed class SpaceReclaimer(
     /// <param name="stop">Ends the pass after the current file.</param>
     public void RunIfDue(CancellationToken stop)
     {
+        history.Check(IsShort);
         if (!IsShort)
         {
             _warnedOfClock = false;

@@ -28,5 +28,7 @@ internal readonly record struct EntryState(EntryHeader Header, long WriteId = 0,
         return new EntryState(EntryKey.HeaderOf(entry), writeId, renewals.Find(writeId));
     }
 
+    public ExpiredEntry ToExpired() => new(EndsAtMs, Header.TtlSeconds);
+
     public bool IsLive(long nowMs) => !new EntryHeader(EndsAtMs).IsExpired(nowMs);
 }

@@ -12,6 +12,7 @@ internal sealed class Read : Request<Snapshot>
     private readonly byte[] _digests;
     private readonly WantsValue _wantsValue;
     private readonly Entry?[] _entries;
+    private ExpiredEntry?[]? _expired;
     private int _found;
 
     public Read(IReadOnlyList<SessionKey> keys, WantsValue wantsValue, Waiting waiting)
@@ -27,25 +28,28 @@ internal sealed class Read : Request<Snapshot>
 
     public byte[][] RowKeys { get; }
 
-    /// <summary>True to get expired entries too, as long as their rows are there.</summary>
-    public bool WantsExpired { get; init; }
-
     /// <summary>Call this before each statement. The rows of one that has failed are those of another moment.</summary>
     public void Restart()
     {
         if (!Task.IsCompleted)
         {
             Array.Clear(_entries);
-            _found = 0;
+            (_found, _expired) = (0, null);
         }
     }
 
     /// <summary>Takes the row of a key. The last one completes the request, without a wait for the rest of the batch.</summary>
     public void Accept(int index, ReadOnlySpan<byte> entry, long endsAtMs, long version, long nowMs)
     {
-        // Another read of the batch may have asked for expired rows.
-        if (Task.IsCompleted || (!WantsExpired && endsAtMs != 0 && endsAtMs <= nowMs))
+        if (Task.IsCompleted)
         {
+            return;
+        }
+
+        if (endsAtMs != 0 && endsAtMs <= nowMs)
+        {
+            int ttlSeconds = EntryHeader.TryRead(entry, out EntryHeader header) ? header.TtlSecondsIn(entry) : 0;
+            (_expired ??= new ExpiredEntry?[_entries.Length])[index] = new(endsAtMs, ttlSeconds);
             return;
         }
 
@@ -64,7 +68,7 @@ internal sealed class Read : Request<Snapshot>
     public void Complete(WriteResult result) =>
         TrySetResult(
             result.Status == StoreStatus.Ok
-                ? new(result, _entries)
+                ? new(result, _entries) { Expired = _expired }
                 : Snapshot.Failed(result with { Status = StoreStatus.Unavailable })
         );
 
@@ -85,7 +89,10 @@ internal sealed class Read : Request<Snapshot>
 
         byte[] value = GC.AllocateUninitializedArray<byte>(length);
         return new EntrySeal(DigestAt(index)).TryDecrypt(entry, value)
-            ? new BytesValue(header.Kind, value, endsAtMs, version, nowMs).Entry
+            ? new BytesValue(header.Kind, value, endsAtMs, version, nowMs).Entry with
+            {
+                TtlSeconds = header.TtlSecondsIn(entry),
+            }
             : null;
     }
 }

@@ -11,9 +11,10 @@ namespace Holdfast.Postgres.Requests;
 internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> nowMs) : ISender<Read>
 {
     /// <summary>Does the work of <see cref="Primary.Guard"/> itself, because a second statement costs the server a fifth more.</summary>
+    /// <remarks>With the time 0, the function returns expired rows too.</remarks>
     private const string ReadSql = """
         SELECT *, pg_postmaster_start_time()
-        FROM holdfast_read($1, CASE WHEN set_config('lock_timeout', $3, true) IS NOT NULL THEN $2 END)
+        FROM holdfast_read($1, CASE WHEN set_config('lock_timeout', $2, true) IS NOT NULL THEN 0 END)
         """;
 
     public async Task SendAsync(List<Read> batch)
@@ -45,8 +46,7 @@ internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> 
         }
 
         byte[][] keys = [.. places.Select(place => place.Read.RowKeys[place.Index])];
-        long liveAt = batch.Exists(read => read.WantsExpired) ? 0 : now;
-        await using NpgsqlCommand command = connection.Command(ReadSql, Value(keys), Value(liveAt), primary.TimeoutParameter());
+        await using NpgsqlCommand command = connection.Command(ReadSql, Value(keys), primary.TimeoutParameter());
         if (primary.IsDirect)
         {
             await command.PrepareAsync().ConfigureAwait(false); // only the first call on a connection reaches the server

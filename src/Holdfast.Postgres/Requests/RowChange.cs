@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using Holdfast.Postgres.Tables;
 using Holdfast.Sealing;
@@ -9,6 +10,8 @@ namespace Holdfast.Postgres.Requests;
 /// <param name="Key">For a flush, the start of all keys of its database.</param>
 internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Condition = Condition.Always)
 {
+    private const int MaxRewrittenBytes = 64 * 1024;
+
     public long BasisVersion { get; init; }
 
     /// <summary>A negative value stands for <see cref="Change.IgnoresUpToMs"/>. Functions before revision 3 ignore it.</summary>
@@ -19,11 +22,13 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
 
     public long EndsAtMs { get; init; }
 
-    /// <summary>Empty unless it is a put.</summary>
+    /// <summary>Empty unless it is a put, or a renewal with another TTL than the entry has.</summary>
     public byte[] Entry { get; init; } = [];
 
-    /// <summary>The start of the nonce, which is new for each put.</summary>
-    public long Version => Entry.Length == 0 ? 0 : EntrySeal.WriteIdOf(Entry);
+    /// <summary>The start of the nonce, which is new for each put. A renewal keeps the version.</summary>
+    public long Version => Kind == ChangeKind.Put ? EntrySeal.WriteIdOf(Entry) : BasisVersion;
+
+    public ChangeKind KindOfRow => Entry.Length > 0 ? ChangeKind.Put : Kind;
 
     /// <summary>True if a user could be logged in again, were this change lost. A new value can be that of an emptied session.</summary>
     public bool MayLogOut =>
@@ -45,7 +50,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
         };
 
     /// <param name="ids">Null to store no ids.</param>
-    public static RowChange Of(in Change change, IdSeal? ids)
+    public static RowChange Of(in Change change, IdSeal? ids, long nowMs)
     {
         if (change.Kind == ChangeKind.Flush)
         {
@@ -54,12 +59,13 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
 
         EntrySeal seal = EntrySeal.Of(change.Key.Utf8.Span, stackalloc byte[SHA512.HashSizeInBytes]);
         byte[] entry = [];
-        if (change.Kind == ChangeKind.Put)
+        int ttlSeconds = change.TtlSecondsAt(nowMs);
+        if (ValueToSeal(change, ttlSeconds) is var (kind, value))
         {
             // The header has no end, because its tag would cover it. A renewal then writes only its column.
-            EntryHeader header = EntryHeader.For(change.Key, change.EntryKind, endsAtMs: 0, ids);
-            entry = GC.AllocateUninitializedArray<byte>(EntrySeal.EntryBytes(change.Value.Length, header));
-            seal.Encrypt(header, change.Value, entry, ids);
+            EntryHeader header = EntryHeader.For(change.Key, kind, endsAtMs: 0, ids) with { TtlSeconds = ttlSeconds };
+            entry = GC.AllocateUninitializedArray<byte>(EntrySeal.EntryBytes(value.Length, header));
+            seal.Encrypt(header, value, entry, ids);
         }
 
         return new RowChange(change.Kind, RowKeys.Of(change.Key, seal), change.Condition)
@@ -70,4 +76,20 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
             Entry = entry,
         };
     }
+
+    /// <summary>The usual renewal repeats the TTL, and seals nothing. A large value keeps its old TTL stamp.</summary>
+    private static (EntryKind Kind, ReadOnlySequence<byte> Value)? ValueToSeal(in Change change, int ttlSeconds) =>
+        change switch
+        {
+            { Kind: ChangeKind.Put } => (change.EntryKind, change.Value),
+            {
+                Kind: ChangeKind.Renew,
+                Condition: Condition.SameValue or Condition.Unchanged,
+                Basis.Value: BytesValue { Length: <= MaxRewrittenBytes } value
+            } when value != BytesValue.Omitted && TtlStamp.Round(ttlSeconds) != change.Basis.TtlSeconds => (
+                change.Basis.Kind,
+                new(value.ToMemory())
+            ),
+            _ => null,
+        };
 }

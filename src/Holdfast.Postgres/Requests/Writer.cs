@@ -235,7 +235,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
             Value(locksDatabases ? [] : locked.Select(change => RowKeys.LockOf(change.Key)).Order().ToArray()),
             Value(lastChanges),
             Value(deadlinesMs),
-            Column(changes, change => (short)change.Kind),
+            Column(changes, change => (short)change.KindOfRow),
             Column(changes, change => (short)change.Condition),
             Column(changes, change => change.Key),
             Column(changes, change => change.BasisVersion),

@@ -12,12 +12,14 @@ internal static class Stores
         string url,
         TimeProvider? clock = null,
         TimeProvider? machine = null,
-        TimeSpan? timeout = null
+        TimeSpan? timeout = null,
+        TimeSpan history = default
     )
     {
         PostgresStoreOptions options = new()
         {
             Url = url,
+            History = history,
             Timeout = timeout ?? Eventually.Limit,
             ListingSecret = new byte[32],
         };

@@ -123,6 +123,30 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
     }
 
     [Fact]
+    public async Task An_expired_session_stays_for_the_history_and_an_entry_of_the_service_does_not()
+    {
+        (string url, _) = await postgres.NewSchemaAsync();
+        FakeTimeProvider time = new();
+        await using PostgresSessionStore store = await Stores.OpenAsync(url, time, history: TimeSpan.FromHours(1));
+        (SessionKey own, long endMs) = (new("\0holdfast-own"u8.ToArray()), store.NowMs + 30_000);
+        await store.Commit(Put(Key("session"), "v", endMs), Put(own, "v", endMs));
+
+        time.Advance(TimeSpan.FromMinutes(60));
+        await UntilSweptAsync(own);
+        Assert.Equal(new ExpiredEntry(endMs, 30), (await store.ReadAsync(Key("session"), default)).Expired);
+
+        time.Advance(TimeSpan.FromMinutes(2));
+        await UntilSweptAsync(Key("session"));
+
+        Task UntilSweptAsync(SessionKey key) =>
+            Eventually.TrueAsync(
+                async () =>
+                    await store.Sweeper.SweepAsync() == WriteResult.Ok && (await store.ReadAsync(key, default)).Expired is null,
+                "a sweep"
+            );
+    }
+
+    [Fact]
     public async Task A_clock_that_is_ahead_removes_only_the_rows_that_have_really_expired()
     {
         (string url, string schema) = await postgres.NewSchemaAsync();
