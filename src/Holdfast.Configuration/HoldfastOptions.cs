@@ -27,6 +27,8 @@ internal sealed class HoldfastOptions
     public AdminOptions Admin { get; } = new();
     public RedisOptions Redis { get; } = new();
     public FinalLogoutOptions FinalLogout { get; } = new();
+
+    public TimeSpan History = TimeSpan.FromHours(1);
     public MoveOptions Move { get; } = new();
     public ProxyOptions Proxy { get; } = new();
 
@@ -45,7 +47,7 @@ internal sealed class HoldfastOptions
     /// <summary>The secrets that come from a file, by the path of their own setting.</summary>
     public Dictionary<string, SecretFile> Secrets { get; } = [];
 
-    public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout);
+    public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout, History);
 
     public AccessOptions Access => new(AccessFile, Redis.Password, NeedsCertificate: Service.TlsClientCaPath is not null);
 

@@ -203,6 +203,8 @@ internal static class Settings
             OptionalText("letters as in Redis, such as Egx", text => Messaging.KeyEventClasses.Parse(text) is not null),
             o => ref o.Redis.NotifyKeyspaceEvents,
             "Turns on the [key events](messages.md#key-events) `del` and `expired`. A client can change it with `CONFIG SET`."),
+        Create("sessions.history", Duration(TimeSpan.FromMinutes(1), TimeSpan.FromHours(168)), o => ref o.History,
+            "For this long, the storage remembers [how a key has ended](lost-users.md#the-history-of-keys)."),
         Create("sessions.final_logout", Duration(TimeSpan.Zero, TimeSpan.FromHours(1)), o => ref o.FinalLogout.Time,
             "For this long after the delete of a session, a write to its key is [acknowledged and dropped](logout.md); `0s` for off."),
         Create("sessions.final_logout_prefixes",

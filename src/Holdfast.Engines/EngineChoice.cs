@@ -16,10 +16,12 @@ internal static class EngineChoice
             StorageEngine.Embedded => new EmbeddedEngine(options.Storage.Embedded, options.ListingKeyFile, time)
             {
                 Schedule = options.Backup,
+                History = options.History,
             },
             StorageEngine.Postgres => new PostgresEngine(options.Storage.Postgres, options.ListingKeyFile, time)
             {
                 ReadPassword = options.ReaderOf("postgres.password"),
+                History = options.History,
             },
             StorageEngine.Cassandra => new CassandraEngine(options, time),
             _ => throw new UnreachableException($"The engine {options.Storage.Engine} has no class."),

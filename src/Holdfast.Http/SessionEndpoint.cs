@@ -8,6 +8,8 @@ using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Threading;
 using Holdfast.Transactions;
+using Holdfast.Users;
+using Holdfast.Users.History;
 
 namespace Holdfast.Http;
 
@@ -41,6 +43,7 @@ internal sealed class SessionEndpoint(
         RequestBody body = default;
         long unsentBytes = 0;
         var status = 0;
+        SessionKey key = default;
         try
         {
             if (ThreadTurn.IsOver())
@@ -59,7 +62,7 @@ internal sealed class SessionEndpoint(
                 await Task.Delay(wait, time); // also if the client leaves, so that its connection still counts
             }
 
-            SessionKey key = problem is null ? new(path.Key, context, s_requestId) : default;
+            key = problem is null ? new(path.Key, context, s_requestId) : default;
             if (problem is not null)
             {
                 status = WriteProblem(context, path, problem);
@@ -79,7 +82,7 @@ internal sealed class SessionEndpoint(
             else if (operation == Operation.Delete)
             {
                 var outcome = Preconditions.Of(request.Headers) is { } condition
-                    ? await sessions.DeleteAsync(key, condition)
+                    ? await sessions.DeleteAsync(key, condition, Origins.Of(caller, Refusals.NameOf(context.Connection.RemoteIpAddress)))
                     : Outcome.Missing;
                 status = WriteAcknowledgement(context, path, operation, outcome);
             }
@@ -135,7 +138,13 @@ internal sealed class SessionEndpoint(
         finally
         {
             body.Release();
-            metrics.Record(method, status, time.GetElapsedTime(started));
+            var (hasFailed, took) = (status is >= StatusCodes.Status500InternalServerError or RequestMetrics.ClientGone, time.GetElapsedTime(started));
+            metrics.Record(method, status, took);
+            if (UserWatch.MayCostCookie(hasFailed, took) && !key.Utf8.IsEmpty)
+            {
+                sessions.Users.NoteTrouble([key], hasFailed, took);
+            }
+
             if (span is not null)
             {
                 RequestTracing.End(span, status);

@@ -36,6 +36,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
         field ??= WithoutMove with
         {
             WhyUnsupported = WhyUnsupportedDuringMove,
+            KeepsExpired = false,
             SlowListing = null,
             Truncation = null,
             ExpiredEntries = null,

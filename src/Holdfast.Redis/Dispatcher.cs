@@ -6,6 +6,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
+using Holdfast.Users;
 
 namespace Holdfast.Redis;
 
@@ -59,6 +60,13 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
             server.Sessions.Writers.Count(WriterOf(client), command.Effect.Written);
         }
 
+        var ended = time.GetTimestamp();
+        var (hasFailed, took) = (command.Failure is OperationException, time.GetElapsedTime(call.ArrivedAt, ended));
+        if (command.IsAdmitted && UserWatch.MayCostCookie(hasFailed, took))
+        {
+            server.Sessions.Users.NoteTrouble(call.NamedKeys(), hasFailed, took);
+        }
+
         if (client.Pending.Queued is not null && command.IsAdmitted && call.Command!.Has(Traits.EndsTransaction))
         {
             client.Pending.Clear();
@@ -70,7 +78,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
             call.Command,
             done == Operation.None || operation == Operation.None ? done : operation,
             outcome,
-            time.GetElapsedTime(command.Started),
+            time.GetElapsedTime(command.Started, ended),
             command.HasWaited
         );
         CommandTracing.End(command.Span, outcome);

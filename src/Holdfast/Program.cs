@@ -36,6 +36,11 @@ RootCommand root = new($"Holdfast is a server that keeps web sessions.{Environme
     BackupCommands.Restore(terminal),
 };
 var parsed = root.Parse(args);
+if (parsed.Errors.Count > 0 && parsed.CommandResult.Command.Name == WhyCommand.Name)
+{
+    return terminal.Fail(WhyCommand.Usage, ExitCode.Failure);
+}
+
 if (parsed.Errors.Count > 0 && RedisServerArguments.Explain(args, parsed.UnmatchedTokens) is [_, ..] advice)
 {
     return terminal.Fail(string.Join(Environment.NewLine, advice), ExitCode.BadConfiguration);

@@ -5,5 +5,6 @@ internal sealed record SessionServiceOptions(
     ServiceOptions Service,
     LimitsOptions Limits,
     RedisOptions Redis,
-    FinalLogoutOptions FinalLogout
+    FinalLogoutOptions FinalLogout,
+    TimeSpan History
 );

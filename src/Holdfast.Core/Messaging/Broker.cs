@@ -3,6 +3,7 @@ using Holdfast.Configuration;
 using Holdfast.Messaging.Shared;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Users.History;
 
 namespace Holdfast.Messaging;
 
@@ -62,6 +63,9 @@ internal sealed class Broker
     public Subscriptions Subscriptions { get; } = new();
 
     public KeyEvents Events { get; }
+
+    /// <summary>Gets the keys that the event <c>expired</c> removes.</summary>
+    public KeyHistory? History { get; init; }
 
     /// <summary>They last as long as the service.</summary>
     public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops()

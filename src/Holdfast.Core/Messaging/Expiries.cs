@@ -8,13 +8,7 @@ namespace Holdfast.Messaging;
 /// <summary>Finds the keys for the event <c>expired</c>: those that commands meet, and those that the store can list. Thread-safe.</summary>
 /// <param name="isOn">Whether the event is on.</param>
 /// <param name="found">Gets each expired key once, among all instances.</param>
-internal sealed class Expiries(
-    IEntryStore store,
-    Func<bool> isOn,
-    Action<IReadOnlyList<SessionKey>> found,
-    TimeProvider time,
-    ILogger logger
-)
+internal sealed class Expiries(IEntryStore store, Func<bool> isOn, Action<ExpiredKeys> found, TimeProvider time, ILogger logger)
 {
     private const int MaxMissedKeys = 16 * 1024;
     private const int KeysPerLook = 128;
@@ -152,7 +146,7 @@ internal sealed class Expiries(
         Postpone(taken.Unconfirmed);
         if (taken.Keys.Count > 0)
         {
-            found(taken.Keys);
+            found(taken);
         }
 
         if (taken.Result.Reason is { } reason)

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Users.History;
 
 namespace Holdfast.Messaging;
 
@@ -45,7 +46,7 @@ internal sealed class KeyEvents
             time,
             logger
         );
-        Expiries = new(store, () => Classes.SendsExpired, keys => Send(KeyEvent.Expired, keys), time, logger);
+        Expiries = new(store, () => Classes.SendsExpired, SendExpired, time, logger);
         if (store.WhyUnsupported(default, Need.Messages) is not { } limitation)
         {
             Use(configured, "redis.notify_keyspace_events");
@@ -64,8 +65,16 @@ internal sealed class KeyEvents
     public IEnumerable<Message> MessagesOfDelete(SessionKey key) => KeyEvent.MessagesFor(Classes, KeyEvent.Del, key);
 
     /// <summary>Nobody waits for these events, so a storage that takes no writes holds up no read.</summary>
-    public void Send(string name, IEnumerable<SessionKey> keys) =>
-        _ = _broker.SendAsync([.. keys.SelectMany(key => KeyEvent.MessagesFor(Classes, name, key))]);
+    /// <remarks>The store has removed the entries, so the history needs a record of each.</remarks>
+    private void SendExpired(ExpiredKeys taken)
+    {
+        foreach (var (key, entry) in taken.Keys.Zip(taken.Entries))
+        {
+            _broker.History?.Add(key, KeyRecord.Of(entry));
+        }
+
+        _ = _broker.SendAsync([.. taken.Keys.SelectMany(key => KeyEvent.MessagesFor(Classes, KeyEvent.Expired, key))]);
+    }
 
     /// <summary>Reads what <c>CONFIG SET</c> has last said on any instance.</summary>
     /// <exception cref="MessagingException">The storage has failed.</exception>

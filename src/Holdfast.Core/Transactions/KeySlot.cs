@@ -15,8 +15,17 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether the store was asked.</summary>
     public bool IsRead { get; private set; }
 
+    /// <summary>Whether a command has asked for the stored entry, and not only read it in order to write or delete.</summary>
+    public bool IsLookedUp { get; set; }
+
     /// <summary>What the store had; null for nothing.</summary>
     public Entry? Basis { get; private set; }
+
+    /// <inheritdoc cref="EntryResult.Expired"/>
+    public ExpiredEntry? Expired { get; set; }
+
+    /// <summary>Who has deleted its entry; null for nobody, and for a flush.</summary>
+    public string? DeletedBy { get; set; }
 
     /// <summary>For a key that was replaced without a read: whether a count has found it in the store. Null before the first count.</summary>
     public bool? IsStored { get; set; }

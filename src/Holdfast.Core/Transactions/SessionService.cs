@@ -11,6 +11,8 @@ using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Running;
+using Holdfast.Users;
+using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
 
@@ -70,6 +72,8 @@ internal sealed class SessionService(
 
     public Tombstones Tombstones { get; } = new(options, store, meters, time, logger);
 
+    public UserWatch Users { get; } = new(store, options.History, meters, time, logger);
+
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
     public IKeyListing? Listing => store.Capabilities.Listing ?? store.Capabilities.SlowListing;
 
@@ -78,7 +82,8 @@ internal sealed class SessionService(
     public Watches Watches { get; } = new();
 
     /// <remarks>The start asks for it first, before any request can.</remarks>
-    public Broker Broker => field ??= new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, OldBus);
+    public Broker Broker =>
+        field ??= new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, OldBus) { History = Users.History };
 
     /// <summary>Passes messages through the old store of a move. Null without <c>move.from</c>.</summary>
     public IOldBus? OldBus { private get; init; }
@@ -113,6 +118,7 @@ internal sealed class SessionService(
             if (read.Status is StoreStatus.Ok or StoreStatus.NotFound)
             {
                 NoteServedRead?.Invoke();
+                Users.Note(key, KeyUse.OfRead(read), store.NowMs);
             }
 
             return (Failures.Judge(StoreOperation.Read, read.Result, key), read.Entry);
@@ -129,10 +135,12 @@ internal sealed class SessionService(
         new SingleRequest.Write(this, key, value, ttl ?? options.Service.DefaultTtl, condition).ServeAsync();
 
     /// <inheritdoc cref="SingleRequest.ServeAsync"/>
-    public ValueTask<Outcome> DeleteAsync(SessionKey key, Condition condition) =>
-        new SingleRequest.Delete(this, key, condition).ServeAsync();
+    /// <param name="origin">As <see cref="IRequester.Origin"/>.</param>
+    public ValueTask<Outcome> DeleteAsync(SessionKey key, Condition condition, string origin) =>
+        new SingleRequest.Delete(this, key, condition) { Origin = origin }.ServeAsync();
 
-    public ValueTask<Outcome> FlushAsync(int[] databases) => new SingleRequest.Flush(this, databases).ServeAsync();
+    public ValueTask<Outcome> FlushAsync(int[] databases) =>
+        new SingleRequest.Flush(this, databases) { Origin = Origins.Operator }.ServeAsync();
 
     /// <summary>Renews an entry that is being served, unless it was replaced since. A failure must not cost the client its value.</summary>
     /// <param name="key">Must stay valid until the task has completed.</param>

@@ -3,11 +3,12 @@ using System.Runtime.CompilerServices;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions.Running;
+using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
 
 /// <summary>A write, delete or flush that arrives by HTTP. It does not wait for the storage, and a client that leaves does not cancel it.</summary>
-internal abstract class SingleRequest : IWork, IDisposable
+internal abstract class SingleRequest : IWork, IRequester, IDisposable
 {
     private readonly Runner _runner;
 
@@ -15,10 +16,17 @@ internal abstract class SingleRequest : IWork, IDisposable
     {
         (ArrivedAt, Bytes) = (service.Time.GetTimestamp(), bytes);
         _runner = new(service, service.ClientWithoutWait, this);
-        Transaction = new(service, bytes, _runner) { ArrivedAt = ArrivedAt, Relaxation = Relaxation.ReadThenWrite };
+        Transaction = new(service, bytes, _runner)
+        {
+            ArrivedAt = ArrivedAt,
+            Requester = this,
+            Relaxation = Relaxation.ReadThenWrite,
+        };
     }
 
     public long ArrivedAt { get; }
+
+    public string Origin { get; init; } = "";
 
     public int CommandCount => 1;
 
@@ -101,10 +109,12 @@ internal abstract class SingleRequest : IWork, IDisposable
 
     public sealed class Flush(SessionService service, int[] databases) : SingleRequest(service)
     {
-        public override ValueTask RunAsync()
+        public override async ValueTask RunAsync()
         {
-            Array.ForEach(databases, Transaction.Flush);
-            return ValueTask.CompletedTask;
+            foreach (var database in databases)
+            {
+                await Transaction.FlushAsync(database);
+            }
         }
     }
 }

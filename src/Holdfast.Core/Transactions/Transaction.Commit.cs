@@ -87,10 +87,11 @@ internal sealed partial class Transaction
             return new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld)));
         }
 
-        int[] flushed = _flushed == 0 ? [] : [.. Enumerable.Range(0, Databases.Count).Where(IsFlushed)];
+        int[] flushed = _flushes is null ? [] : [.. _flushes.Keys];
         _commit = service.Tombstones.AreAtomic
             ? new AtomicCommit(service, runner, slots, flushed)
             : new StepwiseCommit(service, runner, slots, flushed);
+        _commit.UnsentRecords = ListRecords(slots);
         return ConcludeAsync(_commit.SendAsync(_hadConflict));
     }
 

@@ -2,14 +2,15 @@ using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Running;
+using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
 
 /// <content>The deletes, logouts and flushes of a transaction.</content>
 internal sealed partial class Transaction
 {
-    /// <summary>A bit for each database.</summary>
-    private int _flushed;
+    /// <summary>The record of each database that the attempt flushes; null for none.</summary>
+    private SortedList<int, KeyRecord>? _flushes;
 
     /// <summary>Returns whether the key had an entry. On a store without conditions it reads nothing, and returns true.</summary>
     /// <remarks>
@@ -70,6 +71,7 @@ internal sealed partial class Transaction
         if (!existed && service.Store.Capabilities.MayLag)
         {
             Delete(slot);
+            slot.DeletedBy = null;
         }
 
         NoteLogout(slot, LogoutRule.TombstoneOfDelete(existed, hasRead, valueRead));
@@ -97,18 +99,35 @@ internal sealed partial class Transaction
         && _slots.Find(key)?.Intent.HasFlag(Intent.Create) is not true
         && await Calls.ExistsAsync(Tombstones.FinalKeyOf(key));
 
-    public void Flush(int database)
+    public async ValueTask FlushAsync(int database)
     {
+        var keys = await TryCountAsync(database);
         _effect.Done |= Operation.Delete;
-        _flushed |= 1 << database;
+        (_flushes ??= []).TryAdd(database, new(RecordKind.Flushed, NowMs) { By = Requester.Origin, Keys = keys });
         Require(Changes.Deletes);
         foreach (var slot in SlotsIn(database).Where(slot => slot.Exists)) // a watch of a missing key holds
         {
             Delete(slot);
+            slot.DeletedBy = null;
         }
     }
 
-    public bool IsFlushed(int database) => (_flushed & (1 << database)) != 0;
+    public bool IsFlushed(int database) => _flushes?.ContainsKey(database) is true;
+
+    /// <summary>A flush must work without its count, because it is a remedy for damaged entries.</summary>
+    private async ValueTask<long?> TryCountAsync(int database)
+    {
+        try
+        {
+            return service.Listing is null || _flushes?.Values.Any(earlier => earlier.Keys is null) is true
+                ? null
+                : await this.CountAsync(database);
+        }
+        catch (AttemptException)
+        {
+            return null;
+        }
+    }
 
     private void NoteLogout(KeySlot slot, TombstoneKind? tombstone)
     {

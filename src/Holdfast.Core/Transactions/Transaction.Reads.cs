@@ -32,6 +32,9 @@ internal sealed partial class Transaction
     /// <summary>True unless the work only reads. It then locks the key of a large value, so that other writers wait without a copy.</summary>
     public bool MayWrite { get; init; }
 
+    /// <summary>The operation of the running command. As in Redis, one that writes or deletes has neither hits nor misses.</summary>
+    public Operation Running { get; set; } = Operation.Write;
+
     /// <summary>Returns null for a missing key. A key beyond the limit is missing too, because keys come from cookies.</summary>
     public ValueTask<EntryValue?> ReadAsync(SessionKey key) => FindAsync(key, Reads.Values, static slot => slot?.Value);
 
@@ -84,7 +87,7 @@ internal sealed partial class Transaction
         }
     }
 
-    private bool IsFlushed(KeySlot slot) => _flushed != 0 && IsFlushed(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
+    private bool IsFlushed(KeySlot slot) => _flushes is not null && IsFlushed(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
 
     /// <summary>Reads a key unless its slot has the answer.</summary>
     /// <param name="select">Gets null for a missing key. It saves the caller an async method, which costs CPU in each read that waits.</param>
@@ -104,14 +107,17 @@ internal sealed partial class Transaction
             {
                 var reading = Calls.ReadAsync(key);
                 var hasWaited = !reading.IsCompleted;
+                var read = await reading;
+                slot.Expired = read.Expired;
                 var keptBytes = TakeOne(
                     slot,
-                    Calls.EntryOf(await reading, key),
+                    Calls.EntryOf(read, key),
                     keepsValue: reads == Reads.Values || slot.Expected == Reads.Values
                 );
                 await YieldIfLongAsync(hasWaited, keptBytes);
             }
 
+            slot.IsLookedUp |= (Running & (Operation.Write | Operation.Delete)) == 0 && slot.Change == ChangeKind.Check;
             slot.DependOn(reads == Reads.Values ? Dependency.Value : Dependency.Existence);
         }
 
@@ -168,6 +174,7 @@ internal sealed partial class Transaction
         var (news, keptBytes) = (0, 0L);
         for (var index = 0; index < slots.Count; index++)
         {
+            slots[index].Expired = snapshot.Expired?[index];
             news += Take(slots[index], snapshot.Entries[index], wantsValues[index]) ? 1 : 0;
             keptBytes += slots[index].Value?.Size ?? 0;
         }

@@ -3,6 +3,7 @@ using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Transactions.Running;
+using Holdfast.Users.History;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;
@@ -18,8 +19,8 @@ namespace Holdfast.Transactions;
 /// <param name="borrowedBytes">The size of the requests, which the budget has counted already.</param>
 internal sealed partial class Transaction(SessionService service, long borrowedBytes, Runner runner) : IMemoryMeter, IDisposable
 {
-    /// <summary>A slot, its value, its tombstone, and their places in the dictionary and the commit.</summary>
-    private const int SlotBytes = 800;
+    /// <summary>A slot, its value, its tombstone, its record, and their places in the dictionary and the commit.</summary>
+    private const int SlotBytes = 1000;
 
     private KeySlots _slots;
     private long _heldBytes;
@@ -35,6 +36,9 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
     /// <summary>The timestamp at which the running command reached Holdfast.</summary>
     public long ArrivedAt { get; set; }
+
+    /// <summary>The client of the running command.</summary>
+    public IRequester Requester { get; set; } = null!;
 
     public Changes Changes { get; private set; }
 
@@ -198,6 +202,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         (slot.Change, slot.Value, slot.ExpiresAtMs) = IsOver(expiresAtMs)
             ? (ChangeKind.Delete, null, 0)
             : (kind, value, expiresAtMs);
+        slot.DeletedBy = slot.Change == ChangeKind.Delete ? Requester.Origin : null;
         var writtenBytes = slot.Change == ChangeKind.Put ? value?.Size ?? 0 : 0;
         _writtenBytes += writtenBytes - slot.WrittenBytes;
         slot.WrittenBytes = writtenBytes;
@@ -215,7 +220,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
         _slots = default;
         _expected?.Clear();
-        (_flushed, _heldBytes, _writtenBytes, _replyBytes, _moments) = (0, 0, 0, 0, 0);
+        (_flushes, _heldBytes, _writtenBytes, _replyBytes, _moments) = (null, 0, 0, 0, 0);
         (_messages, _audience, _commit, Changes) = (null, null, null, Changes.None);
         _isStale = _hasPublished = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));

@@ -43,9 +43,13 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public string Describe() => $"{Target} (durability: {options.Durability.ToString().ToLowerInvariant()})";
 
+    /// <summary><c>sessions.history</c>.</summary>
+    public TimeSpan History { get; init; }
+
     public IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
         options.CompletesOnWriter = true;
+        options.History = History;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, options.Path);
         try
         {

@@ -41,9 +41,13 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
 
     public string Describe() => $"PostgreSQL, {Destination.Parse(options.Url!)}";
 
+    /// <summary><c>sessions.history</c>.</summary>
+    public TimeSpan History { get; init; }
+
     public IEntryStore Open(ILoggerFactory loggers, IMeterFactory meters)
     {
         options.CompletesInline = true;
+        options.History = History;
         options.EndOfRound = static async () => await SocketRound.Current;
         options.ReadPassword = ReadPassword;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);

@@ -140,6 +140,7 @@ internal sealed class Batch : IWork, IDisposable
         {
             var command = _commands[_replies];
             (_running, _transaction.ArrivedAt) = (_replies, command.Call.ArrivedAt);
+            (_transaction.Requester, _transaction.Running) = (command.Call.Client, command.Operation);
             try
             {
                 (command.Reply, command.Failure) = (await command.Call.Command!.RunAsync(command.Call), null);

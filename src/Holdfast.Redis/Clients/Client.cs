@@ -5,6 +5,7 @@ using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Running;
+using Holdfast.Users.History;
 
 namespace Holdfast.Redis.Clients;
 
@@ -16,7 +17,7 @@ internal sealed class Client(
     Login login,
     SessionService sessions,
     WaitingClient waiting
-) : IDisposable
+) : IRequester, IDisposable
 {
     private readonly long _connected = sessions.Time.GetTimestamp();
     private long _active;
@@ -31,6 +32,15 @@ internal sealed class Client(
 
     /// <summary>For the operator, such as "10.0.0.5" or "10.0.0.5 through the proxy 10.0.0.9".</summary>
     public string Address => _proxiedAddress ?? connection.Address;
+
+    public string Origin
+    {
+        get
+        {
+            login.TryFindCaller(out var caller);
+            return Origins.Of(caller, Address);
+        }
+    }
 
     /// <summary>The user of its process, if it is on the Unix socket and the system tells.</summary>
     public uint? UnixUser { get; } = ClientSockets.UserOf(connection.Wire.Socket);

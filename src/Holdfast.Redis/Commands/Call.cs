@@ -201,6 +201,7 @@ internal sealed class Call
                 nested.ExpectKeys();
             }
 
+            Transaction.Running = operation;
             var reply = await nested.Command!.RunAsync(nested);
             for (var key = 0; key < nested.KeyCount && operation.HasFlag(Operation.Read); key++)
             {

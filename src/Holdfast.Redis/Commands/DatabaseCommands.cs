@@ -22,8 +22,8 @@ internal static class DatabaseCommands
         new("DBSIZE", 1, Keys.None, Operation.None, CountAsync, Traits.WholeDatabase),
         new("SCAN", -2, Keys.None, Operation.List, ScanAsync, Traits.WholeDatabase),
         new("KEYS", 2, Keys.None, Operation.List, ListAllAsync, Traits.WholeDatabase),
-        new("FLUSHDB", -1, Keys.None, Operation.Flush, call => Flush(call, [call.Client.Database]), Traits.WholeDatabase),
-        new("FLUSHALL", -1, Keys.None, Operation.Flush, call => Flush(call, Enumerable.Range(0, Databases.Count))),
+        new("FLUSHDB", -1, Keys.None, Operation.Flush, call => FlushAsync(call, [call.Client.Database]), Traits.WholeDatabase),
+        new("FLUSHALL", -1, Keys.None, Operation.Flush, call => FlushAsync(call, Enumerable.Range(0, Databases.Count))),
     ];
 
     public static int DatabaseAt(Call call, int index) =>
@@ -59,7 +59,7 @@ internal static class DatabaseCommands
     private static async ValueTask<Reply> CountAsync(Call call) =>
         Reply.Integer(await call.Transaction.CountAsync(call.Client.Database));
 
-    private static Reply Flush(Call call, IEnumerable<int> databases)
+    private static async ValueTask<Reply> FlushAsync(Call call, IEnumerable<int> databases)
     {
         var arguments = call.Arguments;
         if (arguments.Count > 2 || (arguments.Count == 2 && arguments.WordAt(1) is not ("SYNC" or "ASYNC")))
@@ -69,7 +69,7 @@ internal static class DatabaseCommands
 
         foreach (var database in databases)
         {
-            call.Transaction.Flush(database);
+            await call.Transaction.FlushAsync(database);
         }
 
         return Reply.Ok;

@@ -7,6 +7,7 @@ using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Telemetry;
+using Holdfast.Users.Stories;
 
 namespace Holdfast.Admin;
 
@@ -72,9 +73,11 @@ internal static class AdminHttp
 [JsonSerializable(typeof(PoolRequest))]
 [JsonSerializable(typeof(RequestReport))]
 [JsonSerializable(typeof(SessionCount))]
+[JsonSerializable(typeof(SessionStory))]
 [JsonSerializable(typeof(StatusView))]
 [JsonSerializable(typeof(StopAnswer))]
 [JsonSerializable(typeof(StopRequest))]
+[JsonSerializable(typeof(WhyRequest))]
 internal sealed partial class AdminJson : JsonSerializerContext;
 
 /// <summary>Decides who may use the admin endpoints. Changes need the Unix socket. Web pages cannot read answers of the admin port.</summary>

@@ -18,6 +18,7 @@ internal static partial class SessionsEndpoints
                 await AdminHttp.AnswerAsync(context, await counter.CountAsync(), AdminJson.Default.SessionCount)
             ),
             new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe())),
+            WhyEndpoint.Create(service),
         ];
 
     /// <summary>Returns null after a success. A client that disconnects does not cancel it.</summary>
@@ -100,11 +101,16 @@ internal static partial class SessionsEndpoints
         }
 
         var result = await truncation.TruncateAsync();
+        if (result.Status == StoreStatus.Ok)
+        {
+            service.Users.Flushes.NoteTruncation();
+        }
+
         return result.Status == StoreStatus.Ok ? null : StorageFailed($"{result.Reason}, and run the command again.");
     }
 
     /// <summary>Not 503, which tells a command that the server is still starting.</summary>
-    private static AdminError StorageFailed(string detail) => new("Storage failed", StatusCodes.Status502BadGateway, detail);
+    public static AdminError StorageFailed(string detail) => new("Storage failed", StatusCodes.Status502BadGateway, detail);
 
     [LoggerMessage(710, LogLevel.Warning, "An operator ended {Sessions}: their users are logged out")]
     private static partial void SessionsEnded(this ILogger logger, string sessions);

@@ -6,11 +6,16 @@ using Spectre.Console;
 
 namespace Holdfast.Cli;
 
-/// <summary><c>holdfast sessions</c>: counts the sessions of the running server, or ends them all.</summary>
+/// <summary><c>holdfast sessions</c>: counts the sessions of the running server, explains one, or ends them all.</summary>
 internal static class SessionsCommand
 {
     public static Command Create(Terminal terminal) =>
-        new("sessions", "Counts the sessions, or ends them all.") { Count(terminal), EndAll(terminal) };
+        new("sessions", "Counts the sessions, explains what became of one, or ends them all.")
+        {
+            Count(terminal),
+            WhyCommand.Create(terminal),
+            EndAll(terminal),
+        };
 
     private static Command Count(Terminal terminal)
     {
@@ -125,7 +130,7 @@ internal static class SessionsCommand
         }
     }
 
-    private static Option<int?> DatabaseOption() =>
+    public static Option<int?> DatabaseOption() =>
         new("--database")
         {
             Description = "Only this Redis database. HTTP clients use database 0.",

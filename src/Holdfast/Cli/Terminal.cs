@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Spectre.Console;
@@ -45,6 +46,24 @@ internal sealed class Terminal
         return string.Equals(answer?.Trim(), "yes", StringComparison.OrdinalIgnoreCase);
     }
 
+    /// <summary>Reads one line of standard input. A terminal does not show it.</summary>
+    /// <param name="maxLength">The rest of a longer line is left unread.</param>
+    public async Task<string> ReadSecretAsync(string prompt, int maxLength, CancellationToken cancellation)
+    {
+        if (CanAsk)
+        {
+            Error.Write(new Text(prompt));
+        }
+
+        var secret = await Task.Run(() => ReadHiddenLine(maxLength), cancellation).WaitAsync(cancellation);
+        if (CanAsk)
+        {
+            Error.WriteLine();
+        }
+
+        return secret;
+    }
+
     /// <summary>Prints why the command failed, and returns the exit code.</summary>
     public int Fail(string message, int exitCode)
     {
@@ -81,6 +100,29 @@ internal sealed class Terminal
         }
 
         return false;
+    }
+
+    private static string ReadHiddenLine(int maxLength)
+    {
+        StringBuilder line = new();
+        while (line.Length < maxLength)
+        {
+#pragma warning disable RS0030 // the keyboard is the command line's too
+            switch (Console.IsInputRedirected ? Console.Read() : Console.ReadKey(intercept: true).KeyChar)
+#pragma warning restore RS0030
+            {
+                case -1 or '\r' or '\n' or '\x04':
+                    return line.ToString();
+                case '\b' or '\x7F':
+                    line.Length = Math.Max(0, line.Length - 1);
+                    break;
+                case var typed:
+                    line.Append((char)typed);
+                    break;
+            }
+        }
+
+        return line.ToString();
     }
 
     private static IAnsiConsole Create(TextWriter writer)

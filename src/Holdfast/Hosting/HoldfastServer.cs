@@ -153,6 +153,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             ("history", history.RunAsync),
             ("connections", doors.RedisConnections.WatchAsync),
             .. doors.Broker.Loops(),
+            .. doors.Sessions.Users.Loops(),
             .. _peers?.Loops() ?? [],
             .. StoreChecks(_store, meters),
             .. BackupLoop(),

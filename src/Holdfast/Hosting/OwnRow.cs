@@ -19,6 +19,7 @@ internal static class OwnRow
     [
         "sessions.final_logout",
         "sessions.final_logout_prefixes",
+        "sessions.history",
         "default_ttl",
         "redis.default_ttl",
         "redis.allow_flush",

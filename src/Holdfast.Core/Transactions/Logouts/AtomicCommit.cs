@@ -3,7 +3,7 @@ using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions.Logouts;
 
-/// <summary>The commit of the embedded store and PostgreSQL: sessions and tombstones in one call.</summary>
+/// <summary>The commit of the embedded store and PostgreSQL: sessions, tombstones and records in one call.</summary>
 internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
     : Commit(service, runner, slots, flushed)
 {
@@ -15,9 +15,9 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
         }
 
         PlanFlushes();
-        return afterConflict || Tombstones.Exists(static slot => slot.Leaves is not null)
+        return afterConflict || UnsentRecords is not null || Tombstones.Exists(static slot => slot.Leaves is not null)
             ? SendWithCareAsync(afterConflict)
-            : SendAllAsync();
+            : SendAllAsync(records: null);
     }
 
     /// <summary>Flushes are rare, so only late writes look for the tombstone of their database.</summary>
@@ -48,24 +48,26 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
             return WriteResult.Exists;
         }
 
-        // A logout must work on a full disk, so it goes on without its tombstones.
-        var result = await SendAllAsync();
-        if (
-            result.Status == StoreStatus.OutOfSpace
-            && !Array.Exists(Slots, slot => slot.Stores)
-            && Tombstones.RemoveAll(slot => slot.Leaves is not null) > 0
-        )
+        // A logout must work on a full disk, so it goes on without its tombstones and records.
+        var result = await SendAllAsync(UnsentRecords);
+        if (result.Status != StoreStatus.OutOfSpace || Array.Exists(Slots, slot => slot.Stores))
         {
-            Service.Tombstones.ReportMissing(result);
-            return await SendAllAsync();
+            UnsentRecords = null;
+            return result;
         }
 
-        return result;
+        if (Tombstones.RemoveAll(slot => slot.Leaves is not null) > 0)
+        {
+            Service.Tombstones.ReportMissing(result);
+        }
+
+        return await SendAllAsync(records: null);
     }
 
-    private ValueTask<WriteResult> SendAllAsync()
+    private ValueTask<WriteResult> SendAllAsync(List<Change>? records)
     {
-        var changes = BuildChanges(spare: Tombstones.Count);
+        var changes = BuildChanges(spare: Tombstones.Count + (records?.Count ?? 0));
+        records?.CopyTo(changes, Flushed.Length + Slots.Length);
         for (var index = 1; index <= Tombstones.Count; index++)
         {
             changes[^index] = Tombstones[^index].ToChange(Service.Tombstones.FinalTtl);

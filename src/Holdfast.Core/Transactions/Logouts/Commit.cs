@@ -12,6 +12,9 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
 
     public KeySlot[] Slots => slots;
 
+    /// <summary>The puts that say how keys have ended; null for none. The history writes those that the commit does not take along.</summary>
+    public List<Change>? UnsentRecords { get; set; }
+
     protected int[] Flushed => flushed;
 
     protected SessionService Service => service;

@@ -89,6 +89,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
         if (result is RunResult.Done)
         {
+            transaction.NoteServed();
+
             // The messages join their queue under the lock, so that they have the order of the commits.
             var sending = transaction.SendMessagesAsync();
             Unlock();

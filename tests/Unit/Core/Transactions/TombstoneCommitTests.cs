@@ -50,7 +50,7 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
         // Without a context, each call runs at once when it is released.
         var outcomes = await Task.Run(async () =>
         {
-            var (write, logout) = (WriteAsync(writer), leaver.DeleteAsync(s_key, Condition.Always).AsTask());
+            var (write, logout) = (WriteAsync(writer), leaver.DeleteAsync(s_key, Condition.Always, "a test").AsTask());
             foreach (var turn in order + "W")
             {
                 if (waiting[turn].TryDequeue(out var call))
@@ -81,9 +81,9 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
     public async Task Conditions_of_HTTP_hold_and_only_a_creation_removes_the_mark(bool isPlain)
     {
         var (service, _) = Instance(isPlain);
-        Assert.Equal(Outcome.Missing, await service.DeleteAsync(s_key, Condition.Present));
+        Assert.Equal(Outcome.Missing, await service.DeleteAsync(s_key, Condition.Present, "a test"));
         Assert.Equal(Outcome.Done, await WriteAsync(service));
-        Assert.Equal(Outcome.Done, await service.DeleteAsync(s_key, Condition.Present));
+        Assert.Equal(Outcome.Done, await service.DeleteAsync(s_key, Condition.Present, "a test"));
         Assert.Equal(Outcome.Missing, await WriteAsync(service, Condition.Present));
         Assert.Equal(Outcome.Done, await WriteAsync(service));
         Assert.False(await ExistsAsync(service));
@@ -105,7 +105,7 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
         var (service, store) = Instance(isPlain);
         if (!isPlain)
         {
-            await Instance(isPlain).Service.DeleteAsync(s_key, Condition.Always);
+            await Instance(isPlain).Service.DeleteAsync(s_key, Condition.Always, "a test");
         }
 
         store.Before = call => Task.FromResult(call == failingCall ? WriteResult.Unavailable("down") : WriteResult.Ok);
@@ -123,14 +123,14 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
         var (service, store) = Instance(isPlain);
         store.Before = call => Task.FromResult(call == 1 ? new WriteResult(status, "no") : WriteResult.Ok);
 
-        Assert.Equal(succeeds ? Outcome.Done : Outcome.Unavailable, await service.DeleteAsync(s_key, Condition.Always));
+        Assert.Equal(succeeds ? Outcome.Done : Outcome.Unavailable, await service.DeleteAsync(s_key, Condition.Always, "a test"));
         Assert.False(await ExistsAsync(service));
     }
 
     [Fact]
     public async Task A_write_is_stored_if_the_mark_ends_while_it_is_being_dropped()
     {
-        await Instance(isPlain: false).Service.DeleteAsync(s_key, Condition.Always);
+        await Instance(isPlain: false).Service.DeleteAsync(s_key, Condition.Always, "a test");
         var (service, store) = Instance(isPlain: false);
         store.Before = call =>
         {
@@ -151,7 +151,7 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
         var (service, store) = Instance(isPlain, prefix);
 
         await WriteAsync(service);
-        await service.DeleteAsync(s_key, Condition.Always);
+        await service.DeleteAsync(s_key, Condition.Always, "a test");
 
         Assert.Equal(2, store.Calls);
     }

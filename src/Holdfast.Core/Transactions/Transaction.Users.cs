@@ -1,0 +1,75 @@
+using Holdfast.Sessions;
+using Holdfast.Users;
+using Holdfast.Users.History;
+
+namespace Holdfast.Transactions;
+
+/// <content>What a transaction tells the history of keys, and the watch over users.</content>
+internal sealed partial class Transaction
+{
+    /// <summary>Call this once, when the last attempt has taken effect.</summary>
+    public void NoteServed()
+    {
+        var users = service.Users;
+        var isBulk = Changes != Changes.None && CountDeletesOfCommand() >= KeyRecord.BulkKeys;
+        foreach (var slot in _slots.All)
+        {
+            // After a bulk delete or a flush, the users return, and their misses count as losses.
+            if (slot.IsUsed && !(slot.Deletes && (isBulk || IsFlushed(slot))))
+            {
+                users.Note(slot.Key, new(ReadOf(slot), WriteOf(slot), slot.ExpiresAtMs, slot.Expired), NowMs);
+            }
+        }
+
+        _commit?.UnsentRecords?.ForEach(users.History.Add);
+        if (_flushes is not null)
+        {
+            users.Flushes.NoteCommitted(_flushes);
+            service.Keyspace?.Forget();
+        }
+    }
+
+    private static KeyRead ReadOf(KeySlot slot) =>
+        !slot.IsRead || !slot.IsLookedUp ? KeyRead.None
+        : slot.Basis is null ? KeyRead.Miss
+        : KeyRead.Hit;
+
+    private static KeyWrite WriteOf(KeySlot slot) =>
+        slot.Change switch
+        {
+            ChangeKind.Delete => slot.IsRenamed ? KeyWrite.Rename : KeyWrite.Delete,
+            _ when !slot.Stores => KeyWrite.None,
+            _ => (slot.Intent & Intent.Edit) == 0 || slot.Value?.Kind == EntryKind.Hash ? KeyWrite.Save : KeyWrite.Edit,
+        };
+
+    /// <summary>Returns the puts that say how the attempt ends keys; null if it ends none.</summary>
+    private List<Change>? ListRecords(KeySlot[] slots)
+    {
+        var history = service.Users.History;
+        var records = _flushes is null ? null : service.Users.Flushes.PutsOf(_flushes);
+        long? deletes = null;
+        foreach (var slot in slots)
+        {
+            if (slot is { Deletes: true, Change: not ChangeKind.Put, Expired: { } expired })
+            {
+                // The delete removes the expired entry, which was its own record so far.
+                (records ??= []).Add(history.PutOf(slot.Key, KeyRecord.Of(expired)));
+            }
+            else if (slot.DeletedBy is { } origin)
+            {
+                KeyRecord record = new(slot.IsRenamed ? RecordKind.Renamed : RecordKind.Deleted, NowMs)
+                {
+                    By = origin,
+                    Keys = deletes ??= CountDeletesOfCommand(),
+                };
+                (records ??= []).Add(history.PutOf(slot.Key, record));
+            }
+        }
+
+        return records;
+    }
+
+    /// <summary>The commands of a batch can be the logouts of different users, so each delete there counts alone.</summary>
+    private int CountDeletesOfCommand() =>
+        runner.IsBatch || _slots.Count == 1 ? 1 : _slots.All.ToArray().Count(slot => slot.DeletedBy is not null);
+}

@@ -1,0 +1,155 @@
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Users.History;
+
+/// <summary>
+/// Stores records as entries of the service. A key has up to three: its last delete, its last expiry, and its last failed request.
+/// docs/internals/decisions/lost-users.md has the reasons. Thread-safe.
+/// </summary>
+/// <param name="retention"><c>sessions.history</c>.</param>
+internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProvider time, ILogger logger)
+{
+    public const int MaxQueued = 10_000;
+
+    private const int MaxUnhashedKeyBytes = 128;
+    private const int RecordsPerCommit = 100;
+
+    /// <summary>Many records come from a storage that is slow already.</summary>
+    private const int RecordsPerSecond = 1_000;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_pauseAfterFailure = TimeSpan.FromSeconds(5);
+
+    /// <summary>The puts that no request has taken along in its commit.</summary>
+    private readonly Dictionary<SessionKey, Change> _queued = [];
+    private readonly OnceAMinute _warning = new(time);
+
+    public long RetentionMs { get; } = (long)retention.TotalMilliseconds;
+
+    /// <summary>How many keys a background task looks up in a second. Some stores need a round trip for each record.</summary>
+    public int LookupsPerSecond => store.Supports(Need.MultiKeyCommits) ? 256 : 16;
+
+    public Change PutOf(in SessionKey key, KeyRecord record) =>
+        new(ChangeKind.Put, PlaceOf(key, record.Kind)) { Value = new(record.Encode()), EndsAtMs = store.NowMs + RetentionMs };
+
+    /// <summary>Writes a record in the background.</summary>
+    public void Add(in SessionKey key, KeyRecord record) => Add(PutOf(key, record));
+
+    /// <inheritdoc cref="Add(in SessionKey, KeyRecord)"/>
+    public void Add(Change put)
+    {
+        lock (_queued)
+        {
+            if (_queued.Count < MaxQueued || _queued.ContainsKey(put.Key))
+            {
+                _queued[put.Key] = put;
+                return;
+            }
+        }
+
+        if (_warning.TryTake())
+        {
+            logger.RecordsDropped(MaxQueued);
+        }
+    }
+
+    /// <summary>Returns a record or null for each key. A rename counts as a delete, and a slow request as a failed one.</summary>
+    /// <exception cref="HistoryException">The storage has failed.</exception>
+    public async Task<KeyRecord?[]> ReadAsync(IEnumerable<SessionKey> keys, RecordKind kind, CancellationToken cancellationToken)
+    {
+        SessionKey[] places = [.. keys.Select(key => PlaceOf(key, kind))];
+        if (places.Length == 0)
+        {
+            return [];
+        }
+
+        var records = Array.ConvertAll(places, FindQueued); // first, because a record moves from the queue to the store
+        var read = await store.ReadManyAsync(places, static (_, _) => true, cancellationToken);
+        await Task.Yield(); // the answer has come on a thread that serves sessions too
+        if (read.Result.Status != StoreStatus.Ok)
+        {
+            throw new HistoryException(read.Result.Reason);
+        }
+
+        foreach (var (index, entry) in read.Entries.Index())
+        {
+            using var value = entry?.Value;
+            records[index] ??= value is null ? null : KeyRecord.Decode(value.ToMemory().Span);
+        }
+
+        return records;
+    }
+
+    /// <summary>Returns the later of the delete and the expiry of each key, or null.</summary>
+    /// <inheritdoc cref="ReadAsync" path="/exception"/>
+    public async Task<KeyRecord?[]> ReadEndsAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
+    {
+        var deletes = await ReadAsync(keys, RecordKind.Deleted, cancellationToken);
+        var expiries = await ReadAsync(keys, RecordKind.Expired, cancellationToken);
+        return [.. deletes.Zip(expiries, (delete, expiry) => delete is null || expiry?.AtMs > delete.AtMs ? expiry : delete)];
+    }
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            await Task.Delay(await TryWriteQueuedAsync(stopping) ? s_pause : s_pauseAfterFailure, time, stopping);
+        }
+    }
+
+    /// <summary>After a failure, the records stay in the queue. The status reports a storage that takes no writes.</summary>
+    public async Task<bool> TryWriteQueuedAsync(CancellationToken cancellationToken)
+    {
+        Change[] due;
+        lock (_queued)
+        {
+            due = [.. _queued.Values.OrderBy(put => put.EndsAtMs).Take(RecordsPerSecond)];
+        }
+
+        foreach (var puts in due.Chunk(RecordsPerCommit))
+        {
+            if (await store.CommitAsync(puts, cancellationToken) is { Status: not StoreStatus.Ok })
+            {
+                return false;
+            }
+
+            await Task.Yield();
+            lock (_queued)
+            {
+                foreach (var put in puts.Where(put => _queued[put.Key].Value.First.Equals(put.Value.First)))
+                {
+                    _queued.Remove(put.Key);
+                }
+            }
+        }
+
+        return true;
+    }
+
+    private KeyRecord? FindQueued(SessionKey place)
+    {
+        lock (_queued)
+        {
+            return _queued.TryGetValue(place, out var put) ? KeyRecord.Decode(put.Value.FirstSpan) : null;
+        }
+    }
+
+    /// <summary>Kask's table stores keys as text, so it gets a hash. The other stores hash every key themselves.</summary>
+    private SessionKey PlaceOf(in SessionKey key, RecordKind kind)
+    {
+        var place = kind switch
+        {
+            RecordKind.Renamed => RecordKind.Deleted,
+            RecordKind.Slow => RecordKind.Failed,
+            RecordKind.Deleted or RecordKind.Expired or RecordKind.Flushed or RecordKind.Failed => kind,
+        };
+        var name =
+            store.Supports(Need.MultiKeyCommits) && key.Utf8.Length <= MaxUnhashedKeyBytes
+                ? key.Utf8.Span
+                : Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData(key.Utf8.Span)));
+        return new((byte[])[.. "\0holdfast-history/"u8, (byte)place, .. name]);
+    }
+}

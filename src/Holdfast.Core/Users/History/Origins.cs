@@ -1,0 +1,13 @@
+using Holdfast.Access;
+
+namespace Holdfast.Users.History;
+
+/// <summary>Names who has ended a key. The names are stored, and follow the word "by".</summary>
+internal static class Origins
+{
+    public const string Operator = "'holdfast sessions end-all'";
+
+    /// <param name="caller">Null if clients need no login.</param>
+    public static string Of(Caller? caller, string address) =>
+        caller is null ? address : $"the caller {caller.Name} at {address}";
+}

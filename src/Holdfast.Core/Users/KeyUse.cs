@@ -1,0 +1,32 @@
+using Holdfast.Sessions;
+
+namespace Holdfast.Users;
+
+internal enum KeyRead : byte
+{
+    None,
+    Hit,
+    Miss,
+}
+
+internal enum KeyWrite : byte
+{
+    None,
+
+    /// <summary>A new value or a new expiry, as a page gives its session.</summary>
+    Save,
+
+    /// <summary>A change of a counter, set or list.</summary>
+    Edit,
+    Delete,
+    Rename,
+}
+
+/// <summary>What a served request has done with one key: first the read, and then the write.</summary>
+/// <param name="ExpiresAtMs">The expiry afterwards; 0 for never.</param>
+/// <param name="Expired">What a miss has found.</param>
+internal readonly record struct KeyUse(KeyRead Read, KeyWrite Write, long ExpiresAtMs = 0, ExpiredEntry? Expired = null)
+{
+    public static KeyUse OfRead(in EntryResult read) =>
+        new(read.Entry is null ? KeyRead.Miss : KeyRead.Hit, KeyWrite.None, read.Entry?.EndsAtMs ?? 0, read.Expired);
+}

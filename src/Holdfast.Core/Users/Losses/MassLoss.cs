@@ -1,0 +1,42 @@
+using static System.FormattableString;
+
+namespace Holdfast.Users.Losses;
+
+/// <summary>Many users have lost their sessions at once.</summary>
+/// <param name="Example">The latest loss with the commonest cause.</param>
+/// <param name="Kept">The sessions that were still found.</param>
+internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept)
+{
+    public string Describe(long nowMs) =>
+        Invariant($"Users were logged out: about {Lost:N0} of {Lost + Kept:N0} sessions in use are lost. {DescribeCause(nowMs)}");
+
+    private string DescribeCause(long nowMs)
+    {
+        var (record, time) = (Example.Record!, Wording.Time(Example.Record?.AtMs ?? Example.AtMs, nowMs));
+        return Example.Cause switch
+        {
+            LossCause.Flush => $"{Wording.Flush(Database, record, nowMs)} Give that application's cache another database, or set "
+                + "'redis.allow_flush: false'.",
+            LossCause.BulkDelete =>
+                $"They were deleted in bulk at {time} by {record.By}. Look there for a job that clears keys by a pattern.",
+            LossCause.ChangedPrefix =>
+                "The application now looks for them under another key prefix. They are still stored, so put "
+                    + "the old prefix back.",
+            LossCause.ChangedDatabase =>
+                $"The application now looks for them in database {Example.OtherDatabase}. They are still "
+                    + $"stored in database {Database}, so put that number back.",
+            LossCause.ShortTtl => "They expired while their users were active, so their TTL"
+                + (record.Seconds > 0 ? $" of {Wording.Duration(record.Seconds)}" : "")
+                + " is probably too short. Raise it in the application.",
+            LossCause.LostWrites =>
+                "They are gone before their expiry, and no client has deleted them. The storage has probably lost "
+                    + "writes in a restore or a failover: check its log.",
+            LossCause.DroppedCookies =>
+                $"Their requests failed or timed out around {time}, and then new sessions took their place. The "
+                    + "framework has probably dropped its cookies: add its guard from docs/frameworks.md.",
+            LossCause.ChangedCookies =>
+                $"Nobody has asked for them since about {time}, and new sessions took their place. A deployment "
+                    + "has probably changed the secret, name or domain of the cookie, or the key prefix.",
+        };
+    }
+}

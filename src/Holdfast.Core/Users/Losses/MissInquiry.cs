@@ -1,0 +1,69 @@
+using Holdfast.Sessions;
+using Holdfast.Users.History;
+using Holdfast.Users.Sampling;
+
+namespace Holdfast.Users.Losses;
+
+/// <summary>Asks the storage why watched sessions are missing, and whether others are missing too. Use it from one thread.</summary>
+internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHistory flushes)
+{
+    private const long RecentMs = 60_000;
+    private const int MinVanished = 5;
+    private const double MinVanishedShare = 0.02;
+
+    /// <summary>The work of one second.</summary>
+    /// <exception cref="HistoryException">The storage has failed. The next call asks again.</exception>
+    public async Task RunAsync(List<WatchedKey> sessions, CancellationToken cancellationToken)
+    {
+        await ExplainAsync(sessions, cancellationToken);
+        await CheckAsync(sessions, cancellationToken);
+    }
+
+    private async Task ExplainAsync(List<WatchedKey> sessions, CancellationToken cancellationToken)
+    {
+        var dueMs = store.NowMs - UnexpectedMiss.RecordDelayMs;
+        var missed = sessions.Where(one => one.Miss?.AtMs <= dueMs).Take(history.LookupsPerSecond).ToList();
+        if (missed.Count == 0 || await IsBeingTruncatedAsync(cancellationToken))
+        {
+            return;
+        }
+
+        await flushes.RefreshAsync(cancellationToken);
+        var ends = await history.ReadEndsAsync(missed.ConvertAll(one => one.Key), cancellationToken);
+        foreach (var (session, end) in missed.Zip(ends))
+        {
+            session.Explain(session.Miss!.Explain(end, flushes.LastOf(session.Database)));
+        }
+    }
+
+    /// <summary>A user misses a session once, at one of the instances. So after some have vanished, this instance reads the rest.</summary>
+    private async Task CheckAsync(List<WatchedKey> sessions, CancellationToken cancellationToken)
+    {
+        var nowMs = store.NowMs;
+        var recent = sessions.FindAll(one => one.Likeness == Likeness.Certain && nowMs - one.LastUseMs <= RecentMs);
+        var vanished = recent.Count(one => one.Loss is { HasVanished: true } loss && nowMs - loss.AtMs <= RecentMs);
+        if (vanished < Math.Max(MinVanished, MinVanishedShare * recent.Count))
+        {
+            return;
+        }
+
+        var due = recent.Where(one => one.IsLive && nowMs - one.CheckedAtMs > RecentMs).Take(history.LookupsPerSecond).ToList();
+        if (due.Count == 0)
+        {
+            return;
+        }
+
+        var read = await store.ReadManyAsync(due.ConvertAll(one => one.Key), static (_, _) => false, cancellationToken);
+        await Task.Yield(); // the answer has come on a thread that serves sessions too
+        foreach (var (index, entry) in read.Entries.Index())
+        {
+            due[index].NoteCheck(isStored: entry is not null || read.Expired?[index] is not null, nowMs);
+        }
+    }
+
+    /// <summary>A truncation can take long, and gets its record only afterwards.</summary>
+    private async Task<bool> IsBeingTruncatedAsync(CancellationToken cancellationToken) =>
+        store.Capabilities.Truncation is { } truncation
+        && await truncation.WasTruncatedWithinAsync(TimeSpan.FromMilliseconds(UnexpectedMiss.RecordDelayMs), cancellationToken)
+            is not false;
+}

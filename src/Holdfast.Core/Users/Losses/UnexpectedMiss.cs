@@ -1,0 +1,41 @@
+using Holdfast.Sessions;
+using Holdfast.Users.History;
+
+namespace Holdfast.Users.Losses;
+
+/// <summary>A read has missed a session in use, whose logout this instance has not seen.</summary>
+/// <param name="Expired">What the read has found.</param>
+/// <param name="Expected">The last expiry that this instance has seen, for stores that keep no expired entries.</param>
+internal sealed record UnexpectedMiss(long AtMs, long LastHitMs, ExpiredEntry? Expired, ExpiredEntry? Expected)
+{
+    /// <summary>Another instance may write its record in the background.</summary>
+    public const long RecordDelayMs = 3_000;
+
+    /// <summary>A record has the time at which its command began, and a read can find the key until that command ends.</summary>
+    private const long SlowCommandMs = 30_000;
+
+    /// <summary>Some stores have TTLs of whole seconds.</summary>
+    private const long ExpiryErrorMs = 1_000;
+
+    /// <summary>Returns null for a logout, and for the operator's command.</summary>
+    /// <param name="end">The last delete or expiry of the key.</param>
+    /// <param name="flush">The last flush of its database.</param>
+    public Loss? Explain(KeyRecord? end, KeyRecord? flush)
+    {
+        // An application may delete a session that it has missed. So the first end since the last hit counts.
+        var record = Expired is null
+            ? new[] { end, flush }
+                .Where(one => one?.AtMs >= LastHitMs - SlowCommandMs)
+                .MinBy(one => (one!.AtMs < LastHitMs, one.AtMs))
+            : KeyRecord.Of(Expired);
+        return record switch
+        {
+            { Kind: RecordKind.Expired } => new(LossCause.ShortTtl, AtMs, record),
+            { Kind: RecordKind.Flushed, By: not Origins.Operator } => new(LossCause.Flush, AtMs, record),
+            { Kind: RecordKind.Deleted, Keys: >= KeyRecord.BulkKeys } => new(LossCause.BulkDelete, AtMs, record),
+            not null => null,
+            null when Expected?.AtMs <= AtMs + ExpiryErrorMs => new(LossCause.ShortTtl, AtMs, KeyRecord.Of(Expected)),
+            null => new(LossCause.LostWrites, AtMs),
+        };
+    }
+}

@@ -1,0 +1,29 @@
+using Holdfast.Users.History;
+using Holdfast.Users.Losses;
+
+namespace Holdfast.Users.Stories;
+
+/// <summary>All that is known of one key.</summary>
+internal sealed record KeyFacts(int Database)
+{
+    /// <summary>Null if the key has no live entry, and 0 if that never expires.</summary>
+    public long? LiveUntilMs { get; init; }
+
+    /// <summary>Of the live entry; 0 if it is unknown.</summary>
+    public int TtlSeconds { get; init; }
+
+    /// <summary>Its last delete or expiry.</summary>
+    public KeyRecord? End { get; init; }
+
+    /// <summary>Its last failed or slow request.</summary>
+    public KeyRecord? Trouble { get; init; }
+
+    /// <summary>The last flush of its database.</summary>
+    public KeyRecord? Flush { get; init; }
+
+    /// <summary>What the sample of this instance has seen.</summary>
+    public Loss? Loss { get; init; }
+
+    /// <summary>When the sample of this instance last saw a client find it.</summary>
+    public long? LastHitMs { get; init; }
+}

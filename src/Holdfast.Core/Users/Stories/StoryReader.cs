@@ -1,0 +1,68 @@
+using System.Text;
+using Holdfast.Sessions;
+using Holdfast.Users.History;
+
+namespace Holdfast.Users.Stories;
+
+/// <summary>Collects the facts about a key or a cookie. Its reads renew nothing, and count as no use.</summary>
+internal sealed class StoryReader(IEntryStore store, UserWatch users)
+{
+    /// <inheritdoc cref="Cookies.KeysOf" path="/param"/>
+    /// <exception cref="HistoryException">The storage has failed.</exception>
+    public async Task<SessionStory> ReadAsync(string text, string? prefix, int? database, CancellationToken cancellationToken)
+    {
+        var named = (
+            from number in Enumerable.Range(0, Databases.Count)
+            from name in Cookies.KeysOf(text, prefix)
+            select Databases.KeyOf(number, Encoding.UTF8.GetBytes(name))
+        ).ToList();
+        await users.Flushes.RefreshAsync(cancellationToken);
+        var facts = await ReadAsync(named, cancellationToken);
+
+        // The sample knows the keys of an application with a prefix of its own.
+        if (!facts.Exists(key => key.LiveUntilMs is not null || key.End is not null || key.LastHitMs is not null))
+        {
+            facts.AddRange(
+                await ReadAsync(named.SelectMany(key => users.Sample.WithIdOf(key)).Select(twin => twin.Key), cancellationToken)
+            );
+        }
+
+        return new StoryTeller(store.NowMs, users.History.RetentionMs, store.Capabilities.KeepsExpired).Tell(facts, database);
+    }
+
+    private async Task<List<KeyFacts>> ReadAsync(IEnumerable<SessionKey> keys, CancellationToken cancellationToken)
+    {
+        const int KeysAtOnce = 64;
+        List<KeyFacts> facts = [];
+        foreach (var some in keys.Distinct().Where(key => store.Supports(key, Need.Key)).Chunk(KeysAtOnce))
+        {
+            facts.AddRange(await Task.WhenAll(some.Select(key => ReadAsync(key, cancellationToken))));
+        }
+
+        return facts;
+    }
+
+    private async Task<KeyFacts> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        var read = await store.ReadAsync(key, cancellationToken);
+        read.Entry?.Value.Dispose();
+        if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
+        {
+            throw new HistoryException(read.Reason);
+        }
+
+        var (database, watched) = (Databases.DatabaseOf(key.Utf8.Span)!.Value, users.Sample.Find(key));
+        return new(database)
+        {
+            LiveUntilMs = read.Entry?.EndsAtMs,
+            TtlSeconds = read.Entry?.TtlSeconds ?? 0,
+            End = read.Expired is { } expired
+                ? KeyRecord.Of(expired)
+                : (await users.History.ReadEndsAsync([key], cancellationToken))[0],
+            Trouble = (await users.History.ReadAsync([key], RecordKind.Failed, cancellationToken))[0],
+            Flush = users.Flushes.LastOf(database),
+            Loss = watched?.Loss,
+            LastHitMs = watched?.LastHitMs,
+        };
+    }
+}

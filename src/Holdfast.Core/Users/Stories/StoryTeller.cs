@@ -1,0 +1,130 @@
+using Holdfast.Users.History;
+using Holdfast.Users.Losses;
+using static Holdfast.Users.Wording;
+
+namespace Holdfast.Users.Stories;
+
+/// <summary>Chooses the key that a cookie most likely means, and puts its facts into words. This class does no I/O.</summary>
+/// <param name="keepsExpired">Whether the store can tell that a key has expired.</param>
+internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpired)
+{
+    /// <param name="candidates">Each possible key in each database.</param>
+    /// <param name="database">Null for any.</param>
+    public SessionStory Tell(IReadOnlyList<KeyFacts> candidates, int? database)
+    {
+        var key = candidates.Where(one => one.Database == (database ?? one.Database)).MaxBy(Rank) ?? new(database ?? 0);
+        var end = key.LiveUntilMs is null ? EndOf(key) : null;
+        var trouble = candidates.Select(one => one.Trouble).MaxBy(record => record?.AtMs ?? 0);
+        int[] others =
+        [
+            .. candidates.Where(one => one.LiveUntilMs is not null).Select(one => one.Database).Except([key.Database]),
+        ];
+        var (state, summary) = key.LiveUntilMs is { } untilMs ? ("live", DescribeLive(key, untilMs)) : Describe(key, end);
+        return new(state, summary, [.. ListNotes(key, end, trouble, others)])
+        {
+            Database = key.LiveUntilMs is null && end is null ? database : key.Database,
+            ExpiresAt = key.LiveUntilMs is > 0 and var expiryMs ? DateOf(expiryMs) : null,
+            EndedAt = end is null ? null : DateOf(end.AtMs),
+            TtlSeconds = (end?.Seconds ?? key.TtlSeconds) is > 0 and var seconds ? seconds : null,
+            By = end?.By is [_, ..] by ? by : null,
+            FailedAt = trouble is null ? null : DateOf(trouble.AtMs),
+            OtherDatabases = others,
+        };
+    }
+
+    private static (bool, bool, long, bool, long) Rank(KeyFacts key) =>
+        (key.LiveUntilMs is not null, key.Loss is not null, key.End?.AtMs ?? 0, key.LastHitMs is not null, key.Flush?.AtMs ?? 0);
+
+    /// <summary>A flush leaves no record for each key. So it is the answer only if the key has no end of its own.</summary>
+    private static KeyRecord? EndOf(KeyFacts key) =>
+        key.End is null || key.End.AtMs < key.LastHitMs ? key.Loss?.Record ?? key.Flush ?? key.End : key.End;
+
+    private static string WithTtl(int seconds) => seconds > 0 ? $", with a TTL of {Duration(seconds)}" : "";
+
+    private string At(long ms) =>
+        $"{Time(ms, nowMs)} ({Duration(Math.Abs(nowMs - ms) / 1000)} {(ms > nowMs ? "from now" : "ago")})";
+
+    private string DescribeLive(KeyFacts key, long untilMs) =>
+        $"The session is live in database {key.Database}"
+        + (untilMs == 0 ? ", and never expires." : $" until {At(untilMs)}{WithTtl(key.TtlSeconds)}.");
+
+    private (string State, string Summary) Describe(KeyFacts key, KeyRecord? end) =>
+        end?.Kind switch
+        {
+            RecordKind.Flushed => ("flushed", Flush(key.Database, end, nowMs)),
+            RecordKind.Expired => ("expired", $"The session in database {key.Database} {DescribeEnd(end)}."),
+            RecordKind.Deleted or RecordKind.Renamed => (
+                "deleted",
+                $"The session in database {key.Database} {DescribeEnd(end)}."
+            ),
+            null or RecordKind.Failed or RecordKind.Slow => (
+                "unknown",
+                $"There is no such session, and no record of its end in the last {Duration(retentionMs / 1000)}."
+            ),
+        };
+
+    private string DescribeEnd(KeyRecord end) =>
+        end switch
+        {
+            { Kind: RecordKind.Expired } => $"expired at {At(end.AtMs)}{WithTtl(end.Seconds)}",
+            { Kind: RecordKind.Renamed } => $"was renamed at {At(end.AtMs)} by {end.By}, as for a new id at a login",
+            { Keys: >= KeyRecord.BulkKeys } => $"was deleted at {At(end.AtMs)} by {end.By}, in one command of {Keys(end.Keys)}",
+            _ => $"was deleted at {At(end.AtMs)} by {end.By}",
+        };
+
+    private IEnumerable<string> ListNotes(KeyFacts key, KeyRecord? end, KeyRecord? trouble, int[] others)
+    {
+        if (others.Length > 0)
+        {
+            yield return $"It is present in another database: {string.Join(", ", others)}. Check which one each web server uses.";
+        }
+
+        if (trouble is not null)
+        {
+            var what = trouble.Kind == RecordKind.Failed ? "failed" : $"took {Duration(trouble.Seconds)}";
+            yield return $"A request for it {what} at {At(trouble.AtMs)}. Rails, Django and Symfony drop the cookie after an error "
+                + "or a timeout: docs/frameworks.md has their guards.";
+        }
+
+        if (key.Loss is { IsElsewhere: true } elsewhere)
+        {
+            var where =
+                elsewhere.Cause == LossCause.ChangedPrefix
+                    ? "under another key prefix"
+                    : $"in database {elsewhere.OtherDatabase}";
+            yield return $"At {At(elsewhere.AtMs)}, the application looked for it {where}.";
+        }
+
+        if (key.Loss is { Cause: LossCause.LostWrites } lost)
+        {
+            yield return $"At {At(lost.AtMs)}, it was gone without a delete or an expiry. A restore or a failover may have lost it.";
+        }
+
+        if (key is { LiveUntilMs: not null, End: { } earlier })
+        {
+            yield return $"An earlier session with this key {DescribeEnd(earlier)}. The present one may have no login.";
+        }
+
+        if (key.Flush is { } flush && end?.Kind != RecordKind.Flushed && flush.AtMs > (end?.AtMs ?? 0))
+        {
+            yield return Flush(key.Database, flush, nowMs);
+        }
+
+        if (key is { LiveUntilMs: not null, LastHitMs: { } hitMs })
+        {
+            yield return $"A client last read it from this instance at {At(hitMs)}.";
+        }
+
+        if (key is { LiveUntilMs: null, End: null, LastHitMs: null } && others.Length == 0)
+        {
+            yield return end is null
+                ? "It may have ended earlier, or a restore may have lost it. If the application has its own key prefix, add --prefix."
+                : "A flush keeps no list of its keys, so a key that never existed gets this answer too.";
+        }
+
+        if (key.LiveUntilMs is null && end is null && !keepsExpired)
+        {
+            yield return "This storage keeps nothing of an expired session, so it may have expired.";
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using System.Diagnostics.Metrics;
+using System.Security.Cryptography;
+using Holdfast.Sessions;
+using Holdfast.Users.History;
+using Holdfast.Users.Losses;
+using Holdfast.Users.Sampling;
+
+namespace Holdfast.Users;
+
+/// <summary>Hears of each served request, asks the history about misses in the background, and raises the alarm. Thread-safe.</summary>
+internal sealed class UserWatch
+{
+    private const int TicksPerJudgement = 5;
+    private const int MaxKeysOfTrouble = 16;
+
+    private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(1);
+
+    /// <summary>That of Rails.</summary>
+    private static readonly TimeSpan s_shortestClientTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly IEntryStore _store;
+    private readonly TimeProvider _time;
+    private readonly MissCauses _misses;
+    private readonly MissInquiry _inquiry;
+    private readonly LossAlarm _alarm;
+    private long _ticks;
+    private long _inUse;
+    private bool _isEstimate;
+
+    /// <param name="retention"><c>sessions.history</c>.</param>
+    public UserWatch(IEntryStore store, TimeSpan retention, IMeterFactory meters, TimeProvider time, ILogger logger)
+    {
+        (_store, _time, _alarm) = (store, time, new(logger));
+        History = new(store, retention, time, logger);
+        Flushes = new(History, store, logger);
+        _misses = new(History, Flushes);
+        _inquiry = new(store, History, Flushes);
+        UserMetrics.Register(meters, this);
+    }
+
+    public KeyHistory History { get; }
+
+    public FlushHistory Flushes { get; }
+
+    public SessionSample Sample { get; init; } = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+
+    /// <summary>Some frameworks drop the cookie after an error or a timeout.</summary>
+    public static bool MayCostCookie(bool hasFailed, TimeSpan took) => hasFailed || took >= s_shortestClientTimeout;
+
+    public UserReport Read() =>
+        new(_inUse, Sample.Logins, Sample.Logouts, _misses.Read())
+        {
+            IsEstimate = _isEstimate,
+            Loss = _alarm.Current,
+            Flushes = Flushes.Report(),
+        };
+
+    public void Note(in SessionKey key, in KeyUse use, long nowMs)
+    {
+        Sample.Note(key, use, nowMs);
+        if (use.Read == KeyRead.Miss)
+        {
+            _misses.Note(key, use.Expired, nowMs);
+        }
+    }
+
+    /// <summary>For a request that <see cref="MayCostCookie"/>.</summary>
+    public void NoteTrouble(IEnumerable<SessionKey> keys, bool hasFailed, TimeSpan took)
+    {
+        KeyRecord record = new(hasFailed ? RecordKind.Failed : RecordKind.Slow, _store.NowMs)
+        {
+            Seconds = (int)Math.Round(took.TotalSeconds),
+        };
+        foreach (var key in keys.Take(MaxKeysOfTrouble))
+        {
+            History.Add(key, record);
+            Sample.Find(key)?.NoteFailure(record.AtMs);
+        }
+    }
+
+    public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
+        [("users", RunAsync), ("key history", History.RunAsync)];
+
+    /// <summary>The work of one second.</summary>
+    public async Task TickAsync(CancellationToken cancellationToken)
+    {
+        var judges = _ticks++ % TicksPerJudgement == 0;
+        try
+        {
+            if (judges || _misses.HasWork)
+            {
+                await Flushes.RefreshAsync(cancellationToken);
+            }
+
+            await _misses.LookUpAsync(cancellationToken);
+            await _inquiry.RunAsync([.. Sample.Sessions], cancellationToken);
+        }
+        catch (HistoryException)
+        {
+            // The misses wait for the next tick. The status reports a storage that does not answer.
+        }
+
+        var nowMs = _store.NowMs;
+        Sample.Prune(nowMs, key =>
+            Flushes.LastOf(key.Database) is { By: Origins.Operator } flush && key.FirstUseMs <= flush.AtMs
+        );
+        var weights = Sample.Sessions.Where(session => session.IsLive).Select(Sample.WeightOf).ToList();
+        (_inUse, _isEstimate) = (weights.Sum(), weights.Exists(weight => weight > 1));
+        if (judges)
+        {
+            _alarm.Update(FindLoss(nowMs), nowMs);
+        }
+    }
+
+    private MassLoss? FindLoss(long nowMs) =>
+        (
+            from session in Sample.Sessions
+            group session by (session.Database, Weight: Sample.WeightOf(session)) into sessions
+            let found = LossRule.Find([.. sessions], nowMs)
+            where found is not null
+            select found with
+            {
+                Lost = found.Lost * sessions.Key.Weight,
+                Kept = found.Kept * sessions.Key.Weight,
+            }
+        ).MaxBy(found => found.Lost);
+
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            var began = _time.GetTimestamp();
+            await Task.Delay(s_tick, _time, stopping);
+            if (MayCostCookie(hasFailed: false, _time.GetElapsedTime(began) - s_tick))
+            {
+                // The process stood still, so any user may have met a timeout. First serve the requests that those have left behind.
+                await Task.Delay(s_tick, _time, stopping);
+                var (nowMs, stallMs) = (_store.NowMs, (long)_time.GetElapsedTime(began).TotalMilliseconds);
+                foreach (var session in Sample.Sessions.Where(one => nowMs - one.LastHitMs <= 2 * stallMs))
+                {
+                    session.NoteFailure(nowMs);
+                }
+            }
+
+            await TickAsync(stopping);
+        }
+    }
+}
