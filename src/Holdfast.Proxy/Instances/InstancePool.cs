@@ -72,13 +72,22 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
         }
     }
 
-    /// <summary>The last reports of the admitted instances that still answer.</summary>
-    public List<(string Address, InstanceReport Report)> ReadReports()
+    /// <summary>What the admitted instances have last said of their clients. A lost one keeps its counters, so that their sums do not jump.</summary>
+    public List<(string Address, ClientReport Report)> ReadReports()
     {
         lock (_lock)
         {
-            return [.. _all.Where(one => one.State < InstanceState.Silent).Select(one => (one.Address.ToString(), one.Report!))];
+            return
+            [
+                .. _all.Where(one => one is { State: <= InstanceState.Down, Report.Clients: not null })
+                    .Select(one => (one.Address.ToString(), StillTrue(one.Report!.Clients!, one.State))),
+            ];
         }
+
+        static ClientReport StillTrue(ClientReport report, InstanceState state) =>
+            state.CanServe() ? report
+            : state == InstanceState.NoStorage || report.Users is null ? new(report.Users, [])
+            : new(report.Users with { InUse = 0, Loss = null, Flushes = [] }, []);
     }
 
     /// <summary>Follows the names, and keeps a probe running for each address, until the proxy stops.</summary>

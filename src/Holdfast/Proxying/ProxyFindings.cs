@@ -41,10 +41,9 @@ internal static class ProxyFindings
         }
     }
 
-    public static IEnumerable<Finding> OfReports(IEnumerable<(string Address, InstanceReport Report)> reports) =>
+    public static IEnumerable<Finding> OfReports(IEnumerable<(string Address, ClientReport Report)> reports) =>
         from one in reports
-        where one.Report.CanRead
-        from problem in one.Report.Clients?.Problems ?? []
+        from problem in one.Report.Problems ?? []
         group one.Address by problem into same
         select new Finding(Impact.ClientsFail, $"At {string.Join(" and ", same)}: {same.Key} Run 'holdfast status' there.");
 

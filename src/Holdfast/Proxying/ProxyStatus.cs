@@ -42,7 +42,7 @@ internal sealed record ProxyStatus(
     {
         var (instances, metrics) = (proxy.Pool.Describe(), proxy.Metrics);
         var reports = proxy.Pool.ReadReports();
-        var users = ProxiedUsers.Combine([.. reports.Select(one => one.Report.Clients?.Users).OfType<UserReport>()]);
+        var users = ProxiedUsers.Combine([.. reports.Select(one => one.Report.Users).OfType<UserReport>()]);
         var (health, summary, warnings) = StatusRule.Decide(
             [
                 .. ProxyFindings.OfInstances(instances, proxy.Pool.Best, proxy.Time.GetUtcNow()),

@@ -70,11 +70,14 @@ public sealed class HealthyStateTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("max_connections")]
-    [InlineData("max_connections_per_client")]
-    public async Task Connections_that_leak_at_an_instance_degrade_it_and_its_proxy(string limit)
+    [InlineData("max_connections", "20")]
+    [InlineData("max_connections_per_client", "100")]
+    public async Task Connections_that_leak_at_an_instance_degrade_it_and_its_proxy(string limit, string total)
     {
-        await using var instance = await StartAsync(($"HOLDFAST__LIMITS__{limit.ToUpperInvariant()}", "20"));
+        await using var instance = await StartAsync(
+            ("HOLDFAST__LIMITS__MAX_CONNECTIONS", total),
+            ("HOLDFAST__LIMITS__MAX_CONNECTIONS_PER_CLIENT", "20")
+        );
         await using var proxy = await ProxyProcess.StartAsync([instance.Redis!]);
 
         await UntilAsync($@"^Degraded .*limits.{limit} \(20\).* from 127.0.0.1.*leaks", instance, proxy, () =>
@@ -112,6 +115,19 @@ public sealed class HealthyStateTests : IAsyncDisposable
         }
 
         Assert.StartsWith("DEGRADED", (await instance.RunAsync("status")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Leaked_HTTP_connections_with_a_login_count_too()
+    {
+        await using var instance = await StartAsync(s_password, s_fewConnections);
+        var request = $"GET /sessions/v1/k HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {Password}\r\n\r\n";
+
+        await UntilAsync("^Degraded New connections", instance, null, async () =>
+        {
+            _held.Add(await RedisSocket.ConnectAsync(new($"redis://{instance.Root.Authority}")));
+            await _held[^1].SendAsync(request);
+        });
     }
 
     [Fact]
