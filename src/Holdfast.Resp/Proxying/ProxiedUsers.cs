@@ -7,15 +7,13 @@ namespace Holdfast.Resp.Proxying;
 internal static class ProxiedUsers
 {
     /// <summary>For a probe without a login. It builds a new report, so that a field that is added later stays private.</summary>
-    public static UserReport? Anonymize(UserReport? users) =>
-        users is null
-            ? null
-            : new(users.InUse, users.Logins, users.Logouts, users.Misses)
-            {
-                IsEstimate = users.IsEstimate,
-                Loss = users.Loss is { } loss ? Anonymize(loss) : null,
-                Flushes = [.. users.Flushes.Select(Anonymize)],
-            };
+    public static UserReport Anonymize(UserReport users) =>
+        new(users.InUse, users.Logins, users.Logouts, users.Misses)
+        {
+            IsEstimate = users.IsEstimate,
+            Loss = users.Loss is { } loss ? Anonymize(loss) : null,
+            Flushes = [.. users.Flushes.Select(Anonymize)],
+        };
 
     /// <summary>Adds up the counters. The sessions in use are those of the busiest instance, because a user's pages reach all instances.</summary>
     public static UserReport? Combine(IReadOnlyList<UserReport> all)

@@ -5,7 +5,6 @@ using Holdfast.Move;
 using Holdfast.Peers;
 using Holdfast.Resp.Proxying;
 using Holdfast.Transactions;
-using Holdfast.Users;
 
 namespace Holdfast.Admin;
 
@@ -31,7 +30,7 @@ internal sealed class StatusReader(
             await peers.WaitForFirstRoundAsync(cancellation);
         }
 
-        var (move, instances, users) = (mover.Describe(), peers?.Read() ?? [], ReadUsers());
+        var (move, instances, users) = (mover.Describe(), peers?.Read() ?? [], service.Users.Read());
         var (state, summary, warnings) = StatusRule.Decide(
             [
                 .. StorageFindings.Of(storage, canaries(), instance.LeftPool),
@@ -60,7 +59,7 @@ internal sealed class StatusReader(
     /// <summary>Does no input or output.</summary>
     public (ClientReport Full, ClientReport Public) ReadForProxies()
     {
-        var users = ReadUsers();
+        var users = service.Users.Read();
         var problem = health.Phase == ServicePhase.Starting ? null : health.StorageProblem;
         var findings = StorageFindings
             .OfLastChecks(problem, canaries())
@@ -72,8 +71,6 @@ internal sealed class StatusReader(
             new(ProxiedUsers.Anonymize(users), [.. findings.Select(finding => finding.PublicText).OfType<string>()])
         );
     }
-
-    private static UserReport? ReadUsers() => null;
 
     private IEnumerable<Finding> FindRefusedClients() => ClientFindings.Of(findLockout(), service.Refusals.ReadRecurring());
 }

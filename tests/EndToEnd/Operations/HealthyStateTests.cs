@@ -62,7 +62,8 @@ public sealed class HealthyStateTests : IAsyncDisposable
         await using var instance = await HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address));
         await using var proxy = await ProxyProcess.StartAsync([instance.Redis!]);
 
-        await postgres.SetAsync("default_transaction_read_only", "on");
+        await postgres.AskAsync("ALTER SYSTEM SET default_transaction_read_only = on");
+        await postgres.AskAsync("SELECT pg_reload_conf()");
         await UntilAsync("^Degraded .*writes fail.*read.only", instance, proxy);
 
         await postgres.SetAsync("default_transaction_read_only", "off");
@@ -128,6 +129,36 @@ public sealed class HealthyStateTests : IAsyncDisposable
             _held.Add(await RedisSocket.ConnectAsync(new($"redis://{instance.Root.Authority}")));
             await _held[^1].SendAsync(request);
         });
+    }
+
+    [Fact]
+    public async Task A_flush_through_a_proxy_degrades_both_and_only_the_instance_names_the_client()
+    {
+        await using var instance = await StartAsync(s_password);
+        await using var proxy = await ProxyProcess.StartAsync([instance.Redis!]);
+        await using var site = await RedisSocket.ConnectAsync(proxy.Redis);
+        string[] keys = [.. Enumerable.Range(0, 100).Select(_ => $"sess:{Guid.NewGuid():N}")];
+        await site.PipelineAsync([$"AUTH {Password}", .. keys.Select(key => $"SET {key} {new string('v', 100)} EX 3600")]);
+        var warm = TimeProvider.System.GetUtcNow().AddMinutes(2); // the alarm is promised from then on
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                await BrowseAsync();
+                return (await proxy.ReadStatusAsync()).Users is { InUse: 100 } && TimeProvider.System.GetUtcNow() > warm;
+            },
+            "sessions in use"
+        );
+
+        await site.AskAsync("FLUSHDB");
+
+        await UntilAsync("^Degraded .*flush", instance, proxy, BrowseAsync);
+        var (own, ofProxy) = ((await instance.RunAsync("status")).Output, (await proxy.RunStatusAsync()).Output);
+        TestContext.Current.TestOutputHelper?.WriteLine(own + ofProxy);
+        Assert.Matches(@"127.0.0.1\s+through\s+the\s+proxy", own);
+        Assert.DoesNotMatch("through|default", ofProxy);
+        Assert.All([own, ofProxy], text => Assert.Matches(@"sessions in use: .*\n.*logins: .*\nmisses .*\nflush ", text));
+
+        Task BrowseAsync() => site.PipelineAsync([.. keys.Select(key => $"GET {key}")]);
     }
 
     [Fact]
