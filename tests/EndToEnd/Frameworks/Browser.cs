@@ -18,6 +18,8 @@ internal sealed partial class Browser : IDisposable
     /// <summary>The server of the next page. Cookies go to every port.</summary>
     public Uri Application { get; set; }
 
+    public CookieCollection Cookies => _cookies.GetAllCookies();
+
     /// <summary>Another browser with the cookies that this one has now.</summary>
     public Browser Copy()
     {

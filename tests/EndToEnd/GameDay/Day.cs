@@ -25,6 +25,9 @@ internal sealed class Day(TimeSpan pause) : IDisposable
     /// </summary>
     public bool StoreComesFirst { get; init; }
 
+    /// <summary>How long the users browse on after an event, so that a false alarm for lost users has the time to appear.</summary>
+    public TimeSpan AlarmWait { get; init; }
+
     public async Task AddAsync(IEnumerable<Framework> frameworks)
     {
         foreach (Framework framework in frameworks)
@@ -56,7 +59,7 @@ internal sealed class Day(TimeSpan pause) : IDisposable
 
     public void Dispose() => _applications.ForEach(one => one.Application.Dispose());
 
-    private static async Task<EventResult> WatchAsync(Event happening, IStore store, Dictionary<string, Crowd> crowds)
+    private async Task<EventResult> WatchAsync(Event happening, IStore store, Dictionary<string, Crowd> crowds)
     {
         using StallWatch watch = new(); // from before the logins, because a stall can leave an instance out of the pool
         await Task.WhenAll(crowds.Values.Select(crowd => crowd.LogInAsync()));
@@ -66,11 +69,14 @@ internal sealed class Day(TimeSpan pause) : IDisposable
         TimeSpan began = RunClock.Now;
         await Task.WhenAll(happening.Happen(store), AdmitLatecomersAsync());
         await Task.WhenAll(crowds.Values.Select(crowd => crowd.RecoverAsync()));
+        await RunClock.WaitAsync(store.Instances.Length > 0 ? AlarmWait.TotalSeconds : 0);
+        var statuses = await Task.WhenAll(store.Instances.Select(instance => instance.ReadStatusAsync()));
 
         Outcome[] outcomes = await Task.WhenAll(crowds.Values.Select(crowd => crowd.EndAsync()));
         return new EventResult(happening, began, crowds.Keys.Zip(outcomes).ToDictionary(), watch.Stall)
         {
             Proxy = await store.ReadProxyAsync(),
+            Alarms = [.. statuses.Select(status => status.Users!.Loss?.Summary).OfType<string>()],
         };
 
         async Task AdmitLatecomersAsync()
@@ -92,7 +98,13 @@ internal sealed class Day(TimeSpan pause) : IDisposable
         for (int attempt = 1; ; attempt++)
         {
             EventResult result = await play();
-            if (result.Stall is not { } stall || !result.Disruptions.Any() || result.Losses.Any() || attempt == Attempts)
+            if (
+                result.Stall is not { } stall
+                || !result.Disruptions.Any()
+                || result.Losses.Any()
+                || result.FalseAlarms.Any()
+                || attempt == Attempts
+            )
             {
                 return result;
             }

@@ -16,6 +16,15 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
     /// <summary>What the proxy has counted; null without one.</summary>
     public ProxyCounts? Proxy { get; init; }
 
+    /// <summary>The alarms for lost users that the instances have raised.</summary>
+    public IReadOnlyList<string> Alarms { get; init; } = [];
+
+    /// <summary>No stall excuses them.</summary>
+    public IEnumerable<string> FalseAlarms =>
+        from alarm in Alarms
+        where Outcomes.Values.All(outcome => outcome.LoggedOut == 0)
+        select $"{Event.Name}: nobody was logged out, but an instance says: {alarm}";
+
     /// <summary>Broken promises about stored sessions. No stall excuses them.</summary>
     public IEnumerable<string> Losses =>
         from column in Outcomes

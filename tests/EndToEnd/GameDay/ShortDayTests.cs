@@ -21,7 +21,7 @@ public sealed class ShortDayTests
 
     private static void AssertPromisesKept(EventResult result)
     {
-        string[] problems = [.. result.Losses, .. result.Disruptions];
+        string[] problems = [.. result.Losses, .. result.Disruptions, .. result.FalseAlarms];
         Assert.True(problems.Length == 0, string.Join('\n', problems));
     }
 }

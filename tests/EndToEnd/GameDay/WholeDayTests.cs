@@ -29,10 +29,16 @@ public sealed class WholeDayTests
     [Fact]
     public async Task Holdfast_keeps_its_promises_in_every_event()
     {
-        var names = Option("EVENTS")?.Split(',') ?? (TestRun.IsLong && !TestRun.IsSoak ? s_eventsOfLongRun : null);
+        var isShortened = TestRun.IsLong && !TestRun.IsSoak;
+        var names = Option("EVENTS")?.Split(',') ?? (isShortened ? s_eventsOfLongRun : null);
         Event[] events = [.. names?.Select(Event.Named) ?? Event.All];
         TimeSpan pause = TimeSpan.FromSeconds(double.Parse(Option("PAUSE") ?? "0.5", CultureInfo.InvariantCulture));
-        using Day day = new(pause) { Attempts = Option("ONCE") is null ? Day.DefaultAttempts : 1, StoreComesFirst = true };
+        using Day day = new(pause)
+        {
+            Attempts = Option("ONCE") is null ? Day.DefaultAttempts : 1,
+            StoreComesFirst = true,
+            AlarmWait = TimeSpan.FromSeconds(isShortened ? 0 : 20),
+        };
         await day.AddAsync(Option("APPLICATIONS")?.Split(',').Distinct().Select(Framework.Named) ?? Framework.All);
         string[] versions = [.. await day.ReadVersionsAsync(), await ServerVersions.ReadAsync()];
 
@@ -51,7 +57,10 @@ public sealed class WholeDayTests
             }
         }
 
-        string[] problems = [.. results.SelectMany(result => result.Losses.Concat(result.Disruptions))];
+        string[] problems =
+        [
+            .. results.SelectMany(result => result.Losses.Concat(result.Disruptions).Concat(result.FalseAlarms)),
+        ];
         Assert.True(problems.Length == 0, $"{string.Join('\n', problems)}\n\n{ResultTable.Format(results, versions, pause)}");
     }
 
@@ -61,7 +70,8 @@ public sealed class WholeDayTests
             from column in result.Outcomes
             where column.Value.Failed.Count > 0
             select $"\n  {column.Key}: {column.Value.LoggedOut} logged out; {result.Describe(column.Value.Failed)}";
-        RunClock.Say($"{result.Event.Name} {result.Proxy}{string.Concat(failures)}");
+        var alarms = result.Alarms.Select(alarm => $"\n  alarm: {alarm}");
+        RunClock.Say($"{result.Event.Name} {result.Proxy}{string.Concat(failures.Concat(alarms))}");
     }
 
     private static string? Option(string name) =>

@@ -18,6 +18,8 @@ internal sealed class BalancedPair(bool hasStandby = false, bool hasRoute = fals
 
     public Instance First { get; private set; } = null!;
 
+    public Instance[] Instances => [First, _second!];
+
     public Uri Redis => new($"redis://127.0.0.1:{_haproxy.RedisPort}");
 
     public Uri Sessions => new($"http://127.0.0.1:{_haproxy.Port}/sessions/v1/");

@@ -10,6 +10,9 @@ internal interface IStore : IAsyncDisposable
     /// <summary>Where HTTP clients find sessions; null for the real Redis, and behind a proxy.</summary>
     Uri? Sessions { get; }
 
+    /// <summary>The real Redis has none.</summary>
+    Instance[] Instances => [];
+
     Task StartAsync();
 
     /// <summary>Runs when the users have logged in, and so the applications have connected.</summary>

@@ -1,4 +1,6 @@
+using System.Net.Http.Json;
 using Holdfast.Acceptance.Postgres;
+using Holdfast.Admin;
 
 namespace Holdfast.Acceptance.GameDay.Stores;
 
@@ -24,6 +26,8 @@ internal sealed class Instance : IAsyncDisposable
 
     public int ProcessId => _process!.Id;
 
+    public HoldfastProcess Process => _process!;
+
     public async Task StartAsync() =>
         _process = await HoldfastProcess.StartAsShippedAsync(
             _storage,
@@ -34,6 +38,12 @@ internal sealed class Instance : IAsyncDisposable
 
     /// <summary>Waits until it has found the other instance on its storage.</summary>
     public Task WaitForPeerAsync() => PeerTests.UntilStatesAsync(_process!, "Serving", "Serving");
+
+    public async Task<StatusView> ReadStatusAsync()
+    {
+        using HttpClient admin = new();
+        return (await admin.GetFromJsonAsync(new Uri(Process.Admin, StatusEndpoints.StatusPath), AdminJson.Default.StatusView))!;
+    }
 
     public Task StopAsync() => EndAsync(HoldfastProcess.SigTerm);
 

@@ -10,6 +10,8 @@ internal sealed class SingleInstance : IStore
 
     public Instance Instance { get; }
 
+    public Instance[] Instances => [Instance];
+
     public Uri Redis => new($"redis://127.0.0.1:{Instance.RedisPort}");
 
     public Uri Sessions => new($"http://127.0.0.1:{Instance.Port}/sessions/v1/");
