@@ -69,6 +69,14 @@ groups:
           summary: 'The certificate in {{ $labels.setting }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/runbook.md#certificateexpires
+      # The instance has already confirmed the loss, so there is no "for". Instances that see the same cause share one alert.
+      - alert: UsersLoggedOut
+        expr: max by (job, cause) (holdfast_users_lost) == 1
+        labels: { severity: page }
+        annotations:
+          summary: 'Many users of {{ $labels.job }} have lost their sessions at once. The likely cause is {{ $labels.cause }}'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/runbook.md#usersloggedout
       - alert: SessionLoss
         expr: increase(holdfast_session_loss_confirmed_total[15m]) > 0
         labels: { severity: page }
