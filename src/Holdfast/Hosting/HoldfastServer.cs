@@ -129,7 +129,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus);
         var hosts = _engine.Capabilities.Hosts;
-        StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], () => null, _time);
+        StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], doors.Sessions.Users.Read, _time);
         SessionCounter sessions = new(doors.Sessions);
         SessionMetrics.Register(meters, sessions);
         HttpRouter router = new(

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Cluster;
+using Holdfast.Acceptance.Move;
+using Holdfast.Acceptance.Proxying;
 using Holdfast.Testing.Incidents.Plans;
 using Xunit;
 
@@ -18,10 +20,10 @@ public sealed class StatusPageTests
         ForeignProgram.SkipUnlessInstalled(Browser);
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(17);
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true);
-        await UntilShownAsync(holdfast, "one host may go down");
+        await UntilShownAsync(holdfast.Admin, "one host may go down");
 
         await cluster.BeginAsync(FaultPlan.Of(new PlannedFault(TimeSpan.Zero, "rejoin-blind", "eqiad-2", "down=1s", "stuck=true")));
-        await UntilShownAsync(holdfast, $"no host may go down: {cluster.AddressOf("eqiad-2").Split(':')[0]} is out of service", "Ejected: cannot reach a quorum", "Z: cannot reach a quorum",
+        await UntilShownAsync(holdfast.Admin, $"no host may go down: {cluster.AddressOf("eqiad-2").Split(':')[0]} is out of service", "Ejected: cannot reach a quorum", "Z: cannot reach a quorum",
             @"gets no requests: it failed \d+ (test reads|requests) that [\d.:]+ could serve", "Not counted on Cassandra");
     }
 
@@ -33,8 +35,8 @@ public sealed class StatusPageTests
         using TemporaryFolder folder = new();
         await using HoldfastProcess holdfast = await HoldfastProcess.StartAsync(folder.Combine("data"));
 
-        await UntilShownAsync(holdfast, @"Takes writes\. [\d.]+ [GM]iB of [\d.]+ GiB free\. Last backup: never");
-        await UntilShownAsync(holdfast, "<header><strong>Holdfast<", Regex.Escape($"on {Environment.MachineName}, at {holdfast.Root}"), "0 sessions in 0 bytes");
+        await UntilShownAsync(holdfast.Admin, @"Takes writes\. [\d.]+ [GM]iB of [\d.]+ GiB free\. Last backup: never");
+        await UntilShownAsync(holdfast.Admin, "<header><strong>Holdfast<", Regex.Escape($"on {Environment.MachineName}, at {holdfast.Root}"), "0 sessions in 0 bytes");
     }
 
     [Fact]
@@ -50,15 +52,30 @@ public sealed class StatusPageTests
         await redis.AskAsync("AUTH", "token");
         await redis.AskAsync("DEL", "k");
 
-        await UntilShownAsync(holdfast, @"1 refused, the last from 127\.0\.0\.1: the caller wiki may not delete", "Check the rights",
+        await UntilShownAsync(holdfast.Admin, @"1 refused, the last from 127\.0\.0\.1: the caller wiki may not delete", "Check the rights",
             $@"/ and redis://127\.0\.0\.1:{holdfast.Redis!.Port}<");
     }
 
-    private static Task UntilShownAsync(HoldfastProcess holdfast, params string[] patterns) => Eventually.TrueAsync(
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task An_instance_and_its_proxy_show_a_flush_above_the_graphs_of_the_users()
+    {
+        ForeignProgram.SkipUnlessInstalled(Browser);
+        using TemporaryFolder folder = new();
+        await using HoldfastProcess holdfast = await Moves.StartEmbeddedAsync(folder, from: null);
+        await using var proxy = await ProxyProcess.StartAsync([holdfast.Redis!]);
+        await holdfast.Redis!.AskAsync("SET a 1", "FLUSHDB");
+
+        const string Users = @"notice Warning"">[^<]*flushed.*\n.*>Sessions in use<";
+        await UntilShownAsync(holdfast.Admin, Users);
+        await UntilShownAsync(proxy.Admin, Users, ">proxy at redis://", ">serving<", ">Commands<");
+    }
+
+    private static Task UntilShownAsync(Uri admin, params string[] patterns) => Eventually.TrueAsync(
         async () =>
         {
             (_, string page) = await ForeignProgram.RunAsync(
-                Path.GetTempPath(), Browser, "--headless", "--no-sandbox", "--disable-gpu", "--virtual-time-budget=3000", "--dump-dom", holdfast.Admin.ToString());
+                Path.GetTempPath(), Browser, "--headless", "--no-sandbox", "--disable-gpu", "--virtual-time-budget=3000", "--dump-dom", admin.ToString());
             return patterns.All(pattern => Regex.IsMatch(page, pattern));
         },
         string.Join(", ", patterns));
