@@ -17,6 +17,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     private volatile ServicePhase _phase = ServicePhase.Starting;
     private volatile bool _isStorageReady;
     private volatile string _problem = "the store is being opened";
+    private volatile string? _writeProblem;
     private volatile bool _hasAnswered;
     private bool _hasServedRead;
     private IEntryStore? _store;
@@ -29,6 +30,9 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
 
     /// <summary>Why the last check failed; null when it succeeded. For operators only: it names hosts.</summary>
     public string? StorageProblem => _isStorageReady ? null : _problem;
+
+    /// <summary>As <see cref="StorageProblem"/>, but only if the storage could still be read.</summary>
+    public string? WriteProblem => _writeProblem;
 
     /// <summary>What a move demands beside the store's own health. The worse of both counts.</summary>
     public Func<StoreHealth> ReadMove { get; set; } = () => StoreHealth.Healthy;
@@ -146,6 +150,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
 
         _problem = answer.Reason ?? "it did not say why";
         _isStorageReady = answer.IsHealthy;
+        _writeProblem = answer is { CanRead: true, IsHealthy: false } ? _problem : null;
         if (answer.CanRead)
         {
             _hasAnswered = true;

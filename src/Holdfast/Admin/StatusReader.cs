@@ -60,9 +60,8 @@ internal sealed class StatusReader(
     public (ClientReport Full, ClientReport Public) ReadForProxies()
     {
         var users = service.Users.Read();
-        var problem = health.Phase == ServicePhase.Starting ? null : health.StorageProblem;
         var findings = StorageFindings
-            .OfLastChecks(problem, canaries())
+            .OfLastChecks(health.WriteProblem, canaries())
             .Concat(FindRefusedClients())
             .Where(finding => finding.Impact == Impact.ClientsFail)
             .ToList();

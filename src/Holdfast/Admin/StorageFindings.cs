@@ -60,7 +60,7 @@ internal static class StorageFindings
     }
 
     /// <summary>What the background checks have last seen. Proxies ask too often for a question to the engine.</summary>
-    /// <param name="problem">As <see cref="ServiceHealth.StorageProblem"/>.</param>
+    /// <param name="problem">As <see cref="ServiceHealth.WriteProblem"/>.</param>
     public static IEnumerable<Finding> OfLastChecks(string? problem, CanaryReport canaries) =>
         problem is not null ? [FailingWrites(problem)]
         : canaries.AllFail ? [FailingCanaries(canaries.Failures[0])]
