@@ -25,7 +25,7 @@ internal static class ProxyHistory
         Dictionary<string, UserReport> byAddress = [];
         foreach (var (address, report) in pool.ReadReports())
         {
-            if (report.Clients?.Users is { } users)
+            if (report.Users is { } users)
             {
                 byAddress[address] = users;
             }
