@@ -20,9 +20,13 @@ internal sealed class ClientFailures(TimeProvider time)
 {
     private static readonly TimeSpan s_longWait = TimeSpan.FromSeconds(3);
 
+    /// <summary>A tick can fall between two attempts of a command that still waits.</summary>
+    private static readonly TimeSpan s_shortestBreak = TimeSpan.FromMilliseconds(500);
+
     private readonly long _started = time.GetTimestamp();
     private readonly Recurrence[] _series = new Recurrence[Enum.GetValues<ClientFailure>().Length];
     private TimeSpan _waited;
+    private TimeSpan _break;
     private volatile bool _keepWaiting;
 
     /// <summary>Whether commands have been waiting for some seconds without a break.</summary>
@@ -39,7 +43,11 @@ internal sealed class ClientFailures(TimeProvider time)
     /// <summary>Only one loop calls this.</summary>
     public void Tick(TimeSpan passed, bool isAnyWaiting)
     {
-        _waited = isAnyWaiting ? _waited + passed : TimeSpan.Zero;
+        _break = isAnyWaiting ? TimeSpan.Zero : _break + passed;
+        _waited =
+            isAnyWaiting ? _waited + passed
+            : _break < s_shortestBreak ? _waited
+            : TimeSpan.Zero;
         _keepWaiting = _waited >= s_longWait;
     }
 
