@@ -1,5 +1,6 @@
 using Holdfast.Sessions;
 using Holdfast.Users.History;
+using Holdfast.Users.Sampling;
 
 namespace Holdfast.Users;
 
@@ -9,85 +10,86 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
 {
     private readonly int _sampleSize = history.LookupsPerSecond;
     private readonly Lock _lock = new();
-    private readonly Random _random = new(1);
-    private Round _filling = new();
+    private List<(SessionKey Key, long AtMs)> _sample = [];
 
-    /// <summary>A round stays here until the storage has answered.</summary>
-    private Round? _waiting;
+    /// <summary>A sample and the number of misses that it stands for. It stays here until the storage has answered.</summary>
+    private (List<(SessionKey Key, long AtMs)> Sample, long Misses)? _asked;
+    private long _missesOfSample;
+    private int _recordedExpiries;
     private long _expired;
     private long _deleted;
     private long _flushed;
     private long _unknown;
 
-    public bool HasWork => _waiting is not null || _filling.Misses > 0;
+    public bool HasWork => _asked is not null || _missesOfSample > 0;
 
-    public MissCounts Read()
-    {
-        lock (_lock)
-        {
-            return new(_expired, _deleted, _flushed, _unknown);
-        }
-    }
+    public MissCounts Read() => new(_expired, _deleted, _flushed, _unknown);
 
     public void Note(in SessionKey key, ExpiredEntry? expired, long nowMs)
     {
-        lock (_lock)
+        if (expired is null)
         {
-            if (expired is null)
-            {
-                AddToSample(key, nowMs);
-                return;
-            }
-
-            _expired++;
-            if (_filling.Expiries++ >= _sampleSize)
-            {
-                return;
-            }
+            AddToSample(key, nowMs);
+            return;
         }
 
         // PHP and Laravel now save an empty session under the same key, which replaces the expired entry.
-        history.Add(key, KeyRecord.Of(expired));
+        Interlocked.Increment(ref _expired);
+        if (Interlocked.Increment(ref _recordedExpiries) <= _sampleSize)
+        {
+            history.Add(key, KeyRecord.Of(expired));
+        }
     }
 
     /// <summary>Call this once a second.</summary>
     /// <exception cref="HistoryException">The storage has failed. The next call counts these misses.</exception>
     public async Task LookUpAsync(CancellationToken cancellationToken)
     {
+        Volatile.Write(ref _recordedExpiries, 0);
         lock (_lock)
         {
-            if (_waiting is null)
+            if (_asked is null && _sample.Count > 0)
             {
-                (_waiting, _filling) = (_filling, new());
+                (_asked, _sample) = ((_sample, Interlocked.Exchange(ref _missesOfSample, 0)), []);
             }
         }
 
-        var (sample, misses) = (_waiting.Sample, _waiting.Misses);
+        if (_asked is not var (sample, misses))
+        {
+            return;
+        }
+
         var ends = await history.ReadEndsAsync(sample.ConvertAll(miss => miss.Key), cancellationToken);
-        lock (_lock)
+        foreach (var (index, (key, atMs)) in sample.Index())
         {
-            foreach (var (index, (key, atMs)) in sample.Index())
-            {
-                var end = ends[index]?.AtMs <= atMs ? ends[index] : flushes.LastOf(Databases.DatabaseOf(key.Utf8.Span)!.Value);
-
-                // The shares add up to the exact number of misses.
-                CounterOf(end?.AtMs <= atMs ? end.Kind : null) += (misses + index) / sample.Count;
-            }
-
-            _waiting = null;
+            var end = ends[index]?.AtMs <= atMs ? ends[index] : flushes.LastOf(Databases.DatabaseOf(key.Utf8.Span)!.Value);
+            var share = (misses + index) / sample.Count; // the shares add up to the exact number
+            Interlocked.Add(ref CounterOf(end?.AtMs <= atMs ? end.Kind : null), share);
         }
+
+        _asked = null;
     }
 
-    /// <summary>Reservoir sampling.</summary>
+    /// <summary>Reservoir sampling. Most reads of some sites miss, so only a chosen one takes the lock.</summary>
     private void AddToSample(in SessionKey key, long nowMs)
     {
-        if (++_filling.Misses <= _sampleSize)
+        var misses = (ulong)Interlocked.Increment(ref _missesOfSample);
+        var place = KeyNames.Mix(KeyNames.Mix(misses) + (ulong)nowMs) % misses;
+        if (place >= (ulong)_sampleSize)
         {
-            _filling.Sample.Add((new(key.Utf8.ToArray()), nowMs));
+            return;
         }
-        else if (_random.NextDouble() * _filling.Misses is var place && place < _sampleSize)
+
+        lock (_lock)
         {
-            _filling.Sample[(int)place] = (new(key.Utf8.ToArray()), nowMs);
+            if (_sample.Count < _sampleSize)
+            {
+                _sample.Add((new(key.Utf8.ToArray()), nowMs));
+            }
+            else
+            {
+                _sample[(int)place] = (new(key.Utf8.ToArray()), nowMs);
+            }
         }
     }
 
@@ -104,14 +106,5 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
             default:
                 return ref _unknown;
         }
-    }
-
-    private sealed class Round
-    {
-        public List<(SessionKey Key, long AtMs)> Sample { get; } = [];
-
-        public long Misses { get; set; }
-
-        public long Expiries { get; set; }
     }
 }

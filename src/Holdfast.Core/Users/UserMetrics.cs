@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Telemetry;
-using Holdfast.Users.Losses;
+using Holdfast.Users.Sampling;
 
 namespace Holdfast.Users;
 

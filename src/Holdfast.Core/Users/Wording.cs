@@ -1,4 +1,3 @@
-using Holdfast.Health;
 using Holdfast.Sessions;
 using Holdfast.Users.History;
 using static System.FormattableString;

@@ -1,7 +1,6 @@
 using System.Net;
 using Holdfast.Cql.Health;
 using Holdfast.Engines.Features;
-using Holdfast.Health;
 
 namespace Holdfast.Engines.Cassandra;
 

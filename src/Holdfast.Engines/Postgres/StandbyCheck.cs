@@ -1,5 +1,4 @@
 using Holdfast.Engines.Features;
-using Holdfast.Health;
 using Holdfast.Postgres.Hosts;
 
 namespace Holdfast.Engines.Postgres;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Holdfast.Sessions;
+using Holdfast.Users.History;
 
 namespace Holdfast.Tests.Http;
 
@@ -50,6 +51,11 @@ internal sealed class MemoryStore(TimeProvider time) : ISessionStore
 
     public async ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken)
     {
+        if (IsOfHistory(key))
+        {
+            return ReadResult.NotFound;
+        }
+
         Report(key);
         if (Intercept is { } intercept && await intercept(cancellationToken) is { Status: not StoreStatus.Ok } answer)
         {
@@ -62,6 +68,11 @@ internal sealed class MemoryStore(TimeProvider time) : ISessionStore
     public async ValueTask<WriteResult> SetAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken)
     {
+        if (IsOfHistory(key))
+        {
+            return WriteResult.Ok;
+        }
+
         if (Intercept is { } intercept && await intercept(cancellationToken) is { Status: not StoreStatus.Ok } answer)
         {
             return answer;
@@ -116,6 +127,9 @@ internal sealed class MemoryStore(TimeProvider time) : ISessionStore
             ? entry.ExpiresAt == long.MaxValue ? 0 : (int)(entry.ExpiresAt - now)
             : null;
     }
+
+    /// <summary>The server reads and writes these in the background, so a test could not tell when.</summary>
+    private static bool IsOfHistory(SessionKey key) => key.Utf8.Span.StartsWith(KeyHistory.KeyPrefix);
 
     private static string Name(SessionKey key) => Convert.ToHexString(key.Utf8.Span);
 

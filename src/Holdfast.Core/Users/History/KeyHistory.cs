@@ -27,6 +27,8 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
     private readonly Dictionary<SessionKey, Change> _queued = [];
     private readonly OnceAMinute _warning = new(time);
 
+    public static ReadOnlySpan<byte> KeyPrefix => "\0holdfast-history/"u8;
+
     public long RetentionMs { get; } = (long)retention.TotalMilliseconds;
 
     /// <summary>How many keys a background task looks up in a second. Some stores need a round trip for each record.</summary>
@@ -150,6 +152,6 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
             store.Supports(Need.MultiKeyCommits) && key.Utf8.Length <= MaxUnhashedKeyBytes
                 ? key.Utf8.Span
                 : Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData(key.Utf8.Span)));
-        return new((byte[])[.. "\0holdfast-history/"u8, (byte)place, .. name]);
+        return new((byte[])[.. KeyPrefix, (byte)place, .. name]);
     }
 }

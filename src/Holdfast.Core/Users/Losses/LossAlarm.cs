@@ -1,3 +1,5 @@
+using Holdfast.Users.Sampling;
+
 namespace Holdfast.Users.Losses;
 
 /// <summary>Holds the alarm long enough for a pager, and keeps it for the operator who is woken. One thread may update it.</summary>

@@ -9,7 +9,7 @@ namespace Holdfast.Users.Losses;
 /// <remarks>The limits come from SimulatedDayTests. docs/internals/decisions/lost-users.md has the reasons.</remarks>
 internal sealed class LossRule
 {
-    public const int MinLost = 10;
+    private const int MinLost = 10;
 
     /// <summary>Below one half, so that a sample still shows the loss of half of the users.</summary>
     private const double MinShare = 0.25;

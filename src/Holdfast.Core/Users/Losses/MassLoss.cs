@@ -1,3 +1,4 @@
+using Holdfast.Users.Sampling;
 using static System.FormattableString;
 
 namespace Holdfast.Users.Losses;

@@ -27,6 +27,13 @@ internal static class KeyNames
         return false;
     }
 
+    /// <summary>Whether a name has the default prefix of Express, PHP, Django or Rails.</summary>
+    public static bool IsOfFramework(ReadOnlySpan<byte> name) =>
+        name.StartsWith("sess:"u8)
+        || name.StartsWith("PHPREDIS_SESSION:"u8)
+        || name.IndexOf("django.contrib.sessions"u8) >= 0
+        || name.IndexOf("_session_id:"u8) >= 0;
+
     /// <summary>The lock of a session has the session's key in its name.</summary>
     public static bool SaysLock(ReadOnlySpan<byte> name) =>
         name.StartsWith("lock:"u8)

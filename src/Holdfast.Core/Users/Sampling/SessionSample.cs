@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Holdfast.Sessions;
-using Holdfast.Users.Losses;
 
 namespace Holdfast.Users.Sampling;
 
@@ -13,6 +12,9 @@ internal sealed class SessionSample(ulong seed)
 
     private const int MaxKeyBytes = 256;
     private const int MaxKeysOfId = 4;
+
+    /// <summary>With so many certain sessions, the possible ones are probably something else.</summary>
+    private const int MinCertain = 10;
 
     /// <summary>Keys that look like sessions have their own rate, so that a large cache does not crowd them out.</summary>
     private readonly Stratum _promising = new();
@@ -106,7 +108,7 @@ internal sealed class SessionSample(ulong seed)
 
         _promising.Adapt(promising);
         _others.Adapt(others);
-        _counted = certain >= LossRule.MinLost ? Likeness.Certain : Likeness.Possible;
+        _counted = certain >= MinCertain ? Likeness.Certain : Likeness.Possible;
     }
 
     /// <summary>Returns null unless a key is worth watching. With a TTL below the time between two pages, a session is never found.</summary>

@@ -1,5 +1,4 @@
 using Holdfast.Sessions;
-using Holdfast.Users.Losses;
 
 namespace Holdfast.Users.Sampling;
 
@@ -24,6 +23,7 @@ internal sealed class WatchedKey(SessionKey key, ulong id, Habits habits, long f
 
     private readonly Lock _lock = new();
     private readonly bool _saysSession = KeyNames.SaysSession(key.Utf8.Span);
+    private readonly bool _isOfFramework = KeyNames.IsOfFramework(Databases.NameOf(key).Span);
     private readonly bool _hasId = !KeyNames.IdOf(key.Utf8.Span).IsEmpty;
     private Habits _habits = habits;
     private long _hits;
@@ -77,7 +77,8 @@ internal sealed class WatchedKey(SessionKey key, ulong id, Habits habits, long f
         {
             var slides = _savedPages > 0 && 2 * _savedPages >= Pages;
             var isLongLived = _habits.HasFlag(Habits.LongLived);
-            if (_habits.HasFlag(Habits.Edited) || (!_saysSession && Pages < 2))
+            var isCached = _habits.HasFlag(Habits.Refilled) && !slides && !isLongLived && !_isOfFramework;
+            if (_habits.HasFlag(Habits.Edited) || isCached || (!_saysSession && Pages < 2))
             {
                 return Likeness.None;
             }

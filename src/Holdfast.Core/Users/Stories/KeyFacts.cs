@@ -1,5 +1,5 @@
 using Holdfast.Users.History;
-using Holdfast.Users.Losses;
+using Holdfast.Users.Sampling;
 
 namespace Holdfast.Users.Stories;
 

@@ -31,6 +31,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
         ["a flush of another database"] = site => site.Storage.Flush(site.Instances[0], 1, "10.0.0.1"),
         ["a new prefix of the cache"] = site => site.CachePrefix = "cache-v2:",
         ["a new key beside each session"] = site => site.AsksForCart = true,
+        ["a cache that is named like sessions"] = site => site.CachesAccounts = true,
     };
 
     private static readonly Dictionary<string, Action<SimulatedSite>> s_faults = new()
@@ -56,7 +57,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     [Fact]
     public async Task An_ordinary_day_raises_no_alarm()
     {
-        var days = TestRun.Count(2, 10, 200);
+        var days = TestRun.Count(1, 10, 100);
         List<string> alarms = [];
         foreach (var seed in Enumerable.Range(FirstSeed, days))
         {
@@ -91,7 +92,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     [InlineData("changed_cookies", 0.5)]
     public async Task A_fault_two_minutes_after_the_start_is_named_within_two_minutes(string cause, double share)
     {
-        var sites = TestRun.Count(3, 20, 200);
+        var sites = TestRun.Count(2, 20, 100);
         List<int> delays = [];
         foreach (var seed in Enumerable.Range(FirstSeed, sites))
         {

@@ -65,6 +65,9 @@ internal sealed class SimulatedSite : IDisposable
     /// <summary>Whether each page also asks for a cart that nobody has.</summary>
     public bool AsksForCart { get; set; }
 
+    /// <summary>Whether each page also uses a short-lived cache entry whose name says "session".</summary>
+    public bool CachesAccounts { get; set; }
+
     /// <summary>Null while the balancer uses all instances.</summary>
     public int? OnlyInstance { get; set; }
 
@@ -189,6 +192,12 @@ internal sealed class SimulatedSite : IDisposable
         if (AsksForCart)
         {
             After(0.05, () => Storage.Get(instance, SimulatedStorage.KeyOf(Database, $"cart:{id}")));
+        }
+
+        var account = SimulatedStorage.KeyOf(Database, $"session-account:{id[..8]}");
+        if (isFound && CachesAccounts && !Storage.Get(instance, account))
+        {
+            Storage.Set(instance, account, 20);
         }
 
         if (isFound ? _framework.Renews : _framework.KeepsId)

@@ -25,11 +25,12 @@ public sealed class HistoryTests : IDisposable
         await store.Commit(Put(Key("a"), "v", endMs));
 
         Assert.Equal(new ExpiredEntry(endMs, 30), await ReadAfterAsync(s_hour));
-        Assert.Null(await ReadAfterAsync(TimeSpan.FromMinutes(10)));
+        Assert.Null(await ReadAfterAsync(TimeSpan.FromMinutes(1)));
 
         async Task<ExpiredEntry?> ReadAfterAsync(TimeSpan time)
         {
             _time.Advance(time);
+            await store.Commit(Put(Key("b"), "v")); // the journal keeps its last generation until another one ends
             await store.CompactAllAsync();
             await store.CompactAllAsync();
             return (await store.ReadAsync(Key("a"), default)).Expired;

@@ -1,7 +1,7 @@
 using Holdfast.Sessions;
 using Holdfast.Users.History;
 
-namespace Holdfast.Users.Losses;
+namespace Holdfast.Users.Sampling;
 
 /// <summary>A read has missed a session in use, whose logout this instance has not seen.</summary>
 /// <param name="Expired">What the read has found.</param>

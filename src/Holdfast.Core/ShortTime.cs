@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Holdfast.Health;
+namespace Holdfast;
 
 /// <summary>Times in the answers for operators.</summary>
 internal static class ShortTime

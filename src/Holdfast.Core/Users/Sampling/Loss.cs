@@ -1,6 +1,6 @@
 using Holdfast.Users.History;
 
-namespace Holdfast.Users.Losses;
+namespace Holdfast.Users.Sampling;
 
 /// <summary>How one user has lost a session.</summary>
 /// <param name="AtMs">When the user met the loss.</param>

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Holdfast.Users.Losses;
+namespace Holdfast.Users.Sampling;
 
 /// <summary>Why users have lost their sessions. The names are labels of a metric.</summary>
 internal enum LossCause
