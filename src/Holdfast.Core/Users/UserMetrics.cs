@@ -11,7 +11,7 @@ internal static class UserMetrics
     {
         var meter = meters.Create(RequestMetrics.MeterName);
         meter.CreateObservableGauge(
-            "holdfast_sessions_in_use",
+            "holdfast_active_sessions",
             () => users.Read().InUse,
             null,
             "Sessions that this instance has served in the last five minutes."

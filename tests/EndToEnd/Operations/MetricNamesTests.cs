@@ -106,7 +106,7 @@ internal static class MetricsPage
 
     private static readonly (string Title, Func<string, bool> Belongs)[] s_tables =
     [
-        ("Users", name => name is "holdfast_sessions_in_use" or "holdfast_logins_total" or "holdfast_logouts_total" or "holdfast_misses_total"
+        ("Users", name => name is "holdfast_active_sessions" or "holdfast_logins_total" or "holdfast_logouts_total" or "holdfast_misses_total"
             or "holdfast_flushes_total" or "holdfast_users_lost"),
         ("Requests and the objective", name => name.StartsWith("http_", StringComparison.Ordinal) || name.Contains("_slo_", StringComparison.Ordinal)
             || name.Contains("_storage_", StringComparison.Ordinal) || name.Contains("_limit_", StringComparison.Ordinal)
