@@ -1,5 +1,4 @@
 using Holdfast.Configuration;
-using Holdfast.Health;
 using static System.FormattableString;
 
 namespace Holdfast.Move;

@@ -18,6 +18,9 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether a command has asked for the stored entry, and not only read it in order to write or delete.</summary>
     public bool IsLookedUp { get; set; }
 
+    /// <summary>How many such commands have found nothing.</summary>
+    public int Misses { get; set; }
+
     /// <summary>What the store had; null for nothing.</summary>
     public Entry? Basis { get; private set; }
 

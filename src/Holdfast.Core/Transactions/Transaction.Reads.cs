@@ -35,6 +35,8 @@ internal sealed partial class Transaction
     /// <summary>The operation of the running command. As in Redis, one that writes or deletes has neither hits nor misses.</summary>
     public Operation Running { get; set; } = Operation.Write;
 
+    private bool LooksUp => (Running & (Operation.Write | Operation.Delete)) == 0;
+
     /// <summary>Returns null for a missing key. A key beyond the limit is missing too, because keys come from cookies.</summary>
     public ValueTask<EntryValue?> ReadAsync(SessionKey key) => FindAsync(key, Reads.Values, static slot => slot?.Value);
 
@@ -117,13 +119,14 @@ internal sealed partial class Transaction
                 await YieldIfLongAsync(hasWaited, keptBytes);
             }
 
-            slot.IsLookedUp |= (Running & (Operation.Write | Operation.Delete)) == 0 && slot.Change == ChangeKind.Check;
+            slot.IsLookedUp |= LooksUp && slot.Change == ChangeKind.Check;
             slot.DependOn(reads == Reads.Values ? Dependency.Value : Dependency.Existence);
         }
 
         if (slot is not { Exists: true })
         {
             _effect.Misses++;
+            slot?.Misses += LooksUp ? 1 : 0;
             return select(null);
         }
 

@@ -15,9 +15,10 @@ internal sealed partial class Transaction
         foreach (var slot in _slots.All)
         {
             // After a bulk delete or a flush, the users return, and their misses count as losses.
-            if (slot.IsUsed && !(slot.Deletes && (isBulk || IsFlushed(slot))))
+            var write = slot.Deletes && (isBulk || IsFlushed(slot)) ? KeyWrite.None : WriteOf(slot);
+            if (slot.IsLookedUp || slot.Misses > 0 || write != KeyWrite.None)
             {
-                users.Note(slot.Key, new(ReadOf(slot), WriteOf(slot), slot.ExpiresAtMs, slot.Expired), NowMs);
+                users.Note(slot.Key, new(ReadOf(slot), write, slot.ExpiresAtMs, slot.Expired) { Misses = slot.Misses }, NowMs);
             }
         }
 

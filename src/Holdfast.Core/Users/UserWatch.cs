@@ -58,7 +58,7 @@ internal sealed class UserWatch
     public void Note(in SessionKey key, in KeyUse use, long nowMs)
     {
         Sample.Note(key, use, nowMs);
-        if (use.Read == KeyRead.Miss)
+        for (var miss = 0; miss < use.Misses; miss++)
         {
             _misses.Note(key, use.Expired, nowMs);
         }

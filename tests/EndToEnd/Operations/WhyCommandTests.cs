@@ -194,7 +194,7 @@ public sealed class WhyCommandTests : IDisposable
         await SendAsync(
             holdfast,
             "MGET @expired @renewed @late",
-            "GET @deleted",
+            "MGET @deleted @deleted",
             "GET @http",
             "GET @never",
             "SELECT 3",
@@ -202,7 +202,7 @@ public sealed class WhyCommandTests : IDisposable
         );
         await Eventually.TrueAsync(
             async () =>
-                (await ReadUsersAsync())["misses"]!.ToJsonString() == """{"expired":3,"deleted":2,"flushed":1,"unknown":1}""",
+                (await ReadUsersAsync())["misses"]!.ToJsonString() == """{"expired":3,"deleted":3,"flushed":1,"unknown":1}""",
             "the causes of the misses"
         );
         Assert.Equal(2, (int?)Assert.Single((await ReadUsersAsync())["flushes"]!.AsArray())!["keys"]);
