@@ -2,6 +2,7 @@ using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
 using Holdfast.Postgres.Requests;
 using Holdfast.Postgres.Tables;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
 using Npgsql;
@@ -10,7 +11,7 @@ using static Holdfast.Postgres.Connecting.Commands;
 namespace Holdfast.Postgres;
 
 /// <summary>Removes ended entries and old receipts in small batches. Each instance does, and none waits for a lock.</summary>
-/// <param name="history">For so long, the expired row of a client stays.</param>
+/// <param name="history">For so long, the stub of an expired session stays.</param>
 internal sealed class Sweeper(
     HostWatch hosts,
     Chores chores,
@@ -21,23 +22,33 @@ internal sealed class Sweeper(
     ILogger logger
 )
 {
+    /// <summary>The end of a stub, which no clock can bring back to life. Its true end is in the column of the version.</summary>
+    public const long StubEndMs = 1;
+
     private const int BatchRows = 500;
 
     /// <summary>A commit that has just found an entry alive must still find its row.</summary>
     private const long GraceMs = 60_000;
 
-    /// <summary>A row that is due but was renewed gets its end as the next date. One that stays for the history gets the end of that.</summary>
-    private const string EntriesSql = """
+    /// <summary>
+    /// A row that is due but was renewed gets its end as the next date. An expired session loses its value, and stays as a stub until
+    /// the history is over.
+    /// </summary>
+    private static readonly string s_entriesSql = $"""
         WITH due AS (
-          SELECT key, ends_at_ms BETWEEN 1 AND $1 - CASE WHEN get_byte(key, 0) < $4 THEN $3 ELSE 0 END AS has_ended
+          SELECT key, ends_at_ms BETWEEN 1 AND $1 AS has_ended, ends_at_ms = {StubEndMs} AS is_stub,
+            ends_at_ms > $1 - $3 AND get_byte(key, 0) < {Databases.Count} AND length(entry) >= {EntrySeal.EntryBytes(0)} AS stays
           FROM holdfast_entries WHERE due_at_ms <= $1 ORDER BY due_at_ms LIMIT $2 FOR UPDATE SKIP LOCKED
         ), removed AS (
-          DELETE FROM holdfast_entries WHERE key = ANY (ARRAY(SELECT key FROM due WHERE has_ended))
+          DELETE FROM holdfast_entries WHERE key = ANY (ARRAY(SELECT key FROM due WHERE has_ended AND NOT stays))
+        ), emptied AS (
+          UPDATE holdfast_entries SET ends_at_ms = {StubEndMs}, version = ends_at_ms, due_at_ms = ends_at_ms + $3,
+            entry = substring(entry FOR length({KeyListing.HeaderSql}) + {Cipher.NonceBytes})
+          WHERE key = ANY (ARRAY(SELECT key FROM due WHERE has_ended AND stays))
         ), postponed AS (
-          UPDATE holdfast_entries SET due_at_ms = nullif(ends_at_ms, 0) + CASE WHEN ends_at_ms <= $1 THEN $3 ELSE 0 END
-          WHERE key = ANY (ARRAY(SELECT key FROM due WHERE NOT has_ended))
+          UPDATE holdfast_entries SET due_at_ms = nullif(ends_at_ms, 0) WHERE key = ANY (ARRAY(SELECT key FROM due WHERE NOT has_ended))
         )
-        SELECT count(*), count(*) FILTER (WHERE has_ended) FROM due
+        SELECT count(*), count(*) FILTER (WHERE has_ended AND NOT is_stub) FROM due
         """;
 
     /// <summary>No batch is repeated for that long. The last logout before that time stays, because an instance may still look for it.</summary>
@@ -82,8 +93,14 @@ internal sealed class Sweeper(
         }
     }
 
-    /// <summary>Goes on until no row is due.</summary>
+    /// <summary>Goes on until no row is due. A full disk has no room for stubs.</summary>
     public async Task<WriteResult> SweepAsync()
+    {
+        WriteResult result = await SweepAsync((long)history.TotalMilliseconds).ConfigureAwait(false);
+        return result.Status == StoreStatus.OutOfSpace ? await SweepAsync(historyMs: 0).ConfigureAwait(false) : result;
+    }
+
+    private async Task<WriteResult> SweepAsync(long historyMs)
     {
         long due;
         WriteResult result;
@@ -102,13 +119,7 @@ internal sealed class Sweeper(
                 primary.Guard(),
                 Statement("SET LOCAL synchronous_commit = off"),
                 Statement(ReceiptsSql, Value(BatchRows)),
-                Statement(
-                    EntriesSql,
-                    Value(clock.Read().CertainMs - GraceMs),
-                    Value(BatchRows),
-                    Value((long)history.TotalMilliseconds),
-                    Value(Databases.Count)
-                )
+                Statement(s_entriesSql, Value(clock.Read().CertainMs - GraceMs), Value(BatchRows), Value(historyMs))
             );
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
             await primary.ConfirmAsync(row).ConfigureAwait(false);

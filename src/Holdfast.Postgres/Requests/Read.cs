@@ -49,7 +49,10 @@ internal sealed class Read : Request<Snapshot>
         if (endsAtMs != 0 && endsAtMs <= nowMs)
         {
             int ttlSeconds = EntryHeader.TryRead(entry, out EntryHeader header) ? header.TtlSecondsIn(entry) : 0;
-            (_expired ??= new ExpiredEntry?[_entries.Length])[index] = new(endsAtMs, ttlSeconds);
+            (_expired ??= new ExpiredEntry?[_entries.Length])[index] = new(
+                endsAtMs == Sweeper.StubEndMs ? version : endsAtMs,
+                ttlSeconds
+            );
             return;
         }
 

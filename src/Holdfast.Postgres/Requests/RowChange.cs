@@ -17,8 +17,8 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
     /// <summary>A negative value stands for <see cref="Change.IgnoresUpToMs"/>. Functions before revision 3 ignore it.</summary>
     public long BasisEndsAtMs { get; init; }
 
-    /// <summary>The lock of a session covers its tombstone.</summary>
-    public bool NeedsLock => BasisEndsAtMs >= 0;
+    /// <summary>The lock of a session covers its tombstone and its record.</summary>
+    public bool NeedsLock { get; init; } = true;
 
     public long EndsAtMs { get; init; }
 
@@ -70,6 +70,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
 
         return new RowChange(change.Kind, RowKeys.Of(change.Key, seal), change.Condition)
         {
+            NeedsLock = change is { IgnoresUpToMs: <= 0, IsRecord: false },
             BasisVersion = change.Basis.Version,
             BasisEndsAtMs = change.IgnoresUpToMs > 0 ? -change.IgnoresUpToMs : change.Basis.EndsAtMs,
             EndsAtMs = change.EndsAtMs,

@@ -125,15 +125,21 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
     [Fact]
     public async Task An_expired_session_stays_for_the_history_and_an_entry_of_the_service_does_not()
     {
-        (string url, _) = await postgres.NewSchemaAsync();
+        (string url, string schema) = await postgres.NewSchemaAsync();
         FakeTimeProvider time = new();
         await using PostgresSessionStore store = await Stores.OpenAsync(url, time, history: TimeSpan.FromHours(1));
         (SessionKey own, long endMs) = (new("\0holdfast-own"u8.ToArray()), store.NowMs + 30_000);
-        await store.Commit(Put(Key("session"), "v", endMs), Put(own, "v", endMs));
+        await store.Commit(Put(Key("session"), new string('v', 5_000), endMs), Put(own, "v", endMs));
 
         time.Advance(TimeSpan.FromMinutes(60));
         await UntilSweptAsync(own);
         Assert.Equal(new ExpiredEntry(endMs, 30), (await store.ReadAsync(Key("session"), default)).Expired);
+        Assert.Equal(
+            "0",
+            await (await postgres.ServerAsync()).AskAsync(
+                $"SELECT count(*) FROM {schema}.holdfast_entries WHERE length(entry) > 100"
+            )
+        );
 
         time.Advance(TimeSpan.FromMinutes(2));
         await UntilSweptAsync(Key("session"));
