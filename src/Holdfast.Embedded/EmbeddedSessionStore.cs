@@ -65,6 +65,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         {
             KeepsDefaultTtl = !folder.IsMarkedAsNew,
             KeepsExpired = true,
+            IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file
             Listing = listing,
             SealedExport = listing,
             ExpiredEntries = _expired,

@@ -24,6 +24,9 @@ internal record Capabilities
     /// <summary>True if a read can have an <see cref="EntryResult.Expired"/>.</summary>
     public bool KeepsExpired { get; init; }
 
+    /// <summary>True at the first start after the restore of a backup.</summary>
+    public bool IsJustRestored { get; init; }
+
     /// <summary>How far <see cref="IEntryStore.NowMs"/> can be from the clock that all instances share.</summary>
     public Func<long> ClockErrorMs { get; init; } = static () => 0;
 

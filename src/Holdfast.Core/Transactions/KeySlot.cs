@@ -27,8 +27,8 @@ internal sealed class KeySlot(SessionKey key)
     /// <inheritdoc cref="EntryResult.Expired"/>
     public ExpiredEntry? Expired { get; set; }
 
-    /// <summary>Who has deleted its entry; null for nobody, and for a flush.</summary>
-    public string? DeletedBy { get; set; }
+    /// <summary>The command that has deleted its entry; null for none, and for a flush.</summary>
+    public Deletion? DeletedBy { get; set; }
 
     /// <summary>For a key that was replaced without a read: whether a count has found it in the store. Null before the first count.</summary>
     public bool? IsStored { get; set; }

@@ -11,11 +11,11 @@ internal sealed partial class Transaction
     public void NoteServed()
     {
         var users = service.Users;
-        var isBulk = Changes != Changes.None && CountDeletesOfCommand() >= KeyRecord.BulkKeys;
         foreach (var slot in _slots.All)
         {
             // After a bulk delete or a flush, the users return, and their misses count as losses.
-            var write = slot.Deletes && (isBulk || IsFlushed(slot)) ? KeyWrite.None : WriteOf(slot);
+            var write =
+                slot.Deletes && (slot.DeletedBy?.Keys >= KeyRecord.BulkKeys || IsFlushed(slot)) ? KeyWrite.None : WriteOf(slot);
             if (slot.IsLookedUp || slot.Misses > 0 || write != KeyWrite.None)
             {
                 users.Note(slot.Key, new(ReadOf(slot), write, slot.ExpiresAtMs, slot.Expired) { Misses = slot.Misses }, NowMs);
@@ -48,7 +48,6 @@ internal sealed partial class Transaction
     {
         var history = service.Users.History;
         var records = _flushes is null ? null : service.Users.Flushes.PutsOf(_flushes);
-        long? deletes = null;
         foreach (var slot in slots)
         {
             if (slot is { Deletes: true, Change: not ChangeKind.Put, Expired: { } expired })
@@ -56,12 +55,12 @@ internal sealed partial class Transaction
                 // The delete removes the expired entry, which was its own record so far.
                 (records ??= []).Add(history.PutOf(slot.Key, KeyRecord.Of(expired)));
             }
-            else if (slot.DeletedBy is { } origin)
+            else if (slot.DeletedBy is { } deletion)
             {
                 KeyRecord record = new(slot.IsRenamed ? RecordKind.Renamed : RecordKind.Deleted, NowMs)
                 {
-                    By = origin,
-                    Keys = deletes ??= CountDeletesOfCommand(),
+                    By = deletion.Origin,
+                    Keys = deletion.Keys,
                 };
                 (records ??= []).Add(history.PutOf(slot.Key, record));
             }
@@ -69,8 +68,4 @@ internal sealed partial class Transaction
 
         return records;
     }
-
-    /// <summary>The commands of a batch can be the logouts of different users, so each delete there counts alone.</summary>
-    private int CountDeletesOfCommand() =>
-        runner.IsBatch || _slots.Count == 1 ? 1 : _slots.All.ToArray().Count(slot => slot.DeletedBy is not null);
 }

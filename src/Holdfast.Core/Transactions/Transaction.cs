@@ -29,6 +29,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private long _reserved;
     private CommandEffect _effect;
     private Operation _doneBefore;
+    private Deletion? _deletion;
 
     public SessionService Service => service;
 
@@ -60,14 +61,14 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     public void Begin()
     {
         Invariant.Check(_slots.Count == 0 && _reserved == 0 && !HasSentCommit);
-        (NowMs, _effect, _doneBefore) = (service.Store.NowMs, default, Operation.None);
+        (NowMs, _effect, _doneBefore, _deletion) = (service.Store.NowMs, default, Operation.None, null);
     }
 
     /// <summary>Returns what was done since the last call, and begins anew.</summary>
     public CommandEffect EndCommand()
     {
         var effect = _effect;
-        (_doneBefore, _effect) = (Done, default);
+        (_doneBefore, _effect, _deletion) = (Done, default, null);
         return effect;
     }
 
@@ -202,7 +203,8 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         (slot.Change, slot.Value, slot.ExpiresAtMs) = IsOver(expiresAtMs)
             ? (ChangeKind.Delete, null, 0)
             : (kind, value, expiresAtMs);
-        slot.DeletedBy = slot.Change == ChangeKind.Delete ? Requester.Origin : null;
+        slot.DeletedBy = slot.Change == ChangeKind.Delete ? _deletion ??= new(Requester.Origin) : null;
+        slot.DeletedBy?.Keys += 1;
         var writtenBytes = slot.Change == ChangeKind.Put ? value?.Size ?? 0 : 0;
         _writtenBytes += writtenBytes - slot.WrittenBytes;
         slot.WrittenBytes = writtenBytes;

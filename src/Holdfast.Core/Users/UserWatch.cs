@@ -35,6 +35,7 @@ internal sealed class UserWatch
         Flushes = new(History, store, logger);
         _misses = new(History, Flushes);
         _inquiry = new(store, History, Flushes);
+        Sample.RestoredAtMs = store.Capabilities.IsJustRestored ? store.NowMs : null;
         UserMetrics.Register(meters, this);
     }
 
@@ -102,7 +103,7 @@ internal sealed class UserWatch
 
         var nowMs = _store.NowMs;
         Sample.Prune(nowMs, key =>
-            Flushes.LastOf(key.Database) is { By: Origins.Operator } flush && key.FirstUseMs <= flush.AtMs
+            Flushes.LastOf(key.Database) is { By: Origins.Operator } flush && key.FirstUseMs <= flush.SeenAtMs
         );
         var weights = Sample.Sessions.Where(session => session.IsLive).Select(Sample.WeightOf).ToList();
         (_inUse, _isEstimate) = (weights.Sum(), weights.Exists(weight => weight > 1));

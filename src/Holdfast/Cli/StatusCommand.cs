@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Holdfast.Admin;
 using Holdfast.Engines;
-using Holdfast.Health;
 using Holdfast.Peers;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxying;

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Postgres;
@@ -137,7 +138,7 @@ public sealed class HealthyStateTests : IAsyncDisposable
         await using var instance = await StartAsync(s_password);
         await using var proxy = await ProxyProcess.StartAsync([instance.Redis!]);
         await using var site = await RedisSocket.ConnectAsync(proxy.Redis);
-        string[] keys = [.. Enumerable.Range(0, 100).Select(_ => $"sess:{Guid.NewGuid():N}")];
+        string[] keys = [.. Enumerable.Range(0, 100).Select(_ => $"sess:{RandomNumberGenerator.GetHexString(32)}")];
         await site.PipelineAsync([$"AUTH {Password}", .. keys.Select(key => $"SET {key} {new string('v', 100)} EX 3600")]);
         var warm = TimeProvider.System.GetUtcNow().AddMinutes(2); // the alarm is promised from then on
         await Eventually.TrueAsync(

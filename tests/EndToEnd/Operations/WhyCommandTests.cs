@@ -91,6 +91,31 @@ public sealed class WhyCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task Users_whom_a_restore_has_lost_raise_the_alarm()
+    {
+        var (backup, data) = (_folder.Combine("backup"), _folder.Combine("restored"));
+        await using (var before = await StartEmbeddedAsync())
+        {
+            await SendAsync(before, [.. Enumerable.Range(0, 50).Select(user => $"SET @{user} v EX 7200")]);
+            await Testing.HoldfastProcess.RunAsync(
+                _folder.Path,
+                ["backup", backup, "--config", before.Configuration],
+                ("HOLDFAST__ADMIN__SOCKET", Path.Combine(Path.GetDirectoryName(before.Configuration)!, "admin.sock"))
+            );
+        }
+
+        Assert.Equal(0, (await Testing.HoldfastProcess.RunAsync(_folder.Path, ["restore", backup, "--data", data])).ExitCode);
+        await using var holdfast = await HoldfastProcess.StartAsync(data, environment: s_redis);
+        await SendAsync(holdfast, [.. Enumerable.Range(0, 100).Select(user => $"GET @{user}")]);
+
+        await Eventually.TrueAsync(
+            () => holdfast.Output.Contains("lost writes in a restore", StringComparison.Ordinal),
+            "the alarm"
+        );
+    }
+
+    [Fact]
     public async Task It_names_the_caller_and_no_mistake_shows_the_key()
     {
         await using var holdfast = await StartEmbeddedAsync(("HOLDFAST__REDIS__PASSWORD", "a-long-enough-password"));

@@ -102,7 +102,8 @@ internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogge
     {
         lock (_last)
         {
-            _last[database] = flush?.AtMs >= (_last[database]?.AtMs ?? 0) ? flush : _last[database];
+            _last[database] =
+                flush?.AtMs > (_last[database]?.AtMs ?? 0) ? flush with { SeenAtMs = store.NowMs } : _last[database];
         }
     }
 }

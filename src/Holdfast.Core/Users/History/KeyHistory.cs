@@ -35,7 +35,12 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
     public int LookupsPerSecond => store.Supports(Need.MultiKeyCommits) ? 256 : 16;
 
     public Change PutOf(in SessionKey key, KeyRecord record) =>
-        new(ChangeKind.Put, PlaceOf(key, record.Kind)) { Value = new(record.Encode()), EndsAtMs = store.NowMs + RetentionMs };
+        new(ChangeKind.Put, PlaceOf(key, record.Kind))
+        {
+            Value = new(record.Encode()),
+            EndsAtMs = store.NowMs + RetentionMs,
+            IsRecord = true,
+        };
 
     /// <summary>Writes a record in the background.</summary>
     public void Add(in SessionKey key, KeyRecord record) => Add(PutOf(key, record));
@@ -45,9 +50,9 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
     {
         lock (_queued)
         {
-            if (_queued.Count < MaxQueued || _queued.ContainsKey(put.Key))
+            if (_queued.Count < (IsOfLogout(put) ? 2 * MaxQueued : MaxQueued) || _queued.ContainsKey(put.Key))
             {
-                _queued[put.Key] = put;
+                _queued[put.Key] = put with { IsRecord = false }; // it goes without the change that it describes
                 return;
             }
         }
@@ -94,11 +99,21 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
         return [.. deletes.Zip(expiries, (delete, expiry) => delete is null || expiry?.AtMs > delete.AtMs ? expiry : delete)];
     }
 
+    /// <summary>Writes the queue each second, and once more when the service stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
-        while (true)
+        var takesWrites = true;
+        while (!stopping.IsCancellationRequested)
         {
-            await Task.Delay(await TryWriteQueuedAsync(stopping) ? s_pause : s_pauseAfterFailure, time, stopping);
+            takesWrites = await TryWriteQueuedAsync(stopping);
+            await Task.Delay(takesWrites ? s_pause : s_pauseAfterFailure, time, stopping)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (takesWrites)
+        {
+            using CancellationTokenSource late = new(s_pause, time);
+            await TryWriteQueuedAsync(late.Token);
         }
     }
 
@@ -108,7 +123,7 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
         Change[] due;
         lock (_queued)
         {
-            due = [.. _queued.Values.OrderBy(put => put.EndsAtMs).Take(RecordsPerSecond)];
+            due = [.. _queued.Values.OrderBy(put => (!IsOfLogout(put), put.EndsAtMs)).Take(RecordsPerSecond)];
         }
 
         foreach (var puts in due.Chunk(RecordsPerCommit))
@@ -130,6 +145,10 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
 
         return true;
     }
+
+    /// <summary>Without these records, other instances take a logout for a loss. So they go first, and have room of their own.</summary>
+    private static bool IsOfLogout(Change put) =>
+        (RecordKind)put.Key.Utf8.Span[KeyPrefix.Length] is RecordKind.Deleted or RecordKind.Flushed;
 
     private KeyRecord? FindQueued(SessionKey place)
     {

@@ -42,6 +42,9 @@ internal sealed record KeyRecord(RecordKind Kind, long AtMs)
     /// <summary>The TTL of an expired key, or how long a request took. 0 if that is unknown.</summary>
     public int Seconds { get; init; }
 
+    /// <summary>When this instance learned of a flush. It is not stored. Reads can find keys for minutes after a flush has begun.</summary>
+    public long SeenAtMs { get; init; }
+
     public static KeyRecord Of(ExpiredEntry expired) => new(RecordKind.Expired, expired.AtMs) { Seconds = expired.TtlSeconds };
 
     /// <summary>Returns null for a kind that this release does not know.</summary>

@@ -40,19 +40,37 @@ internal static class KeyNames
         || name.IndexOf(":lock:"u8) >= 0
         || (name is [.., (byte)':' or (byte)'_' or (byte)'.', _, _, _, _] && Ascii.EqualsIgnoreCase(name[^4..], "lock"u8));
 
+    public static ReadOnlySpan<byte> PrefixOf(ReadOnlySpan<byte> name) => name[..(name.LastIndexOf((byte)':') + 1)];
+
     /// <summary>The end of the random id in a name; empty if it has none. It stays the same when an application changes its prefix.</summary>
     public static ReadOnlySpan<byte> IdOf(ReadOnlySpan<byte> name)
     {
-        var part = name[(name.LastIndexOf((byte)':') + 1)..];
+        var part = name[PrefixOf(name).Length..];
         if (part.Length < MinIdBytes)
         {
             // As in "session:ID:data". A long prefix has no digits as a rule.
             var start = name[..Math.Max(0, name.Length - part.Length - 1)];
-            part = start[(start.LastIndexOf((byte)':') + 1)..];
+            part = start[PrefixOf(start).Length..];
             part = part.Length >= TailBytes && part.ContainsAnyInRange((byte)'0', (byte)'9') ? part : [];
         }
 
         return part[Math.Max(0, part.Length - TailBytes)..];
+    }
+
+    /// <summary>A random id switches often between digits, capitals and small letters. "throttle_user_17" does not.</summary>
+    public static bool HasRandomId(ReadOnlySpan<byte> name)
+    {
+        const int MinSwitches = 3;
+        var id = IdOf(name);
+        var switches = 0;
+        for (var index = 1; index < id.Length; index++)
+        {
+            var (before, next) = ((char)id[index - 1], (char)id[index]);
+            var differs = char.GetUnicodeCategory(before) != char.GetUnicodeCategory(next);
+            switches += differs && char.IsAsciiLetterOrDigit(before) && char.IsAsciiLetterOrDigit(next) ? 1 : 0;
+        }
+
+        return switches >= MinSwitches;
     }
 
     /// <summary>A hash of the id, or else of the whole name.</summary>

@@ -14,7 +14,10 @@ internal sealed class SessionSample(ulong seed)
     private const int MaxKeysOfId = 4;
 
     /// <summary>With so many certain sessions, the possible ones are probably something else.</summary>
-    private const int MinCertain = 10;
+    public const int MinCertain = 10;
+
+    private const long RestoreMs = 15_000;
+    private const long AfterRestoreMs = 2 * TimeSpan.MillisecondsPerMinute;
 
     /// <summary>Keys that look like sessions have their own rate, so that a large cache does not crowd them out.</summary>
     private readonly Stratum _promising = new();
@@ -32,6 +35,9 @@ internal sealed class SessionSample(ulong seed)
     private volatile Likeness _counted = Likeness.Possible;
     private long _logins;
     private long _logouts;
+
+    /// <summary>The start on a restored store. No sample has survived, so each cookie that arrives soon counts as one that was in use.</summary>
+    public long? RestoredAtMs { get; set; }
 
     public long Logins => Interlocked.Read(ref _logins);
 
@@ -72,7 +78,7 @@ internal sealed class SessionSample(ulong seed)
 
             foreach (var twin in twins)
             {
-                twin.NoteTwin(Databases.DatabaseOf(key.Utf8.Span)!.Value, use, nowMs);
+                twin.NoteTwin(key, use, nowMs);
             }
         }
 
@@ -112,7 +118,7 @@ internal sealed class SessionSample(ulong seed)
     }
 
     /// <summary>Returns null unless a key is worth watching. With a TTL below the time between two pages, a session is never found.</summary>
-    private static long? InUseSince(Habits habits, in KeyUse use, long nowMs)
+    private long? InUseSince(Habits habits, in KeyUse use, long nowMs)
     {
         if (habits.HasFlag(Habits.Edited) || use.Write is KeyWrite.Delete or KeyWrite.Rename)
         {
@@ -123,6 +129,11 @@ internal sealed class SessionSample(ulong seed)
         {
             var writtenMs = expired.AtMs - (expired.TtlSeconds * 1000L);
             return nowMs - writtenMs <= InUseMs ? writtenMs : null;
+        }
+
+        if (nowMs - RestoredAtMs <= AfterRestoreMs && use.Read != KeyRead.None && !habits.HasFlag(Habits.Created))
+        {
+            return RestoredAtMs - RestoreMs;
         }
 
         return habits.HasFlag(Habits.Found) ? nowMs : null;

@@ -22,12 +22,9 @@ internal sealed record UnexpectedMiss(long AtMs, long LastHitMs, ExpiredEntry? E
     /// <param name="flush">The last flush of its database.</param>
     public Loss? Explain(KeyRecord? end, KeyRecord? flush)
     {
-        // An application may delete a session that it has missed. So the first end since the last hit counts.
-        var record = Expired is null
-            ? new[] { end, flush }
-                .Where(one => one?.AtMs >= LastHitMs - SlowCommandMs)
-                .MinBy(one => (one!.AtMs < LastHitMs, one.AtMs))
-            : KeyRecord.Of(Expired);
+        // An application may delete a session that it has missed. That is no logout.
+        var ownEnd = end?.AtMs >= LastHitMs - SlowCommandMs && end.AtMs <= AtMs ? end : null;
+        var record = Expired is null ? ownEnd ?? (flush?.SeenAtMs >= LastHitMs ? flush : null) : KeyRecord.Of(Expired);
         return record switch
         {
             { Kind: RecordKind.Expired } => new(LossCause.ShortTtl, AtMs, record),

@@ -24,7 +24,7 @@ internal sealed class WatchedKey(SessionKey key, ulong id, Habits habits, long f
     private readonly Lock _lock = new();
     private readonly bool _saysSession = KeyNames.SaysSession(key.Utf8.Span);
     private readonly bool _isOfFramework = KeyNames.IsOfFramework(Databases.NameOf(key).Span);
-    private readonly bool _hasId = !KeyNames.IdOf(key.Utf8.Span).IsEmpty;
+    private readonly bool _hasId = KeyNames.HasRandomId(Databases.NameOf(key).Span);
     private Habits _habits = habits;
     private long _hits;
     private long _pageBeganMs;
@@ -85,7 +85,7 @@ internal sealed class WatchedKey(SessionKey key, ulong id, Habits habits, long f
 
             if (_saysSession || (slides && isLongLived))
             {
-                return Likeness.Certain;
+                return _hasId || _isOfFramework ? Likeness.Certain : Likeness.Possible;
             }
 
             return (slides && _hasId) || (isLongLived && !_habits.HasFlag(Habits.Refilled)) ? Likeness.Possible : Likeness.None;
@@ -124,8 +124,14 @@ internal sealed class WatchedKey(SessionKey key, ulong id, Habits habits, long f
     }
 
     /// <summary>A client has used the same id under another prefix, or in another database.</summary>
-    public void NoteTwin(int database, in KeyUse use, long nowMs)
+    public void NoteTwin(in SessionKey twin, in KeyUse use, long nowMs)
     {
+        if (_isOfFramework && KeyNames.PrefixOf(twin.Utf8.Span).SequenceEqual(KeyNames.PrefixOf(key.Utf8.Span)))
+        {
+            return; // a visitor has edited the cookie
+        }
+
+        var database = Databases.DatabaseOf(twin.Utf8.Span)!.Value;
         lock (_lock)
         {
             if (use.Read == KeyRead.Miss && IsLive && !_hasCompanions && Loss is not { IsElsewhere: true })

@@ -15,11 +15,17 @@ internal sealed record KeyFacts(int Database)
     /// <summary>Its last delete or expiry.</summary>
     public KeyRecord? End { get; init; }
 
+    /// <summary>Its last expiry, even if a delete has followed.</summary>
+    public KeyRecord? Expiry { get; init; }
+
     /// <summary>Its last failed or slow request.</summary>
     public KeyRecord? Trouble { get; init; }
 
     /// <summary>The last flush of its database.</summary>
     public KeyRecord? Flush { get; init; }
+
+    /// <summary>True if the site has its sessions in other databases, so that the flush has probably cleared a cache.</summary>
+    public bool IsFlushOfCache { get; init; }
 
     /// <summary>What the sample of this instance has seen.</summary>
     public Loss? Loss { get; init; }

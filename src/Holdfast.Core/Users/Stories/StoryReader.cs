@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Sessions;
 using Holdfast.Users.History;
+using Holdfast.Users.Sampling;
 
 namespace Holdfast.Users.Stories;
 
@@ -24,6 +25,17 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
         {
             facts.AddRange(
                 await ReadAsync(named.SelectMany(key => users.Sample.WithIdOf(key)).Select(twin => twin.Key), cancellationToken)
+            );
+        }
+
+        var inUse = users.Sample.Sessions.ToLookup(session => session.Database);
+        if (database is null && inUse.Sum(sessions => sessions.Count()) >= SessionSample.MinCertain)
+        {
+            facts = facts.ConvertAll(key =>
+                key with
+                {
+                    IsFlushOfCache = !inUse.Contains(key.Database) && key.Flush?.By != Origins.Operator,
+                }
             );
         }
 
@@ -59,6 +71,7 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
             End = read.Expired is { } expired
                 ? KeyRecord.Of(expired)
                 : (await users.History.ReadEndsAsync([key], cancellationToken))[0],
+            Expiry = (await users.History.ReadAsync([key], RecordKind.Expired, cancellationToken))[0],
             Trouble = (await users.History.ReadAsync([key], RecordKind.Failed, cancellationToken))[0],
             Flush = users.Flushes.LastOf(database),
             Loss = watched?.Loss,

@@ -33,11 +33,20 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
     }
 
     private static (bool, bool, long, bool, long) Rank(KeyFacts key) =>
-        (key.LiveUntilMs is not null, key.Loss is not null, key.End?.AtMs ?? 0, key.LastHitMs is not null, key.Flush?.AtMs ?? 0);
+        (
+            key.LiveUntilMs is not null,
+            key.Loss is not null,
+            key.End?.AtMs ?? 0,
+            key.LastHitMs is not null,
+            FlushOf(key)?.AtMs ?? 0
+        );
 
     /// <summary>A flush leaves no record for each key. So it is the answer only if the key has no end of its own.</summary>
     private static KeyRecord? EndOf(KeyFacts key) =>
-        key.End is null || key.End.AtMs < key.LastHitMs ? key.Loss?.Record ?? key.Flush ?? key.End : key.End;
+        key.End is null || key.End.AtMs < key.LastHitMs ? key.Loss?.Record ?? FlushOf(key) ?? key.End : key.End;
+
+    private static KeyRecord? FlushOf(KeyFacts key) =>
+        key.IsFlushOfCache || key.Flush?.SeenAtMs < key.LastHitMs ? null : key.Flush;
 
     private static string WithTtl(int seconds) => seconds > 0 ? $", with a TTL of {Duration(seconds)}" : "";
 
@@ -105,6 +114,11 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
             yield return $"An earlier session with this key {DescribeEnd(earlier)}. The present one may have no login.";
         }
 
+        if (key.Expiry?.AtMs < end?.AtMs && end.Kind != RecordKind.Expired)
+        {
+            yield return $"Before that, it {DescribeEnd(key.Expiry)}.";
+        }
+
         if (key.Flush is { } flush && end?.Kind != RecordKind.Flushed && flush.AtMs > (end?.AtMs ?? 0))
         {
             yield return Flush(key.Database, flush, nowMs);
@@ -119,7 +133,7 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
         {
             yield return end is null
                 ? "It may have ended earlier, or a restore may have lost it. If the application has its own key prefix, add --prefix."
-                : "A flush keeps no list of its keys, so a key that never existed gets this answer too.";
+                : "A flush keeps no list of its keys, so a key that never existed gets this answer too. So does a cookie that needs --prefix.";
         }
 
         if (key.LiveUntilMs is null && end is null && !keepsExpired)

@@ -77,7 +77,7 @@ public sealed class UserWatchTests : IDisposable
     }
 
     [Fact]
-    public async Task The_queue_of_records_is_bounded()
+    public async Task The_queue_of_records_is_bounded_and_keeps_room_for_logouts()
     {
         var keys = Enumerable.Range(0, KeyHistory.MaxQueued + 5).Select(KeyOf).ToList();
         keys.ForEach(key => _watch.NoteTrouble([key], hasFailed: true, TimeSpan.Zero));
@@ -85,6 +85,8 @@ public sealed class UserWatchTests : IDisposable
         var records = await _watch.History.ReadAsync(keys, RecordKind.Failed, default);
 
         Assert.Equal(5, records.Count(record => record is null));
+        _watch.History.Add(keys[0], new(RecordKind.Deleted, _storage.NowMs));
+        Assert.NotNull((await _watch.History.ReadEndsAsync([keys[0]], default))[0]);
     }
 
     [Fact]
@@ -105,6 +107,75 @@ public sealed class UserWatchTests : IDisposable
 
         await PassAsync(3_600);
         Assert.Equal((null, 0), (_watch.Read().Loss, _watch.Read().Flushes.Count));
+    }
+
+    [Fact]
+    public async Task A_stop_writes_the_queue()
+    {
+        _watch.NoteTrouble([KeyOf(1)], hasFailed: true, TimeSpan.Zero);
+
+        await _watch.History.RunAsync(new(canceled: true));
+
+        Assert.Equal(1, _store.Calls);
+    }
+
+    [Fact]
+    public async Task The_flush_of_a_cache_raises_no_alarm_and_explains_no_cookie()
+    {
+        LogIn(Enumerable.Range(0, 100));
+        for (var second = 0; second < 40; second++)
+        {
+            foreach (var key in Enumerable.Range(0, 50).SelectMany(id => new[] { $"assessment:{id}", $"throttle_user_{id}" }))
+            {
+                _storage.Get(_watch, SimulatedStorage.KeyOf(1, key));
+                _storage.Set(_watch, SimulatedStorage.KeyOf(1, key), 3_600);
+            }
+
+            if (second == 15)
+            {
+                _storage.Flush(_watch, 1, "10.0.0.7");
+            }
+
+            await PassAsync(1);
+        }
+
+        Assert.Null(_watch.Read().Loss);
+        Assert.Equal("unknown", (await new StoryReader(_storage, _watch).ReadAsync("never", null, null, default)).State);
+    }
+
+    [Theory]
+    [InlineData("sess:x", null)]
+    [InlineData("sess:v2:", "changed_prefix")]
+    public async Task An_edited_cookie_is_no_changed_prefix(string start, string? cause)
+    {
+        var users = Enumerable.Range(0, 100).ToList();
+        LogIn(users);
+        await PassAsync(5);
+        Read(users);
+        await PassAsync(5);
+
+        users.ForEach(user => _storage.Get(_watch, SimulatedStorage.KeyOf(0, $"{start}{user:x32}")));
+        await PassAsync(30);
+
+        Assert.Equal(cause, _watch.Read().Loss?.Cause);
+    }
+
+    [Theory]
+    [InlineData("10.0.0.7", "flush")]
+    [InlineData(Origins.Operator, null)]
+    public async Task A_flush_that_takes_minutes_is_no_lost_write(string by, string? cause)
+    {
+        KeyRecord flush = new(RecordKind.Flushed, _storage.NowMs) { By = by };
+        await PassAsync(90);
+        LogIn(Enumerable.Range(0, 100));
+        await PassAsync(10);
+
+        _storage.Entries.Clear();
+        _watch.Flushes.NoteCommitted(new Dictionary<int, KeyRecord> { [0] = flush });
+        Read(Enumerable.Range(0, 100));
+        await PassAsync(30);
+
+        Assert.Equal(cause, _watch.Read().Loss?.Cause);
     }
 
     private static SessionKey KeyOf(int user) => SimulatedStorage.KeyOf(0, $"sess:{user:x32}");
