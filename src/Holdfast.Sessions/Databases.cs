@@ -14,8 +14,9 @@ public static class Databases
 
     private const byte Marker = 0xFF;
 
-    /// <summary>Whether a name is its own key in database 0.</summary>
-    public static bool IsPlainName(ReadOnlySpan<byte> name) => !name.IsEmpty && !name.Contains((byte)0) && Utf8.IsValid(name);
+    /// <summary>Whether a name is its own key in database 0. A command asks several times, so ASCII takes one pass.</summary>
+    public static bool IsPlainName(ReadOnlySpan<byte> name) =>
+        !name.IsEmpty && (!name.ContainsAnyExceptInRange((byte)1, (byte)127) || (!name.Contains((byte)0) && Utf8.IsValid(name)));
 
     /// <summary>The key may borrow the name's bytes.</summary>
     public static SessionKey KeyOf(int database, ReadOnlyMemory<byte> name) =>

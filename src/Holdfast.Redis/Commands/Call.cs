@@ -18,6 +18,8 @@ internal sealed class Call
     /// <summary>The name of a command, its key, and two members or a field with its value.</summary>
     private const int FewItemsArguments = 4;
 
+    private Reads? _reads;
+
     public Call(Arguments arguments, Client client, RedisServer server)
     {
         (Arguments, Client, Server) = (arguments, client, server);
@@ -41,7 +43,7 @@ internal sealed class Call
     public Transaction Transaction { get; set; } = null!;
 
     /// <summary>What it needs from the store about its keys.</summary>
-    public Reads Reads => Command!.ReadsOf?.Invoke(Arguments) ?? Command.Reads;
+    public Reads Reads => _reads ??= Command!.ReadsOf?.Invoke(Arguments) ?? Command.Reads;
 
     /// <summary>False for a script or a queue that is known to only read, and for every other command that only reads.</summary>
     public bool MayWrite =>

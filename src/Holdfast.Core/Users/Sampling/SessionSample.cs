@@ -59,39 +59,9 @@ internal sealed class SessionSample(ulong seed)
     {
         var name = Databases.NameOf(key).Span;
         var id = KeyNames.HashOfId(name, seed);
-        var saysSession = KeyNames.SaysSession(name);
-        if (!_promising.Covers(id) && (saysSession || !_others.Covers(id)))
+        if (_promising.Covers(id) || (_others.Covers(id) && !KeyNames.SaysSession(name)))
         {
-            return;
-        }
-
-        if (_byId.TryGetValue(id, out var twins))
-        {
-            foreach (var watched in twins)
-            {
-                if (watched.Key.Equals(key))
-                {
-                    Note(watched, use, nowMs);
-                    return;
-                }
-            }
-
-            foreach (var twin in twins)
-            {
-                twin.NoteTwin(key, use, nowMs);
-            }
-        }
-
-        var habits = NoteUnwatched(KeyNames.Mix(id + (ulong)key.Utf8.Length), use, nowMs);
-        var stratum = StratumOf(WatchedKey.Promises(saysSession, habits));
-        if (
-            stratum.Covers(id)
-            && stratum.HasRoom
-            && twins is not { Length: MaxKeysOfId }
-            && InUseSince(habits, use, nowMs) is { } sinceMs
-        )
-        {
-            Watch(key, id, habits, use, sinceMs, nowMs);
+            NoteCovered(key, id, use, nowMs);
         }
     }
 
@@ -115,6 +85,38 @@ internal sealed class SessionSample(ulong seed)
         _promising.Adapt(promising);
         _others.Adapt(others);
         _counted = certain >= MinCertain ? Likeness.Certain : Likeness.Possible;
+    }
+
+    private void NoteCovered(in SessionKey key, ulong id, in KeyUse use, long nowMs)
+    {
+        if (_byId.TryGetValue(id, out var twins))
+        {
+            foreach (var watched in twins)
+            {
+                if (watched.Key.Equals(key))
+                {
+                    Note(watched, use, nowMs);
+                    return;
+                }
+            }
+
+            foreach (var twin in twins)
+            {
+                twin.NoteTwin(key, use, nowMs);
+            }
+        }
+
+        var habits = NoteUnwatched(KeyNames.Mix(id + (ulong)key.Utf8.Length), use, nowMs);
+        var stratum = StratumOf(WatchedKey.Promises(KeyNames.SaysSession(key.Utf8.Span), habits));
+        if (
+            stratum.Covers(id)
+            && stratum.HasRoom
+            && twins is not { Length: MaxKeysOfId }
+            && InUseSince(habits, use, nowMs) is { } sinceMs
+        )
+        {
+            Watch(key, id, habits, use, sinceMs, nowMs);
+        }
     }
 
     /// <summary>Returns null unless a key is worth watching. With a TTL below the time between two pages, a session is never found.</summary>

@@ -3,7 +3,7 @@ namespace Holdfast.Users.Sampling;
 /// <summary>A part of the sample with its own rate. It takes the ids whose hash is small enough, so it sees each use of those.</summary>
 internal sealed class Stratum
 {
-    public const int Capacity = 2_048;
+    public const int Capacity = 1_024;
 
     private const int MaxHalvings = 24;
 
