@@ -60,12 +60,21 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
 
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]
-    public async Task A_renewal_leaves_the_sealed_entry_and_the_indexed_date_as_they_are()
+    public async Task A_renewal_leaves_the_indexed_date_and_the_version_and_with_the_same_TTL_the_sealed_entry()
     {
         (string url, string schema) = await postgres.NewSchemaAsync();
         RealPostgres server = await postgres.ServerAsync();
-        await using PostgresSessionStore store = await Stores.OpenAsync(url);
+        FakeTimeProvider time = new();
+        await using PostgresSessionStore store = await Stores.OpenAsync(url, time);
         await store.Commit(Put(Key("a"), "v", store.NowMs + 3_600_000));
+        string withoutEntry = $"SELECT (due_at_ms, version)::text FROM {schema}.holdfast_entries";
+        string? first = await server.AskAsync(withoutEntry);
+
+        Assert.Equal(StoreStatus.Ok, await store.Renew(Key("a"), 7_200_000));
+
+        Assert.Equal(first, await server.AskAsync(withoutEntry));
+        Assert.Equal(("v", 7_200), (await store.Text(Key("a")), (await store.Read(Key("a")))!.Value.TtlSeconds));
+        time.Advance(TimeSpan.FromMinutes(10));
         string row = $"SELECT (due_at_ms, version, entry)::text FROM {schema}.holdfast_entries";
         string? before = await server.AskAsync(row);
 
