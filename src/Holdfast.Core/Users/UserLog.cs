@@ -24,4 +24,11 @@ internal static partial class UserLog
             + "'holdfast sessions why' will know less about this time. Check the storage with 'holdfast status'"
     )]
     public static partial void RecordsDropped(this ILogger logger, int count);
+
+    [LoggerMessage(
+        774,
+        LogLevel.Information,
+        "This process stood still for about {Seconds:0} s, so requests may have timed out. Check the machine's load, swap and snapshots"
+    )]
+    public static partial void StoodStill(this ILogger logger, double seconds);
 }

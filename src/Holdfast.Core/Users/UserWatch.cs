@@ -20,6 +20,7 @@ internal sealed class UserWatch
 
     private readonly IEntryStore _store;
     private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly MissCauses _misses;
     private readonly MissInquiry _inquiry;
     private readonly LossAlarm _alarm;
@@ -30,7 +31,7 @@ internal sealed class UserWatch
     /// <param name="retention"><c>sessions.history</c>.</param>
     public UserWatch(IEntryStore store, TimeSpan retention, IMeterFactory meters, TimeProvider time, ILogger logger)
     {
-        (_store, _time, _alarm) = (store, time, new(logger));
+        (_store, _time, _logger, _alarm) = (store, time, logger, new(logger));
         History = new(store, retention, time, logger);
         Flushes = new(History, store, logger);
         _misses = new(History, Flushes);
@@ -105,7 +106,10 @@ internal sealed class UserWatch
         Sample.Prune(nowMs, key =>
             Flushes.LastOf(key.Database) is { By: Origins.Operator } flush && key.FirstUseMs <= flush.SeenAtMs
         );
-        var weights = Sample.Sessions.Where(session => session.IsLive).Select(Sample.WeightOf).ToList();
+        var weights = Sample
+            .Sessions.Where(session => session is { IsLive: true, Loss: not { IsElsewhere: true } })
+            .Select(Sample.WeightOf)
+            .ToList();
         (_inUse, _isEstimate) = (weights.Sum(), weights.Exists(weight => weight > 1));
         if (judges)
         {
@@ -132,14 +136,17 @@ internal sealed class UserWatch
         {
             var began = _time.GetTimestamp();
             await Task.Delay(s_tick, _time, stopping);
-            if (MayCostCookie(hasFailed: false, _time.GetElapsedTime(began) - s_tick))
+            var stall = _time.GetElapsedTime(began) - s_tick;
+            if (MayCostCookie(hasFailed: false, stall))
             {
                 // The process stood still, so any user may have met a timeout. First serve the requests that those have left behind.
                 await Task.Delay(s_tick, _time, stopping);
                 var (nowMs, stallMs) = (_store.NowMs, (long)_time.GetElapsedTime(began).TotalMilliseconds);
-                foreach (var session in Sample.Sessions.Where(one => nowMs - one.LastHitMs <= 2 * stallMs))
+                var active = Sample.Sessions.Where(one => nowMs - one.LastHitMs <= 2 * stallMs).ToList();
+                active.ForEach(session => session.NoteFailure(nowMs));
+                if (active.Count >= SessionSample.MinCertain)
                 {
-                    session.NoteFailure(nowMs);
+                    _logger.StoodStill(stall.TotalSeconds);
                 }
             }
 

@@ -3,8 +3,8 @@ using Holdfast.Users.Sampling;
 namespace Holdfast.Users.Losses;
 
 /// <summary>
-/// Decides whether many users have lost their sessions at once. For each recent moment, it takes the sessions in use then, and
-/// compares those that were lost since with those that were found since. A user who has left is neither. This class does no I/O.
+/// Decides whether many users have lost their sessions at once. For each recent moment, the rule counts the older
+/// sessions that were lost since then, and the older sessions that were found. A user who has left is neither. This class does no I/O.
 /// </summary>
 /// <remarks>The limits come from SimulatedDayTests. docs/internals/decisions/lost-users.md has the reasons.</remarks>
 internal sealed class LossRule

@@ -9,7 +9,9 @@ namespace Holdfast.Users.Losses;
 internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept)
 {
     public string Describe(long nowMs) =>
-        Invariant($"Users were logged out: about {Lost:N0} of {Lost + Kept:N0} sessions in use are lost. {DescribeCause(nowMs)}");
+        Invariant(
+            $"Users were logged out: so far, about {Lost:N0} of {Lost + Kept:N0} sessions that were active. {DescribeCause(nowMs)}"
+        );
 
     private string DescribeCause(long nowMs)
     {
@@ -21,11 +23,11 @@ internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept
             LossCause.BulkDelete =>
                 $"They were deleted in bulk at {time} by {record.By}. Look there for a job that clears keys by a pattern.",
             LossCause.ChangedPrefix =>
-                "The application now looks for them under another key prefix. They are still stored, so put "
-                    + "the old prefix back.",
+                $"At {time}, the application looked for them under another key prefix. They are still stored, so put "
+                    + "the old prefix back before they expire.",
             LossCause.ChangedDatabase =>
-                $"The application now looks for them in database {Example.OtherDatabase}. They are still "
-                    + $"stored in database {Database}, so put that number back.",
+                $"At {time}, the application looked for them in database {Example.OtherDatabase}. They are still "
+                    + $"stored in database {Database}, so put that number back before they expire.",
             LossCause.ShortTtl => "They expired while their users were active, so their TTL"
                 + (record.Seconds > 0 ? $" of {Wording.Duration(record.Seconds)}" : "")
                 + " is probably too short. Raise it in the application.",

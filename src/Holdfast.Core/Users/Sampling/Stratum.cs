@@ -1,6 +1,6 @@
 namespace Holdfast.Users.Sampling;
 
-/// <summary>A part of the sample with its own rate. It takes the ids whose hash is small enough, so it sees each use of those.</summary>
+/// <summary>A part of the sample with its own rate. An id is chosen by its hash, so all requests for that id are seen.</summary>
 internal sealed class Stratum
 {
     public const int Capacity = 1_024;

@@ -39,7 +39,10 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
             );
         }
 
-        return new StoryTeller(store.NowMs, users.History.RetentionMs, store.Capabilities.KeepsExpired).Tell(facts, database);
+        return new StoryTeller(store.NowMs, users.History.RetentionMs, store.Capabilities.KeepsExpired, users.Read().Loss).Tell(
+            facts,
+            database
+        );
     }
 
     private async Task<List<KeyFacts>> ReadAsync(IEnumerable<SessionKey> keys, CancellationToken cancellationToken)

@@ -6,7 +6,8 @@ namespace Holdfast.Users.Stories;
 
 /// <summary>Chooses the key that a cookie most likely means, and puts its facts into words. This class does no I/O.</summary>
 /// <param name="keepsExpired">Whether the store can tell that a key has expired.</param>
-internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpired)
+/// <param name="alarm">The instance's alarm of the last hour.</param>
+internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpired, UserLoss? alarm)
 {
     /// <param name="candidates">Each possible key in each database.</param>
     /// <param name="database">Null for any.</param>
@@ -85,12 +86,12 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
     {
         if (others.Length > 0)
         {
-            yield return $"It is present in another database: {string.Join(", ", others)}. Check which one each web server uses.";
+            yield return $"Its key is present in another database: {string.Join(", ", others)}. Check which one each web server uses.";
         }
 
         if (trouble is not null)
         {
-            var what = trouble.Kind == RecordKind.Failed ? "failed" : $"took {Duration(trouble.Seconds)}";
+            var what = trouble.Kind == RecordKind.Failed ? "failed" : $"took {Duration(trouble.Seconds)}, and ended";
             yield return $"A request for it {what} at {At(trouble.AtMs)}. Rails, Django and Symfony drop the cookie after an error "
                 + "or a timeout: docs/frameworks.md has their guards.";
         }
@@ -126,7 +127,7 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
 
         if (key is { LiveUntilMs: not null, LastHitMs: { } hitMs })
         {
-            yield return $"A client last read it from this instance at {At(hitMs)}.";
+            yield return $"A client last found it at this instance at {At(hitMs)}.";
         }
 
         if (key is { LiveUntilMs: null, End: null, LastHitMs: null } && others.Length == 0)
@@ -139,6 +140,11 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
         if (key.LiveUntilMs is null && end is null && !keepsExpired)
         {
             yield return "This storage keeps nothing of an expired session, so it may have expired.";
+        }
+
+        if (alarm is not null && end is null)
+        {
+            yield return $"An alarm of {At(alarm.Since.ToUnixTimeMilliseconds())} may concern this user too. {alarm.Summary}";
         }
     }
 }
