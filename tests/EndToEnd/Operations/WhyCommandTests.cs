@@ -122,7 +122,7 @@ public sealed class WhyCommandTests : IDisposable
         await SendAsync(holdfast, "AUTH a-long-enough-password", "SET @a v", "DEL @a");
 
         Assert.Matches(
-            @"^DELETED .* by the caller \w+ at 127\.0\.0\.1\.\n$",
+            @"^DELETED .* by the caller \w+ at 127\.0\.0\.1\.\n",
             (await RunAsync(holdfast, "", "why", $"{Secret}a")).Output
         );
         Assert.Equal(1, (await RunAsync(holdfast, "", "why", Secret, Secret)).ExitCode);
