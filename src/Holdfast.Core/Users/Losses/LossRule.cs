@@ -92,7 +92,10 @@ internal sealed class LossRule
     private MassLoss? FindDropped(long sinceMs)
     {
         var lost = _silent.FindAll(one => one.FirstUseMs < sinceMs && one.FailedAtMs >= sinceMs);
-        if (lost.Count < MinLost)
+
+        // Users need time to come back after the outage. The first login shows its end.
+        var outageMs = Median(lost.Select(one => one.FailedAtMs));
+        if (lost.Count < MinLost || !_loginsMs.Exists(ms => ms > outageMs && IsOverdue(ms)))
         {
             return null;
         }
