@@ -43,7 +43,7 @@ internal sealed partial class Transaction
             _ => (slot.Intent & Intent.Edit) == 0 || slot.Value?.Kind == EntryKind.Hash ? KeyWrite.Save : KeyWrite.Edit,
         };
 
-    /// <summary>Returns the puts that say how the attempt ends keys; null if it ends none.</summary>
+    /// <summary>Returns a history record for each deleted key and flushed database; null for none.</summary>
     private List<Change>? ListRecords(KeySlot[] slots)
     {
         var history = service.Users.History;

@@ -56,7 +56,7 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
         _ownReplies++;
     }
 
-    /// <summary>Tells the instance whose commands follow, unless it knows. This travels with the next command.</summary>
+    /// <summary>Sends the client's address if the address has changed. This travels with the next command.</summary>
     public void NameClient(IPAddress? address)
     {
         if (!Equals(address, _client))

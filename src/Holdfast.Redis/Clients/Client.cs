@@ -93,7 +93,7 @@ internal sealed class Client(
         && !UsesSubscriptions
         && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 
-    /// <param name="address">That of the proxy's client; null if it has none.</param>
+    /// <param name="address">The address of the proxy's client; null on a Unix socket.</param>
     public void NameProxiedClient(IPAddress? address) =>
         _proxiedAddress = address is null ? null : $"{Refusals.NameOf(address)} through the proxy {connection.Address}";
 

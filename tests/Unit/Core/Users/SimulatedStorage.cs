@@ -6,7 +6,7 @@ using Holdfast.Users.History;
 
 namespace Holdfast.Tests.Users;
 
-/// <summary>The storage of a simulated site. Its commands tell an instance's watch what a transaction tells it.</summary>
+/// <summary>The storage of a simulated site. Each command reports to a UserWatch, as a real transaction does.</summary>
 internal sealed class SimulatedStorage : IEntryStore
 {
     private readonly Dictionary<SessionKey, byte[]> _records = [];
