@@ -30,6 +30,9 @@ public sealed class PrivateFilesTests : IDisposable
 
         Assert.Equal(0, (await HoldfastProcess.RunAsync(_folder.Path, ["backup", backup])).ExitCode);
 
+        // A running server replaces files. A kill leaves them all, which a clean stop does not.
+        await server.SignalAsync("KILL");
+        await server.ExitAsync();
         var files = Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories);
         Assert.Contains(files, file => file.StartsWith(backup, StringComparison.Ordinal) && file.EndsWith(".log", StringComparison.Ordinal));
         foreach (var file in files)
