@@ -18,6 +18,7 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
         {
             WhyUnsupported = static (key, need) => CassandraLimits.WhyUnsupported(key, need, static _ => true),
             KeepsDefaultTtl = true,
+            HasOtherWriters = true,
             Truncation = store,
             WriteTimestamps = store,
         };

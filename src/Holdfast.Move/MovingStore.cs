@@ -37,6 +37,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
         {
             WhyUnsupported = WhyUnsupportedDuringMove,
             KeepsExpired = false,
+            HasOtherWriters = old is not null || store.Capabilities.HasOtherWriters,
             SlowListing = null,
             Truncation = null,
             ExpiredEntries = null,

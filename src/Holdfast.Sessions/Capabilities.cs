@@ -24,6 +24,9 @@ internal record Capabilities
     /// <summary>True if a read can have an <see cref="EntryResult.Expired"/>.</summary>
     public bool KeepsExpired { get; init; }
 
+    /// <summary>True if other programs may change the entries too. Their deletes leave no record.</summary>
+    public bool HasOtherWriters { get; init; }
+
     /// <summary>True at the first start after the restore of a backup.</summary>
     public bool IsJustRestored { get; init; }
 

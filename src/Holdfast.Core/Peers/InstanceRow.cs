@@ -26,6 +26,10 @@ internal sealed record InstanceRow(
     [JsonIgnore]
     public string Place => Digest(Encoding.UTF8.GetBytes($"{Machine} {Address}"));
 
+    /// <summary>False for version 0.4, whose deletes leave no record.</summary>
+    [JsonIgnore]
+    public bool KeepsHistory => Settings.ContainsKey("sessions.history");
+
     public static string Digest(ReadOnlySpan<byte> bytes) =>
         Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-peers\0"u8, .. bytes]).AsSpan(0, 8));
 }

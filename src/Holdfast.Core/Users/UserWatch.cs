@@ -46,6 +46,9 @@ internal sealed class UserWatch
 
     public SessionSample Sample { get; init; } = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
+    /// <summary>Whether an instance that writes no records shares the storage.</summary>
+    public Func<bool> HasOlderPeer { get; set; } = static () => false;
+
     /// <summary>Some frameworks drop the cookie after an error or a timeout.</summary>
     public static bool MayCostCookie(bool hasFailed, TimeSpan took) => hasFailed || took >= s_shortestClientTimeout;
 
@@ -87,6 +90,11 @@ internal sealed class UserWatch
     public async Task TickAsync(CancellationToken cancellationToken)
     {
         var judges = _ticks++ % TicksPerJudgement == 0;
+        if (_store.Capabilities.HasOtherWriters || HasOlderPeer())
+        {
+            _inquiry.NoteOtherWriter();
+        }
+
         try
         {
             if (judges || _misses.HasWork)

@@ -128,6 +128,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _endpoints.Peers = _peers = _engine.Capabilities.IsShared ? WatchPeers(mover.Store, meters) : null;
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus);
+        doors.Sessions.Users.HasOlderPeer = () => _peers?.Read().Any(peer => !peer.Row.KeepsHistory) is true;
         var hosts = _engine.Capabilities.Hosts;
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], doors.Sessions.Users.Read, _time);
         SessionCounter sessions = new(doors.Sessions);

@@ -17,6 +17,9 @@ internal sealed class LossRule
     /// <summary>Without a miss or a failure, only this tells a loss from a change of shifts.</summary>
     private const double MinShareOfSilent = 0.9;
 
+    /// <summary>Not every user logs in again, or does so through this instance.</summary>
+    private const int UsersPerLogin = 3;
+
     private const long StepMs = 5_000;
     private const long AtOnceMs = 120_000;
     private const long MinSilenceMs = 8_000;
@@ -84,8 +87,25 @@ internal sealed class LossRule
             return null;
         }
 
+        var proven = lost.Count(one => !one.Loss.MayBeLogout) + CountUnlikeLogouts(sinceMs);
         var commonest = lost.Select(one => one.Loss).GroupBy(loss => loss.Cause).MaxBy(losses => losses.Count())!;
-        return Judge(commonest.MaxBy(loss => loss.AtMs)!, [.. lost.Select(one => one.Session)], lost.Count, sinceMs, MinShare);
+        return Judge(commonest.MaxBy(loss => loss.AtMs)!, [.. lost.Select(one => one.Session)], proven, sinceMs, MinShare);
+    }
+
+    /// <summary>Logouts without a record come at a steady rate, or their users stay away. Lost users vanish at once, and log in again.</summary>
+    private int CountUnlikeLogouts(long sinceMs)
+    {
+        var extra = CountVanished(sinceMs) - CountVanished(sinceMs - _silenceMs);
+        var logins = CountExtraLogins(sinceMs, Math.Min(_nowMs, sinceMs + (2 * _silenceMs)), deviations: 3);
+        return (int)Math.Max(0, Math.Min(extra, UsersPerLogin * logins));
+
+        int CountVanished(long fromMs) =>
+            _missed.Count(one =>
+                one.Loss.MayBeLogout
+                && one.Session.FirstUseMs < fromMs
+                && one.Loss.AtMs >= fromMs
+                && one.Loss.AtMs < fromMs + _silenceMs
+            );
     }
 
     /// <summary>Sessions fell silent after a failed request, and new ones took their place.</summary>
@@ -100,8 +120,7 @@ internal sealed class LossRule
             return null;
         }
 
-        // Not every user logs in again, or does so through this instance.
-        var replaced = (int)Math.Min(lost.Count, 3 * CountExtraLogins(sinceMs, _nowMs, deviations: 1));
+        var replaced = (int)Math.Min(lost.Count, UsersPerLogin * CountExtraLogins(sinceMs, _nowMs, deviations: 1));
         return Judge(new(LossCause.DroppedCookies, lost.Max(one => one.FailedAtMs)), lost, replaced, sinceMs, MinShare);
     }
 
@@ -109,14 +128,17 @@ internal sealed class LossRule
     private MassLoss? FindReplaced(long beforeMs)
     {
         var settled = _silent.FindAll(one => FellSilent(one, beforeMs) && one.LastHitMs - one.FirstUseMs >= SettledMs);
-        if (settled.Count < 2 * MinLost || !IsOverdue(beforeMs) || _nowMs - beforeMs > AtOnceMs)
+        if (settled.Count < MinLost || !IsOverdue(beforeMs) || _nowMs - beforeMs > AtOnceMs)
         {
             return null;
         }
 
         var sinceMs = settled.Max(one => one.LastHitMs) + 1;
         var lost = _silent.FindAll(one => FellSilent(one, sinceMs));
-        return CountExtraLogins(sinceMs, Math.Min(_nowMs, sinceMs + MaxSilenceMs), deviations: 4) >= lost.Count / 2.0
+
+        // Behind a balancer without stickiness, this instance sees only a part of its users log in.
+        var expected = Math.Max(lost.Count(one => one.IsNew), lost.Count / UsersPerLogin);
+        return CountExtraLogins(sinceMs, Math.Min(_nowMs, sinceMs + MaxSilenceMs), deviations: 4) >= expected / 2.0
             ? Judge(new(LossCause.ChangedCookies, sinceMs), lost, lost.Count, sinceMs, MinShareOfSilent)
             : null;
     }

@@ -31,6 +31,9 @@ internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept
             LossCause.ShortTtl => "They expired while their users were active, so their TTL"
                 + (record.Seconds > 0 ? $" of {Wording.Duration(record.Seconds)}" : "")
                 + " is probably too short. Raise it in the application.",
+            LossCause.LostWrites when Example.MayBeLogout =>
+                "They are gone before their expiry, and new sessions took their place. The storage has lost writes, or another "
+                    + "program has deleted them there: check its log.",
             LossCause.LostWrites =>
                 "They are gone before their expiry, and no client has deleted them. The storage has probably lost "
                     + "writes in a restore or a failover: check its log.",

@@ -11,6 +11,11 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
     private const int MinVanished = 5;
     private const double MinVanishedShare = 0.02;
 
+    private long _lastOtherWriterMs;
+
+    /// <summary>Call this each second while a logout can leave no record.</summary>
+    public void NoteOtherWriter() => _lastOtherWriterMs = store.NowMs;
+
     /// <summary>The work of one second.</summary>
     /// <exception cref="HistoryException">The storage has failed. The next call asks again.</exception>
     public async Task RunAsync(List<WatchedKey> sessions, CancellationToken cancellationToken)
@@ -32,7 +37,7 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
         var ends = await history.ReadEndsAsync(missed.ConvertAll(one => one.Key), cancellationToken);
         foreach (var (session, end) in missed.Zip(ends))
         {
-            session.Explain(session.Miss!.Explain(end, flushes.LastOf(session.Database)));
+            session.Explain(session.Miss!.Explain(end, flushes.LastOf(session.Database), _lastOtherWriterMs));
         }
     }
 

@@ -10,6 +10,9 @@ internal sealed record Loss(LossCause Cause, long AtMs, KeyRecord? Record = null
     /// <summary>Where the application has looked for the session.</summary>
     public int OtherDatabase { get; init; }
 
+    /// <summary>Whether its user may have logged out through a program that leaves no record.</summary>
+    public bool MayBeLogout { get; init; }
+
     /// <summary>Whether the session is gone before its expiry.</summary>
     public bool HasVanished => Cause is LossCause.Flush or LossCause.BulkDelete or LossCause.LostWrites;
 

@@ -20,7 +20,8 @@ internal sealed record UnexpectedMiss(long AtMs, long LastHitMs, ExpiredEntry? E
     /// <summary>Returns null for a logout, and for the operator's command.</summary>
     /// <param name="end">The last delete or expiry of the key.</param>
     /// <param name="flush">The last flush of its database.</param>
-    public Loss? Explain(KeyRecord? end, KeyRecord? flush)
+    /// <param name="lastOtherWriterMs">Until then, a logout could leave no record.</param>
+    public Loss? Explain(KeyRecord? end, KeyRecord? flush, long lastOtherWriterMs)
     {
         // An application may delete a session that it has missed. That is no logout.
         var ownEnd = end?.AtMs >= LastHitMs - SlowCommandMs && end.AtMs <= AtMs ? end : null;
@@ -32,7 +33,7 @@ internal sealed record UnexpectedMiss(long AtMs, long LastHitMs, ExpiredEntry? E
             { Kind: RecordKind.Deleted, Keys: >= KeyRecord.BulkKeys } => new(LossCause.BulkDelete, AtMs, record),
             not null => null,
             null when Expected?.AtMs <= AtMs + ExpiryErrorMs => new(LossCause.ShortTtl, AtMs, KeyRecord.Of(Expected)),
-            null => new(LossCause.LostWrites, AtMs),
+            null => new(LossCause.LostWrites, AtMs) { MayBeLogout = LastHitMs <= lastOtherWriterMs },
         };
     }
 }

@@ -81,6 +81,27 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
         Assert.True(alarms.Count == 0, string.Join('\n', alarms));
     }
 
+    [Fact]
+    public async Task Logouts_that_leave_no_record_raise_no_alarm()
+    {
+        List<string> alarms = [];
+        foreach (var seed in Enumerable.Range(FirstSeed, TestRun.Count(2, 20, 100)))
+        {
+            using SimulatedSite site = new(seed);
+            site.Storage.Capabilities = new() { HasOtherWriters = true };
+            await site.RunAsync(TwoMinutes);
+            foreach (var happening in new[] { "a rush", "half log out" })
+            {
+                s_ordinary[happening](site);
+                await site.RunAsync(TwoMinutes + 30);
+            }
+
+            alarms.AddRange(site.Alarm is { } alarm ? [$"seed {seed} ({site}): {alarm.Summary}"] : []);
+        }
+
+        Assert.True(alarms.Count == 0, string.Join('\n', alarms));
+    }
+
     [Theory]
     [InlineData("flush", 1)]
     [InlineData("bulk_delete", 0.95)]
@@ -88,15 +109,21 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     [InlineData("changed_database", 0.95)]
     [InlineData("short_ttl", 0.95)]
     [InlineData("lost_writes", 0.95)]
+    [InlineData("lost_writes", 0.5, true)]
     [InlineData("dropped_cookies", 0.9)]
     [InlineData("changed_cookies", 0.5)]
-    public async Task A_fault_two_minutes_after_the_start_is_named_within_two_minutes(string cause, double share)
+    public async Task A_fault_two_minutes_after_the_start_is_named_within_two_minutes(
+        string cause,
+        double share,
+        bool hasOtherWriters = false
+    )
     {
         var sites = TestRun.Count(2, 20, 100);
         List<int> delays = [];
         foreach (var seed in Enumerable.Range(FirstSeed, sites))
         {
             using SimulatedSite site = new(seed);
+            site.Storage.Capabilities = new() { HasOtherWriters = hasOtherWriters };
             await site.RunAsync(TwoMinutes);
             Assert.Null(site.Alarm);
             s_faults[cause](site);
@@ -112,7 +139,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
         }
 
         output.WriteLine(
-            $"{cause}: found {delays.Count} of {sites}, median {delays.Order().ElementAtOrDefault(delays.Count / 2)} s"
+            $"{cause}{(hasOtherWriters ? " beside other writers" : "")}: found {delays.Count} of {sites}, median {delays.Order().ElementAtOrDefault(delays.Count / 2)} s"
         );
         Assert.InRange(delays.Count, (int)(share * sites), sites);
     }

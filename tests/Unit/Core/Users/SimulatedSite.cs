@@ -104,6 +104,11 @@ internal sealed class SimulatedSite : IDisposable
         user.HasLeft = Users.Remove(user);
         if (logsOut && user.Cookie is { } id)
         {
+            if (Storage.Capabilities.HasOtherWriters)
+            {
+                Storage.Entries.Remove(KeyOf(id));
+            }
+
             Storage.Delete(InstanceOf(user), KeyOf(id));
             After(0.3, () => LoadSession(InstanceOf(user), id));
         }
