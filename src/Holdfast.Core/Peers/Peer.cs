@@ -4,6 +4,9 @@ namespace Holdfast.Peers;
 /// <param name="Url">Where it has last answered; null if it has not.</param>
 internal sealed record Peer(InstanceRow Row, PeerState State, Uri? Url = null)
 {
+    /// <inheritdoc cref="PeerAnswer.ClientsFail"/>
+    public bool ClientsFail { get; init; }
+
     /// <summary>Since when it has not answered, by the store's clock; null while it answers.</summary>
     public long? SilentSinceMs { get; init; }
 

@@ -13,7 +13,7 @@ internal sealed class PeerClient(string ownId, TimeProvider time) : IDisposable
 
     /// <summary>Returns the answer with the address that gave it, or null.</summary>
     /// <param name="lastUrl">The address that answered last time. Without one, all are tried.</param>
-    public async Task<(Uri Url, PeerState State)?> AskAsync(InstanceRow peer, Uri? lastUrl, CancellationToken stopping)
+    public async Task<(Uri Url, PeerAnswer Answer)?> AskAsync(InstanceRow peer, Uri? lastUrl, CancellationToken stopping)
     {
         using CancellationTokenSource timeout = new(s_timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
@@ -48,7 +48,7 @@ internal sealed class PeerClient(string ownId, TimeProvider time) : IDisposable
             SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
         };
 
-    private async Task<(Uri, PeerState)?> AskAtAsync(Uri url, InstanceRow peer, CancellationToken cancellationToken)
+    private async Task<(Uri, PeerAnswer)?> AskAtAsync(Uri url, InstanceRow peer, CancellationToken cancellationToken)
     {
         try
         {
@@ -57,7 +57,7 @@ internal sealed class PeerClient(string ownId, TimeProvider time) : IDisposable
             using var response = await _http.SendAsync(request, cancellationToken);
             var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             var answer = JsonSerializer.Deserialize(body, PeerJson.Default.PeerAnswer);
-            return answer is not null && answer.Place == peer.Place && answer.Id != ownId ? (url, answer.State) : null;
+            return answer is not null && answer.Place == peer.Place && answer.Id != ownId ? (url, answer) : null;
         }
         catch (Exception failure)
             when (failure is HttpRequestException or OperationCanceledException or JsonException or ObjectDisposedException)

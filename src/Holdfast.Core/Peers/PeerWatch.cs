@@ -31,6 +31,7 @@ internal sealed class PeerWatch : IDisposable
     private readonly ILogger _logger;
     private volatile Listed _listed = new([], 0, HasOwn: false);
     private volatile Peer[] _peers = [];
+    private volatile bool _clientsFail;
     private bool _isListed;
 
     /// <summary>The clock of the rule. It counts ticks, so that a pause of this process does not look like an outage.</summary>
@@ -69,6 +70,9 @@ internal sealed class PeerWatch : IDisposable
     /// <summary>The key whose read shows that the instance can read. It need not exist.</summary>
     public SessionKey Probe { get; init; } = InternalKeys.Probe;
 
+    /// <summary>The source of <see cref="PeerAnswer.ClientsFail"/>. It must ignore the peers, or they would keep each other degraded.</summary>
+    public Func<bool> ReadClientsFail { get; set; } = () => false;
+
     public ListedIds ReadIds()
     {
         var listed = _listed;
@@ -76,10 +80,10 @@ internal sealed class PeerWatch : IDisposable
         return new(_own.Id, Array.ConvertAll(listed.Rows, row => row.Id), listed.HasOwn, isRecent);
     }
 
-    public PeerAnswer Answer() => new(_own.Id, _own.Place, ReadOwnState());
+    public PeerAnswer Answer() => new(_own.Id, _own.Place, ReadOwnState()) { ClientsFail = _clientsFail };
 
     /// <summary>This instance first, then its peers.</summary>
-    public IReadOnlyList<Peer> Read() => [new(_own, ReadOwnState()), .. _peers];
+    public IReadOnlyList<Peer> Read() => [new(_own, ReadOwnState()) { ClientsFail = _clientsFail }, .. _peers];
 
     /// <summary>Waits briefly until the listed peers have been asked once. Just after the start, a dead one would go unnoticed.</summary>
     public async Task WaitForFirstRoundAsync(CancellationToken cancellation) =>
@@ -195,6 +199,8 @@ internal sealed class PeerWatch : IDisposable
 
     private async Task AskAsync(CancellationToken stopping)
     {
+        // Once a round and not in Answer, because anybody can ask for an answer.
+        _clientsFail = ReadClientsFail();
         var (listed, before) = (_listed, _peers.ToLookup(peer => peer.Row.Id));
         var peers = await Task.WhenAll(listed.Rows.Select(AskOneAsync));
         _peers =
@@ -214,8 +220,8 @@ internal sealed class PeerWatch : IDisposable
         }
 
         async Task<Peer> AskOneAsync(InstanceRow row) =>
-            await _client.AskAsync(row, before[row.Id].FirstOrDefault()?.Url, stopping) is var (url, state)
-                ? new(row, state, url)
+            await _client.AskAsync(row, before[row.Id].FirstOrDefault()?.Url, stopping) is var (url, answer)
+                ? new(row, answer.State, url) { ClientsFail = answer.ClientsFail }
                 : Peer.Silent(row, before[row.Id].FirstOrDefault(), listed.AtMs, _store.NowMs);
     }
 

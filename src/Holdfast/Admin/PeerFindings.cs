@@ -21,6 +21,10 @@ internal static class PeerFindings
         var silent = $"{name} does not answer{(peer.Row.Urls.Count == 0 ? "" : $" at {string.Join(" or ", peer.Row.Urls)}")}";
         return peer.State switch
         {
+            PeerState.Serving when peer.ClientsFail => new(
+                Impact.AtRisk,
+                $"{name} fails requests of its clients. Its status has the cause. Stop no other instance meanwhile."
+            ),
             PeerState.Serving or PeerState.Depooled => null,
             PeerState.Starting => new(Impact.AtRisk, $"{name} is starting. Stop no other instance until it serves."),
             PeerState.Stopping => new(Impact.AtRisk, $"{name} is stopping. Stop no other instance meanwhile."),

@@ -14,6 +14,12 @@ internal sealed record PeerView(
     bool IsThis
 )
 {
+    /// <inheritdoc cref="PeerAnswer.ClientsFail"/>
+    public bool ClientsFail { get; init; }
+
     public static PeerView Of(Peer instance, bool isThis) =>
-        new(instance.Row.Machine, instance.Row.Address, instance.Row.Version, instance.State, instance.Row.Started, isThis);
+        new(instance.Row.Machine, instance.Row.Address, instance.Row.Version, instance.State, instance.Row.Started, isThis)
+        {
+            ClientsFail = instance.ClientsFail,
+        };
 }

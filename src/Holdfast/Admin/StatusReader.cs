@@ -60,16 +60,19 @@ internal sealed class StatusReader(
     public (ClientReport Full, ClientReport Public) ReadForProxies()
     {
         var users = service.Users.Read();
-        var findings = StorageFindings
-            .OfLastChecks(health.WriteProblem, canaries())
-            .Concat(FindRefusedClients())
-            .Where(finding => finding.Impact == Impact.ClientsFail)
-            .ToList();
+        var findings = FindClientFailures().ToList();
         return (
             new(users, findings.ConvertAll(finding => finding.Text)),
             new(ProxiedUsers.Anonymize(users), [.. findings.Select(finding => finding.PublicText).OfType<string>()])
         );
     }
+
+    /// <summary>Why requests of this instance's own clients fail. Does no input or output.</summary>
+    public IEnumerable<Finding> FindClientFailures() =>
+        StorageFindings
+            .OfLastChecks(health.WriteProblem, canaries())
+            .Concat(FindRefusedClients())
+            .Where(finding => finding.Impact == Impact.ClientsFail);
 
     private IEnumerable<Finding> FindRefusedClients() => ClientFindings.Of(findLockout(), service.Refusals.ReadRecurring());
 }

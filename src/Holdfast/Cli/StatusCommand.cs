@@ -159,8 +159,14 @@ internal static class StatusCommand
             ? proxy.Instances.Count(one => one.Is(InstanceState.Serving)) > 1
             : HasServingPeer(answer.Instance!.Instances);
 
-    private static bool HasServingPeer(IEnumerable<PeerView> instances) =>
-        instances.Any(one => one is { IsThis: false, State: PeerState.Serving });
+    /// <summary>A depooled peer still serves requests, so it can replace an instance that is depooled too.</summary>
+    internal static bool HasServingPeer(IReadOnlyList<PeerView> instances)
+    {
+        var isDepooled = instances.Any(one => one is { IsThis: true, State: PeerState.Depooled });
+        return instances
+            .Where(one => one is { IsThis: false, ClientsFail: false })
+            .Any(one => one.State == PeerState.Serving || (isDepooled && one.State == PeerState.Depooled));
+    }
 
     internal static void WriteHealth(IAnsiConsole console, StatusHealth health, string summary)
     {

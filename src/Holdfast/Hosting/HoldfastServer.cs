@@ -296,6 +296,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _engine, doors.Sessions, _health, sessions, mover, _peers, () => _canary?.Report() ?? CanaryReport.None,
             () => _kestrel.FindLockout(needsLogin: _access is not null));
         _report!.ClientSource = reader.ReadForProxies;
+        _peers?.ReadClientsFail = () => reader.FindClientFailures().Any();
         var status = StatusEndpoints.Create(
             reader,
             () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current)

@@ -216,6 +216,21 @@ public sealed class HealthyStateTests : IAsyncDisposable
         );
     }
 
+    [Fact]
+    public async Task A_peer_whose_clients_fail_is_no_redundancy_until_they_are_served_again()
+    {
+        await using var postgres = await RealPostgres.StartPrimaryAsync();
+        var url = RealPostgres.UrlOf(postgres.Address);
+        await using var first = await HoldfastProcess.StartOnPostgresAsync(url);
+        await using var second = await HoldfastProcess.StartOnPostgresAsync(url);
+        await using var worker = await RedisSocket.ConnectAsync(second.Redis!);
+
+        await UntilAsync("^Degraded .*fails requests of its clients", first, null, () => worker.AskAsync("BRPOP", "queue", "1"));
+
+        Assert.Equal(0, (await first.RunAsync("status", "--redundant", "--wait", "10m")).ExitCode);
+        await UntilAsync("^Healthy", second, null);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await ReleaseAsync();

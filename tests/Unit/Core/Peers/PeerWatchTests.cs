@@ -62,6 +62,17 @@ public sealed class PeerWatchTests
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
+    [Theory]
+    [InlineData("""{"id":"a","place":"b","state":"Serving"}""", false)]
+    [InlineData("""{"id":"a","place":"b","state":"Serving","clientsFail":true}""", true)]
+    public void An_answer_has_the_flag_only_while_clients_fail(string json, bool clientsFail)
+    {
+        PeerAnswer answer = new("a", "b", PeerState.Serving) { ClientsFail = clientsFail };
+
+        Assert.Equal(answer, JsonSerializer.Deserialize(json, PeerJson.Default.PeerAnswer));
+        Assert.Equal(json, JsonSerializer.Serialize(answer, PeerJson.Default.PeerAnswer));
+    }
+
     private static InstanceRow Row(string id, int port) =>
         new(id, id, $"127.0.0.1:{port}", [new($"http://127.0.0.1:{port}")], "0.4.0", default, new Dictionary<string, string>());
 

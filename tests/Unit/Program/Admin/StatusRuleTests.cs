@@ -1,4 +1,5 @@
 using Holdfast.Admin;
+using Holdfast.Cli;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Peers;
@@ -110,6 +111,30 @@ public sealed class StatusRuleTests
         var findings = ProxyFindings.OfInstances([other], InstanceState.Serving, other.Since.AddMinutes(minutes));
 
         Assert.Equal(isHealthy ? StatusHealth.Healthy : StatusHealth.Degraded, StatusRule.Decide(findings, "").Health);
+    }
+
+    [Theory]
+    [InlineData("Serving", "Serving", false, true, true)]
+    [InlineData("Serving", "Serving", true, false, false)]
+    [InlineData("Serving", "Depooled", false, true, false)]
+    [InlineData("Depooled", "Depooled", false, true, true)]
+    [InlineData("Depooled", "Depooled", true, true, false)]
+    public void A_peer_is_redundancy_only_if_it_can_replace_this_instance(
+        string own,
+        string other,
+        bool clientsFail,
+        bool isHealthy,
+        bool isRedundant
+    )
+    {
+        Peer[] both =
+        [
+            new(s_row, Enum.Parse<PeerState>(own)),
+            new(s_row, Enum.Parse<PeerState>(other)) { ClientsFail = clientsFail },
+        ];
+
+        Assert.Equal(isHealthy, StatusRule.Decide(PeerFindings.Of(both), "").Health == StatusHealth.Healthy);
+        Assert.Equal(isRedundant, StatusCommand.HasServingPeer([PeerView.Of(both[0], true), PeerView.Of(both[1], false)]));
     }
 
     private static UserLoss Loss(bool isActive) => new("flushed", "Lost.", default, isActive);
