@@ -11,6 +11,7 @@ internal sealed class InstanceList(IEntryStore store)
     public const int MaxRows = 256;
     public const long ForgetAfterMs = 10 * TimeSpan.MillisecondsPerMinute;
 
+    private const int RemovalAttempts = 8;
     private const long RenewAfterMs = 30_000;
     private const long OutdatedAfterMs = 3 * RenewAfterMs;
     private const long MissedAfterMs = RenewAfterMs + 10_000;
@@ -61,6 +62,21 @@ internal sealed class InstanceList(IEntryStore store)
             EndsAtMs = store.NowMs + ForgetAfterMs,
         };
         return (await store.CommitOneAsync(put, cancellationToken)).Status == StoreStatus.Ok ? changed : rows;
+    }
+
+    /// <summary>Removes a row. Tries again if the write fails, because another instance may have changed the list meanwhile.</summary>
+    public async Task RemoveAsync(string id, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < RemovalAttempts; attempt++)
+        {
+            var listed = await UpdateAsync(rows => HasRow(rows) ? rows.FindAll(row => row.Id != id) : null, cancellationToken);
+            if (listed is null || !HasRow(listed))
+            {
+                return;
+            }
+        }
+
+        bool HasRow(List<InstanceRow> rows) => rows.Exists(row => row.Id == id);
     }
 
     /// <summary>A damaged list counts as empty, so the instances write it anew.</summary>

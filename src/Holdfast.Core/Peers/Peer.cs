@@ -16,6 +16,9 @@ internal sealed record Peer(InstanceRow Row, PeerState State, Uri? Url = null)
     /// <summary>Whether it is silent, and was out of use at its last answer.</summary>
     public bool WasDepooled { get; init; }
 
+    /// <summary>Whether it is silent, and was stopping at its last answer. Its row remains if its sign-off has failed.</summary>
+    public bool IsRetired { get; init; }
+
     /// <summary>Describes a peer that has not answered.</summary>
     /// <param name="before">The result of the last question; null for the first one.</param>
     /// <param name="listedMs">When the row was read.</param>
@@ -27,6 +30,7 @@ internal sealed record Peer(InstanceRow Row, PeerState State, Uri? Url = null)
             SilentSinceMs = since,
             RenewsRow = row.NotedMs > since && !InstanceList.HasMissedRenewal(row, listedMs),
             WasDepooled = before is { State: PeerState.Depooled } or { WasDepooled: true },
+            IsRetired = before is { State: PeerState.Stopping } or { IsRetired: true },
         };
     }
 }

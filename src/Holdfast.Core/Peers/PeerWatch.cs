@@ -61,7 +61,7 @@ internal sealed class PeerWatch : IDisposable
         );
         _ = meter.CreateObservableGauge(
             "holdfast_peers_unreachable",
-            () => _peers.Count(peer => peer.State == PeerState.Unreachable),
+            () => _peers.Count(peer => peer is { State: PeerState.Unreachable, IsRetired: false }),
             null,
             "Other instances on the same storage that do not answer this one."
         );
@@ -82,8 +82,9 @@ internal sealed class PeerWatch : IDisposable
 
     public PeerAnswer Answer() => new(_own.Id, _own.Place, ReadOwnState()) { ClientsFail = _clientsFail };
 
-    /// <summary>This instance first, then its peers.</summary>
-    public IReadOnlyList<Peer> Read() => [new(_own, ReadOwnState()) { ClientsFail = _clientsFail }, .. _peers];
+    /// <summary>This instance first, then its peers, except the retired ones.</summary>
+    public IReadOnlyList<Peer> Read() =>
+        [new(_own, ReadOwnState()) { ClientsFail = _clientsFail }, .. _peers.Where(peer => !peer.IsRetired)];
 
     /// <summary>Waits briefly until the listed peers have been asked once. Just after the start, a dead one would go unnoticed.</summary>
     public async Task WaitForFirstRoundAsync(CancellationToken cancellation) =>
@@ -106,7 +107,7 @@ internal sealed class PeerWatch : IDisposable
     public async Task SignOffAsync()
     {
         using CancellationTokenSource timeout = new(s_signOffTimeout, _time);
-        Task removing = _list.UpdateAsync(rows => rows.RemoveAll(row => row.Id == _own.Id) > 0 ? rows : null, timeout.Token);
+        var removing = _list.RemoveAsync(_own.Id, timeout.Token);
         await removing.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -73,6 +73,31 @@ public sealed class PeerWatchTests
         Assert.Equal(json, JsonSerializer.Serialize(answer, PeerJson.Default.PeerAnswer));
     }
 
+    [Fact]
+    public async Task A_sign_off_is_repeated_after_a_conflict()
+    {
+        await using ScriptedStore store = new();
+        InstanceList list = new(store);
+        await list.UpdateAsync(_ => [Row("own", 1), Row("peer", 2)], default);
+        var conflicts = 2;
+        store.OnSet = _ => conflicts-- > 0 ? new(WriteResult.Exists) : null;
+
+        await list.RemoveAsync("own", default);
+
+        Assert.Equal("peer", Assert.Single((await list.UpdateAsync(_ => null, default))!).Id);
+    }
+
+    [Theory]
+    [InlineData("Stopping", true)]
+    [InlineData("Serving", false)]
+    public void A_silent_peer_stays_retired_if_it_was_stopping(string last, bool isRetired)
+    {
+        var row = Row("peer", 1);
+        var first = Peer.Silent(row, new(row, Enum.Parse<PeerState>(last)), 1_000, 1_000);
+
+        Assert.Equal(isRetired, Peer.Silent(row, first, 300_000, 300_000).IsRetired);
+    }
+
     private static InstanceRow Row(string id, int port) =>
         new(id, id, $"127.0.0.1:{port}", [new($"http://127.0.0.1:{port}")], "0.4.0", default, new Dictionary<string, string>());
 
