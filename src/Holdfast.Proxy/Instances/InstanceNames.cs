@@ -11,18 +11,16 @@ internal sealed class InstanceNames(IReadOnlyList<DnsEndPoint> names, INetwork n
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
 
     private readonly IPAddress[][] _addresses = [.. names.Select(_ => Array.Empty<IPAddress>())];
-    private readonly string?[] _problems = new string?[names.Count];
+    private readonly NameProblem?[] _problems = new NameProblem?[names.Count];
 
-    /// <summary>For each name whose last lookup has failed, a sentence. Thread-safe.</summary>
-    public IEnumerable<string> Problems => _problems.OfType<string>();
+    /// <summary>The names whose last lookup has failed. Thread-safe.</summary>
+    public IEnumerable<NameProblem> Problems => _problems.OfType<NameProblem>();
 
     /// <summary>Returns all addresses, in the order of their names.</summary>
     public async Task<List<InstanceAddress>> ResolveAsync(CancellationToken stopping)
     {
         await Task.WhenAll(Enumerable.Range(0, names.Count).Select(index => ResolveAsync(index, stopping)));
-        var addresses = names.SelectMany(
-            (name, index) => _addresses[index].Select(address => new InstanceAddress(name.Host, new(address, name.Port)))
-        );
+        var addresses = Enumerable.Range(0, names.Count).SelectMany(AddressesOf);
         return [.. addresses.DistinctBy(address => address.EndPoint)];
     }
 
@@ -33,6 +31,9 @@ internal sealed class InstanceNames(IReadOnlyList<DnsEndPoint> names, INetwork n
         var ordered = (preferred.Length > 0 ? preferred : found).OrderBy(address => address.ToString(), StringComparer.Ordinal);
         return found.Length > 0 ? [.. ordered.Take(MaxAddresses)] : throw new IOException("it has no address");
     }
+
+    private IEnumerable<InstanceAddress> AddressesOf(int index) =>
+        _addresses[index].Select(address => new InstanceAddress(names[index].Host, new(address, names[index].Port)));
 
     private async Task ResolveAsync(int index, CancellationToken stopping)
     {
@@ -57,7 +58,8 @@ internal sealed class InstanceNames(IReadOnlyList<DnsEndPoint> names, INetwork n
                 logger.ProxyWarning(problem);
             }
 
-            _problems[index] = problem;
+            var since = _problems[index]?.Since ?? time.GetUtcNow();
+            _problems[index] = new(problem, since, [.. AddressesOf(index).Select(one => one.ToString())]);
         }
     }
 }

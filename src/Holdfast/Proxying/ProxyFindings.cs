@@ -41,6 +41,16 @@ internal static class ProxyFindings
         }
     }
 
+    /// <summary>The name of a retired instance may never return. That is only a warning while an instance of another name serves.</summary>
+    public static Finding OfName(NameProblem name, IReadOnlyList<InstanceStatus> instances, DateTimeOffset now)
+    {
+        var own = instances.Where(one => name.Addresses.Contains(one.Address)).ToList();
+        var anotherServes = instances.Except(own).Any(one => one.Is(InstanceState.Serving));
+        var isRetired = own.Count > 0 && own.TrueForAll(one => IsRetired(one, now));
+        var isForgotten = (now - name.Since).TotalMilliseconds >= InstanceList.ForgetAfterMs;
+        return new(anotherServes && (isRetired || isForgotten) ? Impact.Warning : Impact.AtRisk, name.Text);
+    }
+
     public static IEnumerable<Finding> OfReports(IEnumerable<(string Address, ClientReport Report)> reports) =>
         from one in reports
         from problem in one.Report.Problems ?? []

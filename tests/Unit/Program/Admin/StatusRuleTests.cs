@@ -137,6 +137,31 @@ public sealed class StatusRuleTests
         Assert.Equal(isRedundant, StatusCommand.HasServingPeer([PeerView.Of(both[0], true), PeerView.Of(both[1], false)]));
     }
 
+    [Theory]
+    [InlineData("stopped", "serving", 0, true)]
+    [InlineData("down", "serving", 9, false)]
+    [InlineData(null, "serving", 9, false)]
+    [InlineData(null, "serving", 10, true)]
+    [InlineData("serving", "stopped", 60, false)]
+    public void A_name_that_is_retired_or_long_gone_is_a_warning_while_another_serves(
+        string? own,
+        string other,
+        int minutes,
+        bool isWarning
+    )
+    {
+        InstanceStatus second = new("b", other, DateTimeOffset.UnixEpoch, null, null, null);
+        InstanceStatus[] all = own is null ? [second] : [second with { Address = "a", State = own }, second];
+
+        var finding = ProxyFindings.OfName(
+            new("Gone.", second.Since, own is null ? [] : ["a"]),
+            all,
+            second.Since.AddMinutes(minutes)
+        );
+
+        Assert.Equal(isWarning ? Impact.Warning : Impact.AtRisk, finding.Impact);
+    }
+
     private static UserLoss Loss(bool isActive) => new("flushed", "Lost.", default, isActive);
 
     private static (StatusHealth Health, string Summary, IReadOnlyList<string> Warnings) Decide(
