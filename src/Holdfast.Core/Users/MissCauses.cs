@@ -9,6 +9,7 @@ namespace Holdfast.Users;
 internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
 {
     private readonly int _sampleSize = history.LookupsPerSecond;
+    private readonly FlushBudget?[] _budgets = new FlushBudget?[Databases.Count];
     private readonly Lock _lock = new();
     private List<(SessionKey Key, long AtMs)> _sample = [];
 
@@ -62,9 +63,18 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
         var ends = await history.ReadEndsAsync(sample.ConvertAll(miss => miss.Key), cancellationToken);
         foreach (var (index, (key, atMs)) in sample.Index())
         {
-            var end = ends[index]?.AtMs <= atMs ? ends[index] : flushes.LastOf(Databases.DatabaseOf(key.Utf8.Span)!.Value);
             var share = (misses + index) / sample.Count; // the shares add up to the exact number
-            Interlocked.Add(ref CounterOf(end?.AtMs <= atMs ? end.Kind : null), share);
+            if (ends[index] is { } end && end.AtMs <= atMs)
+            {
+                Interlocked.Add(ref CounterOf(end.Kind), share);
+                continue;
+            }
+
+            var database = Databases.DatabaseOf(key.Utf8.Span)!.Value;
+            var budget = _budgets[database] ??= new(history.RetentionMs);
+            var flushed = flushes.LastOf(database) is { } flush && flush.AtMs <= atMs ? budget.Take(flush, share) : 0;
+            Interlocked.Add(ref _flushed, flushed);
+            Interlocked.Add(ref _unknown, share - flushed);
         }
 
         _asked = null;
@@ -93,7 +103,7 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
         }
     }
 
-    private ref long CounterOf(RecordKind? end)
+    private ref long CounterOf(RecordKind end)
     {
         switch (end)
         {

@@ -57,6 +57,23 @@ public sealed class UserWatchTests : IDisposable
         Assert.InRange(_store.Calls, 1, 600);
     }
 
+    [Theory]
+    [InlineData(1L, 200)]
+    [InlineData(15L, 1_500)]
+    [InlineData(null, 2_000)]
+    public async Task A_flush_explains_a_hundred_misses_per_key_even_after_a_smaller_flush(long? firstKeys, long flushed)
+    {
+        foreach (var keys in (long?[])[firstKeys, 1])
+        {
+            KeyRecord flush = new(RecordKind.Flushed, _storage.NowMs) { Keys = keys };
+            _watch.Flushes.NoteCommitted(new Dictionary<int, KeyRecord> { [0] = flush });
+            Read(Enumerable.Range(0, 1_000));
+            await PassAsync(1);
+        }
+
+        Assert.Equal(new MissCounts(0, 0, flushed, 2_000 - flushed), _watch.Read().Misses);
+    }
+
     [Fact]
     public async Task An_outage_makes_no_miss_and_no_story_unknown_and_loses_no_record()
     {
