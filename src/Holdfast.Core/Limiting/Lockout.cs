@@ -9,6 +9,9 @@ namespace Holdfast.Limiting;
 /// <param name="IsByStrangers">True if the clients that have logged in would leave room.</param>
 internal sealed record Lockout(string Setting, int Limit, string Holder, int Held, bool IsByStrangers)
 {
+    /// <summary>The address that has most connections without a login, and their number. Null if all clients have logged in.</summary>
+    public (string Holder, int Held)? Stranger { get; init; }
+
     /// <summary>Returns null if there is room. A lockout by strangers never hides another one.</summary>
     /// <param name="hasRefusedLately">A limit that is nearly reached then counts too, because its last places come and go.</param>
     public static Lockout? Find(
@@ -34,11 +37,14 @@ internal sealed record Lockout(string Setting, int Limit, string Holder, int Hel
             }
 
             var isByStrangers = counted.Count(one => one.IsLoggedIn) < nearlyAll;
-            var holder = counted
-                .Where(one => !isByStrangers || !one.IsLoggedIn)
-                .GroupBy(one => one.Client)
-                .MaxBy(own => own.Count())!;
-            return new(setting, limit, Refusals.NameOf(holder.Key), holder.Count(), isByStrangers);
+            var (holder, held) = FindLargestHolder(counted)!.Value;
+            return new(setting, limit, holder, held, isByStrangers)
+            {
+                Stranger = FindLargestHolder(counted.Where(one => !one.IsLoggedIn)),
+            };
         }
     }
+
+    private static (string Holder, int Held)? FindLargestHolder(IEnumerable<(IPAddress? Client, bool IsLoggedIn)> open) =>
+        open.GroupBy(one => one.Client).MaxBy(own => own.Count()) is { } most ? (Refusals.NameOf(most.Key), most.Count()) : null;
 }

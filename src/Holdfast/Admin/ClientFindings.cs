@@ -28,8 +28,12 @@ internal static class ClientFindings
         const string Remedy = "Restart the program that leaks connections, or raise that setting.";
         var cause = $"New connections are refused, because {lockout.Setting} ({lockout.Limit}) is reached.";
         var holder = $"{lockout.Held} connections are from {lockout.Holder}.";
-        return lockout.IsByStrangers
-            ? new(Impact.Warning, $"{cause} {holder} Clients without a login have filled the limit: block them in the firewall.")
+        return lockout is { IsByStrangers: true, Stranger: var (stranger, held) }
+            ? new(
+                Impact.Warning,
+                $"{cause} {holder} {Remedy} {stranger} has most of the connections without a login ({held}). "
+                    + "Block that address in the firewall, unless it is your application, a proxy, an instance or a load balancer."
+            )
             : new(Impact.ClientsFail, $"{cause} {holder} {Remedy}") { PublicText = $"{cause} {Remedy}" };
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Holdfast.Admin;
 using Holdfast.Limiting;
 using Xunit;
 
@@ -28,5 +29,18 @@ public sealed class LockoutTests
 
         Assert.Equal(isByStrangers, Lockout.Find(open, new() { MaxConnections = 100 }, hasRefused)?.IsByStrangers);
         Assert.Equal(isByStrangers, Lockout.Find(open, new() { MaxConnectionsPerClient = 100 }, hasRefused)?.IsByStrangers);
+    }
+
+    [Fact]
+    public void The_largest_holder_is_named_first_even_if_probes_take_the_last_places()
+    {
+        var leaked = Enumerable.Repeat<(IPAddress?, bool)>((IPAddress.Parse("192.0.2.1"), true), 89);
+        var probes = Enumerable.Repeat<(IPAddress?, bool)>((IPAddress.Parse("192.0.2.2"), false), 11);
+
+        var lockout = Lockout.Find([.. leaked, .. probes], new() { MaxConnections = 100 }, hasRefusedLately: true);
+
+        var finding = Assert.Single(ClientFindings.Of(lockout, []));
+        Assert.Equal(Impact.Warning, finding.Impact);
+        Assert.Matches(@"89 connections are from 192.0.2.1.*leaks.*192.0.2.2 .*without a login \(11\)", finding.Text);
     }
 }
