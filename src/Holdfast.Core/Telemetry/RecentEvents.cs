@@ -4,9 +4,11 @@ namespace Holdfast.Telemetry;
 internal sealed class RecentEvents(TimeProvider time) : ILoggerProvider, ILogger
 {
     public const int Capacity = 200;
+    public const int MaxFlushes = 5;
 
     private readonly Lock _lock = new();
     private readonly LinkedList<RecentEvent> _events = [];
+    private readonly Queue<LinkedListNode<RecentEvent>> _flushes = [];
 
     /// <summary>The oldest first.</summary>
     public IReadOnlyList<RecentEvent> Read()
@@ -40,7 +42,12 @@ internal sealed class RecentEvents(TimeProvider time) : ILoggerProvider, ILogger
                 return;
             }
 
-            _events.AddLast(added);
+            var node = _events.AddLast(added);
+            if (eventId.Id == Users.UserLog.FlushedId)
+            {
+                MergeOldFlushes(node);
+            }
+
             if (_events.Count > Capacity)
             {
                 _events.RemoveFirst();
@@ -49,8 +56,20 @@ internal sealed class RecentEvents(TimeProvider time) : ILoggerProvider, ILogger
     }
 
     public void Dispose() => _events.Clear();
+
+    /// <summary>A client can flush all day, each time with another text. The oldest line that stays counts the flushes before it.</summary>
+    private void MergeOldFlushes(LinkedListNode<RecentEvent> added)
+    {
+        _flushes.Enqueue(added);
+        if (_flushes.Count > MaxFlushes && _flushes.Dequeue() is { List: not null } oldest)
+        {
+            var next = _flushes.Peek();
+            next.Value = next.Value with { Count = next.Value.Count + oldest.Value.Count };
+            _events.Remove(oldest);
+        }
+    }
 }
 
 /// <param name="At">When the line was logged; the last time, if it was logged several times in a row.</param>
-/// <param name="Count">How often it was logged in a row.</param>
+/// <param name="Count">How often it was logged in a row. The oldest flush also counts the earlier flushes.</param>
 internal sealed record RecentEvent(DateTimeOffset At, string Level, string Text, int Count);

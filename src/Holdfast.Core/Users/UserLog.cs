@@ -3,6 +3,8 @@ namespace Holdfast.Users;
 /// <summary>The log lines about lost users, flushes and the history of keys.</summary>
 internal static partial class UserLog
 {
+    public const int FlushedId = 772;
+
     [LoggerMessage(770, LogLevel.Error, "{Summary}")]
     public static partial void UsersLost(this ILogger logger, string summary);
 
@@ -10,7 +12,7 @@ internal static partial class UserLog
     public static partial void UsersNoLongerLost(this ILogger logger);
 
     [LoggerMessage(
-        772,
+        FlushedId,
         LogLevel.Warning,
         "{Command} from {By} flushed {Databases}, and ended {Keys}. If these were sessions, their users are logged out. "
             + "'redis.allow_flush: false' refuses flushes"

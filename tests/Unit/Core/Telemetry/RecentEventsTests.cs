@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Holdfast.Http;
 using Holdfast.Telemetry;
 using Holdfast.Tests.Http;
+using Holdfast.Users;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
@@ -63,5 +64,18 @@ public sealed class RecentEventsTests : IDisposable
         Assert.Contains(events, text => text.StartsWith("Serving sessions at ", StringComparison.Ordinal));
         Assert.Contains("An operator sent POST /admin/action through the admin port, and got the status 403", events);
         Assert.Equal(404, (await server.SendAsync("GET", "/admin/events")).Status);
+    }
+
+    [Fact]
+    public void Repeated_flushes_are_merged_and_push_out_no_other_event()
+    {
+        _events.StorageNotReady("disk");
+        for (var i = 1; i <= 300; i++)
+        {
+            _events.Flushed("FLUSHDB", "192.0.2.1", "database 0", $"{i} keys");
+        }
+
+        Assert.Equal([1, 296, 1, 1, 1, 1], _events.Read().Select(line => line.Count));
+        Assert.Contains("300 keys", _events.Read()[^1].Text, StringComparison.Ordinal);
     }
 }
