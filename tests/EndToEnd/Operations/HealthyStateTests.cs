@@ -110,7 +110,14 @@ public sealed class HealthyStateTests : IAsyncDisposable
 
         await UntilAsync("^Healthy .*without a login", instance, null, () => HoldAsync(instance.Redis!, "PING"));
         await ReleaseAsync();
-        await UntilAsync("^Degraded New connections", instance, null, () => HoldAsync(instance.Redis!, "AUTH", Password));
+
+        // The instance frees the old places one by one. Only a limit that is completely full stays degraded without new refusals.
+        for (var count = 0; count < 20; count++)
+        {
+            await Eventually.TrueAsync(async () => await HoldAsync(instance.Redis!, "AUTH", Password) == "+OK", "a free place");
+        }
+
+        await UntilAsync("^Degraded New connections", instance, null);
         for (var count = 0; count < 110; count++)
         {
             _held.Add(await RedisSocket.ConnectAsync(new($"redis://{instance.Admin.Authority}")));
@@ -271,16 +278,16 @@ public sealed class HealthyStateTests : IAsyncDisposable
         }
     }
 
-    private async Task HoldAsync(Uri server, params string[] command)
+    private async Task<string?> HoldAsync(Uri server, params string[] command)
     {
         try
         {
             _held.Add(await RedisSocket.ConnectAsync(server));
-            await _held[^1].AskAsync(command);
+            return await _held[^1].AskAsync(command);
         }
         catch (Exception refused) when (refused is IOException or SocketException)
         {
-            // The limit is reached.
+            return null; // the limit is reached
         }
     }
 
