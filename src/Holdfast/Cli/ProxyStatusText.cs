@@ -10,7 +10,7 @@ internal static class ProxyStatusText
     public static void Write(IAnsiConsole console, ProxyStatus status)
     {
         StatusCommand.WriteHealth(console, status.Health, status.Summary);
-        StatusCommand.WriteUsers(console, status.Users);
+        StatusCommand.WriteUsers(console, status.Users, isLowerBound: true);
         var width = status.Instances.Select(one => one.Address.Length + 2).Append(0).Max();
         foreach (var one in status.Instances)
         {

@@ -241,7 +241,7 @@ internal static class StatusCommand
         WriteFindings(console, status.Warnings, status.Refusals);
     }
 
-    internal static void WriteUsers(IAnsiConsole console, UserReport? users)
+    internal static void WriteUsers(IAnsiConsole console, UserReport? users, bool isLowerBound = false)
     {
         if (users is null)
         {
@@ -249,7 +249,8 @@ internal static class StatusCommand
         }
 
         var (expired, deleted, flushed, unknown) = users.Misses;
-        console.WriteLine(Invariant($"users          sessions in use: {(users.IsEstimate ? "about " : "")}{users.InUse:N0}"));
+        var qualifier = (isLowerBound ? "at least " : "") + (users.IsEstimate ? "about " : "");
+        console.WriteLine(Invariant($"users          sessions in use: {qualifier}{users.InUse:N0}"));
         console.WriteLine(Invariant($"since start    logins: {users.Logins:N0}, logouts: {users.Logouts:N0}"));
         console.WriteLine(
             Invariant(

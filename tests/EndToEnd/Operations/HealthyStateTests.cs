@@ -164,6 +164,7 @@ public sealed class HealthyStateTests : IAsyncDisposable
         TestContext.Current.TestOutputHelper?.WriteLine(own + ofProxy);
         Assert.Matches(@"127.0.0.1\s+through\s+the\s+proxy", own);
         Assert.DoesNotMatch("through|default", ofProxy);
+        Assert.Contains("sessions in use: at least ", ofProxy, StringComparison.Ordinal);
         Assert.All([own, ofProxy], text => Assert.Matches(@"sessions in use: .*\n.*logins: .*\nmisses .*\nflush ", text));
 
         Task BrowseAsync() => site.PipelineAsync([.. keys.Select(key => $"GET {key}")]);
