@@ -93,12 +93,20 @@ public sealed class StatusPageLayoutTests
         Assert.Contains("data-fills-graph=\"true\" data-fits-phone=\"true\"", page, StringComparison.Ordinal);
     }
 
-    private static async Task<string> ShowAsync(int width)
+    [Theory]
+    [InlineData("Date.now = () => Date.parse(at) + 3600_000;", @">Well\.<.*in 20 s")]
+    [InlineData("delete answers['admin/history/recent'];", @">Well\. Parts of this page.*>db1 <.*&lt;b&gt;an event")]
+    [InlineData("delete answers['admin/events'];", @">Well\. Parts of this page.*in 20 s")]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_wrong_clock_or_a_failing_part_leaves_the_rest_of_the_page(string fault, string pattern) =>
+        Assert.Matches($"(?s)>HEALTHY<.*{pattern}", await ShowAsync(width: 900, fault));
+
+    private static async Task<string> ShowAsync(int width, string script = "")
     {
         ForeignProgram.SkipUnlessInstalled(Browser);
         using TemporaryFolder folder = new();
         string source = await File.ReadAllTextAsync(RepositoryRoot.Combine("src", "Holdfast", "Admin", "status.html"));
-        string file = folder.Write("status.html", source.Replace("<script>", $"{Answers}<script>", StringComparison.Ordinal));
+        string file = folder.Write("status.html", source.Replace("<script>", $"{Answers}<script>{script}", StringComparison.Ordinal));
 
         string[] options =
         [
