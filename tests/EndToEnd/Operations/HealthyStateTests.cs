@@ -112,7 +112,7 @@ public sealed class HealthyStateTests : IAsyncDisposable
         await ReleaseAsync();
 
         // The instance frees the old places one by one. Only a limit that is completely full stays degraded without new refusals.
-        for (var count = 0; count < 20; count++)
+        for (var count = 0; count < 10; count++) // one address may have half of the 20 connections
         {
             await Eventually.TrueAsync(async () => await HoldAsync(instance.Redis!, "AUTH", Password) == "+OK", "a free place");
         }
