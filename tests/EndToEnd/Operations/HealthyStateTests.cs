@@ -114,7 +114,10 @@ public sealed class HealthyStateTests : IAsyncDisposable
         // The instance frees the old places one by one. Only a limit that is completely full stays degraded without new refusals.
         for (var count = 0; count < 10; count++) // one address may have half of the 20 connections
         {
-            await Eventually.TrueAsync(async () => await HoldAsync(instance.Redis!, "AUTH", Password) == "+OK\r\n", "a free place");
+            await Eventually.TrueAsync(
+                async () => await HoldAsync(instance.Redis!, "AUTH", Password) == "+OK\r\n",
+                "a free place"
+            );
         }
 
         await UntilAsync("^Degraded New connections", instance, null);

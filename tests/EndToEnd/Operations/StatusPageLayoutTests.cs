@@ -106,7 +106,10 @@ public sealed class StatusPageLayoutTests
         ForeignProgram.SkipUnlessInstalled(Browser);
         using TemporaryFolder folder = new();
         string source = await File.ReadAllTextAsync(RepositoryRoot.Combine("src", "Holdfast", "Admin", "status.html"));
-        string file = folder.Write("status.html", source.Replace("<script>", $"{Answers}<script>{script}", StringComparison.Ordinal));
+        string file = folder.Write(
+            "status.html",
+            source.Replace("<script>", $"{Answers}<script>{script}", StringComparison.Ordinal)
+        );
 
         string[] options =
         [
