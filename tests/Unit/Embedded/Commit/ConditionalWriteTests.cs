@@ -16,7 +16,7 @@ public sealed class ConditionalWriteTests
     public async Task Requests_that_share_a_batch_take_effect_in_their_order()
     {
         using DataFolder folder = new();
-        await using EmbeddedSessionStore store = folder.Open(TimeProvider.System);
+        await using EmbeddedSessionStore store = folder.Open(new Microsoft.Extensions.Time.Testing.FakeTimeProvider(TimeProvider.System.GetUtcNow()));
         for (int round = 0; round < 100; round++)
         {
             await Task.WhenAll(Keys.Select(key => store.Set(key, "old", 10)));
