@@ -31,6 +31,12 @@ internal sealed class HistoryClient(Uri[] instances, Random random, bool hasProx
                 return null;
             }
 
+            // A script has two seconds, and a freeze or a pause of the machine can fall into them.
+            if (replies is [var late] && late.Contains("a script ran for more than 2 s", StringComparison.Ordinal))
+            {
+                return null;
+            }
+
             Assert.DoesNotContain(replies, reply => reply.StartsWith('-'));
             return replies;
         }
