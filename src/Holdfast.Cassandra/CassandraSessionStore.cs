@@ -72,7 +72,7 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IW
             PatternTable patterns = new(Cluster, atomic, options);
             PatternRemoval removal = new(patterns, table, entries, options.AtomicKeys!.Matches, _deadline, time, _logger);
             _patterns = new PatternWatch(Cluster, patterns, removal, options.AtomicKeys, cluster, time, _logger);
-            Entries = new TwoTables(_kask, entries, new AtomicDatabases(table, entries, () => _kask.NowMs), _patterns);
+            Entries = new TwoTables(_kask, entries, new AtomicDatabases(table, entries, () => _kask.NowMs), _patterns, new TableScan(Cluster, atomic, _patterns));
         }
     }
 

@@ -141,7 +141,7 @@ internal static class ConfigurationWarnings
 
         if (options.Move.From is null && !written.Any(one => one.IsWithin("move.from_file")))
         {
-            unused.Add(("move", "move.from is not set: set it to move sessions in, or remove the section"));
+            unused.Add(("move", "move.from is not set: only 'holdfast move out' would use the section"));
         }
 
         if (options.Telemetry.OtlpEndpoint is null)

@@ -5,6 +5,8 @@ namespace Holdfast.Move;
 /// <summary>Serves from the new store alone: after a move, and without one.</summary>
 internal sealed class DirectRoute(IEntryStore store) : IRoute
 {
+    public RouteKind Kind => RouteKind.OwnStore;
+
     private IKeyListing Listing => store.Capabilities.Listing!;
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>

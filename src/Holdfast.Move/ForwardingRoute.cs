@@ -4,7 +4,7 @@ using Holdfast.Sessions;
 namespace Holdfast.Move;
 
 /// <summary>
-/// Sends every request to the old store. Application servers then see the same sessions, whether they use Holdfast or the old store.
+/// Sends every request to the other store of a move. Application servers then see the same sessions, whichever store they use.
 /// </summary>
 /// <param name="store">The new store. It keeps only the service's own entries so far.</param>
 /// <param name="changeOver">Called when the fence is there. Returns the route that the request takes instead.</param>
@@ -12,9 +12,10 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
 {
     public static readonly Limitation NoReceipts = new("the old store keeps no receipts", "Run 'holdfast move finish'.");
 
-    private static readonly WriteResult s_unknown = WriteResult.Permanent(
-        "the old store did not answer a write, and cannot tell whether it took effect"
-    );
+    public RouteKind Kind => RouteKind.Forwarding;
+
+    /// <inheritdoc cref="OldStore.HasOnlyStrings"/>
+    public bool HasOnlyStrings => old.HasOnlyStrings;
 
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
@@ -30,7 +31,7 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             null => new(StoreStatus.NotFound),
             { Content: not null } entry => new(StoreStatus.Ok, entry.ToEntry(store.NowMs)),
             var entry => EntryResult.Failed(
-                WriteResult.Permanent($"the old store has the key, but {intake.FindObstacle(key, entry)}")
+                WriteResult.Permanent($"{old.Name} has the key, but {intake.FindObstacle(key, entry)}")
             ),
         };
     }
@@ -87,7 +88,7 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
     {
         if ((await old.DescribeAsync()).HasOnlyStrings)
         {
-            return new(WriteResult.Permanent($"the old store {old.Url} cannot count its sessions"));
+            return new(WriteResult.Permanent($"{old.Name} cannot count its sessions"));
         }
 
         var (_, keys, expiring) = (await old.CountAsync()).Find(count => count.Database == database);
@@ -96,7 +97,8 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
 
     public async ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken)
     {
-        var page = await old.ListAsync(database, cursor & ~IRoute.OldCursor);
+        // A list that began in the own store starts again.
+        var page = await old.ListAsync(database, cursor >= IRoute.OldCursor ? cursor & ~IRoute.OldCursor : 0);
         var types = await Task.WhenAll(page.Names.Select(name => old.TypeOfAsync(database, name)));
         var keys =
             from listed in page.Names.Zip(types, (name, type) => (Name: name, Kind: OldContent.KindOf(type)))
@@ -143,7 +145,7 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             && !Array.TrueForAll(forwarded, ChangesNoValue)
         )
         {
-            return s_unknown;
+            return WriteResult.Permanent($"{old.Name} did not answer a write, and cannot tell whether it took effect");
         }
 
         if (!isInDoubt || !result.IsOutage() || result.Resolve is not null)

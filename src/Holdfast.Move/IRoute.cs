@@ -3,11 +3,23 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Move;
 
+/// <summary>Which store is the source of truth.</summary>
+internal enum RouteKind
+{
+    OwnStore,
+
+    /// <summary>The own store lacks entries, or it is not known where they are.</summary>
+    Between,
+    Forwarding,
+}
+
 /// <summary>Where the entries of users are in one phase of a move. Each failure is a result or a <see cref="StoreFailedException"/>.</summary>
 internal interface IRoute
 {
     /// <summary>A cursor with this bit belongs to the old store. Cursors of both stores stay below it.</summary>
     const long OldCursor = 1L << 52;
+
+    RouteKind Kind => RouteKind.Between;
 
     /// <inheritdoc cref="IEntryStore.ReadAsync"/>
     ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);

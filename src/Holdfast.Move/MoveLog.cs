@@ -45,6 +45,13 @@ internal static partial class MoveLog
     [LoggerMessage(737, LogLevel.Warning, "A failover of the old store would go unnoticed, because {Problem}")]
     public static partial void SentinelsSilent(this ILogger logger, string problem);
 
+    [LoggerMessage(
+        739,
+        LogLevel.Warning,
+        "The new store {Target} has restarted or has a new primary. If it has lost its last writes, logins are gone and logouts undone"
+    )]
+    public static partial void TargetChanged(this ILogger logger, string target);
+
     [LoggerMessage(738, LogLevel.Error, "The move cannot begin, and all requests fail: {Reason}")]
     public static partial void CannotBegin(this ILogger logger, string reason);
 }

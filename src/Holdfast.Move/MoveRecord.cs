@@ -12,9 +12,13 @@ internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) :
 
     private readonly SemaphoreSlim _turn = new(1);
     private volatile MoveState? _current;
+    private long _readAtMs;
 
     /// <summary>As last read; null without a move.</summary>
     public MoveState? Current => _current;
+
+    /// <summary>The time since <see cref="Current"/> was read.</summary>
+    public long AgeMs => Math.Abs(store.NowMs - Volatile.Read(ref _readAtMs));
 
     /// <inheritdoc cref="UpdateAsync"/>
     public Task<MoveState?> ReadAsync(CancellationToken cancellationToken) => UpdateAsync(state => state, cancellationToken);
@@ -29,12 +33,14 @@ internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) :
         {
             while (true)
             {
+                var askedAtMs = store.NowMs;
                 var read = await store.ReadAsync(s_key, cancellationToken);
                 var stored = StoreFailedException.IsOk(read.Status, read.Reason) ? Parse(read.Entry!.Value) : null;
                 var next = change(HasGoneBack(stored) ? _current : stored);
                 if (ReferenceEquals(next, stored) || await TryWriteAsync(read.Entry, next, cancellationToken))
                 {
                     onRead(_current = next);
+                    Volatile.Write(ref _readAtMs, askedAtMs);
                     return next;
                 }
             }
@@ -67,7 +73,8 @@ internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) :
     /// instance writes again what it knows.
     /// </summary>
     private bool HasGoneBack(MoveState? stored) =>
-        _current is { Phase: > MovePhase.Forwarding } known && (stored is null || stored.Phase < known.Phase);
+        (_current is { Phase: > MovePhase.Forwarding, HasSource: true } known && (stored is null || stored.Phase < known.Phase))
+        || (_current is { Out: { } left } && (_current.IsMovingOut || stored?.Out is not null) && left.IsLaterThan(stored?.Out));
 
     private async Task<bool> TryWriteAsync(Entry? basis, MoveState? next, CancellationToken cancellationToken)
     {

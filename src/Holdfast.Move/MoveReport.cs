@@ -15,7 +15,7 @@ internal static class MoveReport
     /// <param name="from">This instance's <c>move.from</c>.</param>
     public static MoveView Describe(MoveState? move, RedisUrl? from, string? problem, DateTimeOffset now)
     {
-        if (move is null)
+        if (move is not { HasSource: true })
         {
             var summary = from is null
                 ? "No move has begun. 'holdfast serve --from URL' begins one."
@@ -38,6 +38,7 @@ internal static class MoveReport
         )
         {
             Source = move.Source,
+            IsForwarding = move.Phase == MovePhase.Forwarding,
             Done = walk?.Seen,
             Total = walk is null ? null : Math.Max(walk.Databases is [] ? 0 : walk.Total, walk.Seen),
             WaitsForUse = move.Phase == MovePhase.Copying && progress is { Databases: [], Unlisted: not 0 },

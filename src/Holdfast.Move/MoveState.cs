@@ -8,6 +8,19 @@ namespace Holdfast.Move;
 /// <param name="Source">The URL of the old store, without a password.</param>
 internal sealed record MoveState(string Id, string Source, MovePhase Phase, long BeganMs)
 {
+    /// <summary>The state of a store that has had no move in. Version 0.4 takes it for one that is done.</summary>
+    public static MoveState None { get; } = new("", "", MovePhase.Done, 0);
+
+    /// <summary>The last move out; null if there was none.</summary>
+    public DepartureState? Out { get; init; }
+
+    /// <summary>Whether the other members describe a move in.</summary>
+    [JsonIgnore]
+    public bool HasSource => Source.Length > 0;
+
+    [JsonIgnore]
+    public bool IsMovingOut => Out is { Phase: not DeparturePhase.Abandoned };
+
     /// <summary>The primary of the old store as it was last seen; null before the first look.</summary>
     public OldServer? Server { get; init; }
 

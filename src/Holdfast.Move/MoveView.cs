@@ -10,6 +10,20 @@ internal sealed record MoveView(MovePhase? Phase, string Summary)
     /// <summary>The URL of the old store, without a password.</summary>
     public string? Source { get; init; }
 
+    /// <summary>The URL of the Redis of a move out, without a password.</summary>
+    public string? Target { get; init; }
+
+    /// <summary>True while the other store is the source of truth.</summary>
+    public bool IsForwarding { get; init; }
+
+    /// <summary>The keys that a move out copies only when they are used; null until they are counted.</summary>
+    public long? Left { get; init; }
+
+    public long? LeftWithoutTtl { get; init; }
+
+    /// <summary>When the last of those with a TTL expires.</summary>
+    public DateTimeOffset? LeftUntil { get; init; }
+
     /// <summary>The keys that the copy has passed; null unless it runs.</summary>
     public long? Done { get; init; }
 

@@ -1,12 +1,14 @@
 using System.Security.Cryptography;
 using Holdfast.Configuration;
+using Holdfast.Messaging;
 using Holdfast.Move.Old;
+using Holdfast.Move.Out;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
 
 /// <summary>
-/// Leads one instance through a move: it follows the state that all instances share, and chooses the route of its requests. An instance
+/// Leads one instance through a move: it follows the state that all instances share, and takes the steps of a move in. An instance
 /// without <c>move.from</c> has one too, so that it never serves half of the sessions.
 /// </summary>
 /// <remarks>docs/internals/decisions/moves.md has the reasons.</remarks>
@@ -25,9 +27,9 @@ internal sealed class Mover : IAsyncDisposable
     private readonly MoveRecord _record;
     private readonly SourceWatch? _source;
     private readonly Copier? _copier;
+    private readonly Departures _departures;
+    private readonly RouteChoice _routes;
     private readonly TimeSpan _firstPatience;
-    private readonly Lock _lock = new();
-    private (string? Id, MovePhase? Phase, string? OtherSource)? _routed;
     private volatile string? _oldProblem;
     private volatile CopyProblem? _copyProblem;
 
@@ -40,26 +42,34 @@ internal sealed class Mover : IAsyncDisposable
             ? new(RedisUrl.Parse(url), options, _intake.MostValueBytes, () => store.NowMs, time)
             : null;
         _moving = new(store, _old);
-        OldBus = _old is null ? null : new OldBus(_old, _moving.FindRouteAsync, options.Timeout, time, logger);
         _record = new(store, Follow);
         _source = _old is null ? null : new(_old, _record, time, logger);
         _copier = _old is null ? null : new(_record, _old, store, _intake, time);
+        MoveContext context = new(options, intake, store, _record, () => ReadInstances(), time, logger);
+        _departures = new(context);
+        _routes = new(context, _moving, _old, _departures, ChangeOverAsync);
+        OldBus = new MoveBus(() => _routes.Bus);
         _firstPatience = _old is null ? s_interval : options.Timeout;
     }
 
     /// <summary>The store for both doors. Its calls wait until <see cref="WatchAsync"/> has had its first look.</summary>
     public IEntryStore Store => _moving;
 
-    /// <summary>Null without <c>move.from</c>.</summary>
-    public OldBus? OldBus { get; }
+    public IOldBus OldBus { get; }
+
+    /// <inheritdoc cref="MoveContext.ReadInstances"/>
+    public Func<IReadOnlyList<(string Id, string Name)>> ReadInstances { get; set; } = static () => [];
+
+    /// <inheritdoc cref="RouteChoice.SwitchedOut"/>
+    public Task SwitchedOut => _routes.SwitchedOut;
 
     /// <summary>Whether the move lets this instance serve.</summary>
     public StoreHealth Health =>
-        (_moving.Route, _oldProblem) switch
+        (_moving.Route, _departures.Current is { } departure ? departure.Outage : _oldProblem) switch
         {
             (null, _) when _old is not null => StoreHealth.Unhealthy("the state of the move is being read"),
             (RefusingRoute refusing, _) => StoreHealth.Unhealthy(refusing.Reason),
-            (ForwardingRoute, { } problem) => StoreHealth.Unhealthy(problem),
+            ({ Kind: RouteKind.Forwarding }, { } problem) => StoreHealth.Unhealthy(problem),
             (CopyingRoute, { } problem) => StoreHealth.Degraded(problem),
             _ => StoreHealth.Healthy,
         };
@@ -67,9 +77,22 @@ internal sealed class Mover : IAsyncDisposable
     public MoveView Describe()
     {
         var move = _record.Current;
+        if (move is { IsMovingOut: true })
+        {
+            return DepartureReport.Describe(move.Out!, _departures.Problem, _departures.Current?.Risks ?? [], _time.GetUtcNow());
+        }
+
         var copyProblem = _copyProblem is { } problem && problem.Seen == move?.Progress?.Seen ? problem.Reason : null;
         return MoveReport.Describe(move, _old?.Url, Health.Reason ?? copyProblem, _time.GetUtcNow());
     }
+
+    /// <summary>They last as long as the service.</summary>
+    public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
+        [("move", WatchAsync), ("copy", CopyAsync), ("old primary", FollowSentinelsAsync), .. _departures.Loops()];
+
+    /// <inheritdoc cref="Departures.BeginAsync"/>
+    public Task MoveOutAsync(string secretUrl, CancellationToken cancellationToken) =>
+        _departures.BeginAsync(secretUrl, cancellationToken);
 
     /// <summary>Follows the state, and watches the old store, until the service stops.</summary>
     public async Task WatchAsync(CancellationToken stopping)
@@ -80,18 +103,21 @@ internal sealed class Mover : IAsyncDisposable
             if (_moving.Route is null)
             {
                 await look.WaitAsync(_firstPatience, _time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                ServeWithoutState(_moving.Route as RefusingRoute ?? new("the stores have not answered yet", isPermanent: false));
+                _routes.ServeWithoutState(
+                    _moving.Route as RefusingRoute ?? new("the stores have not answered yet", isPermanent: false)
+                );
             }
 
             await look;
-            await Task.Delay(_routed is null || _old is not null ? s_interval : s_idleInterval, _time, stopping);
+            var isIdle = _routes.HasState && _departures.Current is null && _old is null;
+            await Task.Delay(isIdle ? s_idleInterval : s_interval, _time, stopping);
         }
     }
 
     /// <summary>Follows the Sentinels until the service stops. A request to a dead primary can hold up <see cref="WatchAsync"/>.</summary>
     public async Task FollowSentinelsAsync(CancellationToken stopping)
     {
-        while (_old is { Url.SentinelName: not null } && _moving.Route is not DirectRoute)
+        while (_old is { Url.SentinelName: not null } && _record.Current is not { HasSource: true, Phase: MovePhase.Done })
         {
             await _source!.AskSentinelsAsync(stopping);
             await Task.Delay(s_shortInterval, _time, stopping);
@@ -135,7 +161,13 @@ internal sealed class Mover : IAsyncDisposable
     public async Task FinishAsync(CancellationToken cancellationToken)
     {
         var move = await _record.ReadAsync(cancellationToken);
-        if (move is not { Phase: MovePhase.Done } && _moving.Route is not (ForwardingRoute or CopyingRoute))
+        if (move is { IsMovingOut: true })
+        {
+            await _departures.FinishAsync(cancellationToken);
+            return;
+        }
+
+        if (move is not { Phase: MovePhase.Done, HasSource: true } && _moving.Route is not (ForwardingRoute or CopyingRoute))
         {
             throw new StoreFailedException(Health.Reason ?? MoveReport.NoMove);
         }
@@ -156,11 +188,15 @@ internal sealed class Mover : IAsyncDisposable
 
     /// <summary>Ends the move without what is left in the old store. Before the change-over, it is forgotten as if it had never begun.</summary>
     /// <exception cref="StoreFailedException">It cannot be done now.</exception>
-    public async Task AbandonAsync(CancellationToken cancellationToken)
+    public async Task<MoveView> AbandonAsync(CancellationToken cancellationToken)
     {
         switch (await _record.ReadAsync(cancellationToken))
         {
-            case null:
+            case { IsMovingOut: true, Out: { } departure }:
+                return await _departures.AbandonAsync(departure) is { } summary
+                    ? new(null, summary) { Target = departure.Target }
+                    : Describe();
+            case null or { HasSource: false }:
                 throw new StoreFailedException(MoveReport.NoMove);
             case { Phase: MovePhase.Forwarding } when _old is not null:
                 throw new StoreFailedException(
@@ -173,11 +209,14 @@ internal sealed class Mover : IAsyncDisposable
                 await EndAsync(move, isAbandoned: true, cancellationToken);
                 break;
         }
+
+        return Describe();
     }
 
     public async ValueTask DisposeAsync()
     {
         await (_old?.DisposeAsync() ?? default);
+        await _departures.DisposeAsync();
         _record.Dispose();
     }
 
@@ -186,19 +225,28 @@ internal sealed class Mover : IAsyncDisposable
         try
         {
             var move = await _record.ReadAsync(stopping);
-            if (_old is not null)
+            if (move is { IsMovingOut: true })
             {
-                await WatchOldStoreAsync(_old, _source!, move ?? await BeginAsync(_old, stopping), stopping);
+                await (_departures.Current?.LookAsync() ?? Task.CompletedTask);
+            }
+            else if (_old is not null)
+            {
+                await WatchOldStoreAsync(
+                    _old,
+                    _source!,
+                    move is { HasSource: true } ? move : await BeginAsync(_old, stopping),
+                    stopping
+                );
             }
         }
         catch (StoreFailedException failure)
         {
-            if (failure.IsPermanent && _old is not null && _routed is null && failure.Message != Health.Reason)
+            if (failure.IsPermanent && _old is not null && !_routes.HasState && failure.Message != Health.Reason)
             {
                 _logger.CannotBegin(failure.Message);
             }
 
-            ServeWithoutState(new(failure.Message, failure.IsPermanent));
+            _routes.ServeWithoutState(new(failure.Message, failure.IsPermanent));
         }
     }
 
@@ -229,7 +277,9 @@ internal sealed class Mover : IAsyncDisposable
         {
             Server = old.LastSeen,
         };
-        return (await _record.UpdateAsync(state => state ?? first, stopping))!;
+        return (
+            await _record.UpdateAsync(state => state is { HasSource: true } or { IsMovingOut: true } ? state : first, stopping)
+        )!;
     }
 
     private async Task WatchOldStoreAsync(OldStore old, SourceWatch source, MoveState move, CancellationToken stopping)
@@ -305,76 +355,12 @@ internal sealed class Mover : IAsyncDisposable
         );
     }
 
-    /// <summary>An instance that is not asked to move serves as always. One entry that cannot be read must not stop all sessions.</summary>
-    private void ServeWithoutState(RefusingRoute refusing)
-    {
-        lock (_lock)
-        {
-            if (_routed is null)
-            {
-                _moving.Route = _old is null ? new DirectRoute(_store) : refusing;
-            }
-        }
-    }
-
-    /// <summary>Chooses the route for a state that has just been read.</summary>
     private void Follow(MoveState? move)
     {
-        lock (_lock)
-        {
-            _old?.Known = move?.Server;
-
-            // After the change-over, the fence tells the right store under any address.
-            var otherSource =
-                move is { Phase: MovePhase.Forwarding } && _old is not null && !move.IsFrom(_old.Url.ToString())
-                    ? move.Source
-                    : null;
-            if ((move is null && _old is not null) || _routed == (move?.Id, move?.Phase, otherSource))
-            {
-                return;
-            }
-
-            _routed = (move?.Id, move?.Phase, otherSource);
-            _moving.Route = RouteFor(move, isWrongSource: otherSource is not null);
-        }
-
-        if (Describe() is { IsShown: true } view)
+        if (_routes.Follow(move) && Describe() is { IsShown: true } view)
         {
             _logger.MoveChanged(view.Summary);
         }
-    }
-
-    private IRoute RouteFor(MoveState? move, bool isWrongSource)
-    {
-        if (move is null or { Phase: MovePhase.Done })
-        {
-            return new DirectRoute(_store);
-        }
-
-        if (_old is null)
-        {
-            return new RefusingRoute(
-                $"the move from {move.Source} is not finished: start with --from again, or give it up with 'holdfast move abandon'"
-            );
-        }
-
-        _old.Fence = move.Fence;
-        if (isWrongSource)
-        {
-            return new RefusingRoute(
-                $"the move has begun from {move.Source}, but this instance names {_old.Url}: correct --from. "
-                    + (
-                        move.Server is null
-                            ? "Once this version has run with the first URL, it also takes that of the store's Sentinels. "
-                            : "It may also name the Sentinels of that store, or the replica that was promoted in its place. "
-                    )
-                    + "For another old store, first start without --from and run 'holdfast move abandon'"
-            );
-        }
-
-        return move.Phase == MovePhase.Forwarding
-            ? new ForwardingRoute(_old, _store, _intake, ChangeOverAsync)
-            : new CopyingRoute(new Arrivals(move, _old, _store, _intake), _old, _store);
     }
 
     /// <param name="Seen">The progress at that time. Once it has grown, the problem is over.</param>

@@ -24,7 +24,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
 
     public long NowMs => store.NowMs;
 
-    public Capabilities Capabilities => _route is DirectRoute ? WithoutMove : DuringMove;
+    public Capabilities Capabilities => _route is { Kind: RouteKind.OwnStore } ? WithoutMove : DuringMove;
 
     public bool CanList => store.Capabilities.Listing is { CanList: true };
 
@@ -37,7 +37,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
         {
             WhyUnsupported = WhyUnsupportedDuringMove,
             KeepsExpired = false,
-            HasOtherWriters = old is not null || store.Capabilities.HasOtherWriters,
+            HasOtherWriters = true,
             SlowListing = null,
             Truncation = null,
             ExpiredEntries = null,
@@ -89,7 +89,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
     private Limitation? WhyUnsupportedDuringMove(SessionKey key, Need need)
     {
-        var isForwarding = _route is ForwardingRoute;
+        var isForwarding = _route is { Kind: RouteKind.Forwarding };
         if (need is Need.Receipts or Need.Fences && isForwarding)
         {
             return ForwardingRoute.NoReceipts;
@@ -98,7 +98,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
         // A store that cannot list database 0 only searches the others, and that search knows nothing of the old store.
         var asked = need == Need.WholeDatabase ? Databases.KeyOf(0, default) : key;
         return store.WhyUnsupported(asked, need)
-            ?? (isForwarding && old!.HasOnlyStrings ? StringEntries.WhyUnsupported(key, need) : null);
+            ?? (_route is ForwardingRoute { HasOnlyStrings: true } ? StringEntries.WhyUnsupported(key, need) : null);
     }
 
     private ValueTask<EntryResult> ReadOnRouteAsync(SessionKey key, CancellationToken cancellationToken) =>

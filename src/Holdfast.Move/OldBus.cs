@@ -22,12 +22,14 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
 
     private readonly ConcurrentDictionary<Subscriber, OldSubscription> _mirrors = [];
 
-    private bool IsForwarding => findRoute() is { IsCompletedSuccessfully: true, Result: ForwardingRoute };
+    public bool MayBeInUse => true;
+
+    private bool IsForwarding => findRoute() is { IsCompletedSuccessfully: true, Result.Kind: RouteKind.Forwarding };
 
     public async ValueTask<bool> IsInUseAsync(CancellationToken cancellationToken) =>
         await findRoute().WaitAsync(cancellationToken) switch
         {
-            ForwardingRoute => await RunAsync(async () => (await old.DescribeAsync()).HasMessages),
+            { Kind: RouteKind.Forwarding } => await RunAsync(async () => (await old.DescribeAsync()).HasMessages),
             RefusingRoute refusing => throw new MessagingException(WriteResult.Unavailable(refusing.Reason)),
             _ => false,
         };
@@ -141,8 +143,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
         catch (Exception failure)
             when (failure is IOException || (failure is OperationCanceledException && late.IsCancellationRequested))
         {
-            var reason =
-                $"the old store {old.Url} does not serve {command}: {(failure as IOException)?.Message ?? "it has not answered"}";
+            var reason = $"{old.Name} does not serve {command}: {(failure as IOException)?.Message ?? "it has not answered"}";
             throw new MessagingException(
                 WriteResult.Unavailable(reason) with
                 {
@@ -168,7 +169,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
         var reason = await receiving;
         if (isNeeded && !subscriber.Ended.IsCancellationRequested)
         {
-            logger.SubscriberCutOff($"its subscriptions in the old store {old.Url} have ended: {reason}");
+            logger.SubscriberCutOff($"its subscriptions in {old.Name} have ended: {reason}");
             subscriber.Drop(DropReason.Gap);
         }
 

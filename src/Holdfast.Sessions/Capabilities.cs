@@ -42,6 +42,8 @@ internal record Capabilities
 
     public ISlowListing? SlowListing { get; init; }
 
+    public ITableScan? TableScan { get; init; }
+
     public ITruncation? Truncation { get; init; }
 
     public IExpiredEntries? ExpiredEntries { get; init; }

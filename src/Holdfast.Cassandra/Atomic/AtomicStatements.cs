@@ -10,7 +10,8 @@ internal sealed class AtomicStatements
         string keyspace = SchemaText.Quote(options.Keyspace);
         string patterns = $"{keyspace}.{SchemaText.Quote(SchemaText.PatternsName(options.Table))}";
         Table = $"{keyspace}.{SchemaText.Quote(SchemaText.AtomicName(options.Table))}";
-        SomePlainKeys = $"SELECT key FROM {keyspace}.{SchemaText.Quote(options.Table)} LIMIT {SomeKeys}";
+        PlainTable = $"{keyspace}.{SchemaText.Quote(options.Table)}";
+        SomePlainKeys = $"SELECT key FROM {PlainTable} LIMIT {SomeKeys}";
         SomeAtomicKeys = $"SELECT key FROM {Table} LIMIT {SomeKeys}";
 
         // A write is acknowledged when a quorum has its commit. So a read needs no round of Paxos.
@@ -52,6 +53,9 @@ internal sealed class AtomicStatements
 
     /// <summary>The atomic table, with its keyspace and in quotes.</summary>
     public string Table { get; }
+
+    /// <summary>Kask's table, in the same form.</summary>
+    public string PlainTable { get; }
 
     public string SomePlainKeys { get; }
 

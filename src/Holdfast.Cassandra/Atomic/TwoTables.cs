@@ -3,9 +3,13 @@ using Holdfast.Sessions;
 namespace Holdfast.Cassandra.Atomic;
 
 /// <summary>The entries of a cluster. The key alone decides between Kask's table and the atomic one.</summary>
-internal sealed class TwoTables(ClusterEntries plain, AtomicEntries atomic, AtomicDatabases databases, PatternWatch patterns)
-    : IEntryStore,
-        IBackdatedWrites
+internal sealed class TwoTables(
+    ClusterEntries plain,
+    AtomicEntries atomic,
+    AtomicDatabases databases,
+    PatternWatch patterns,
+    TableScan scan
+) : IEntryStore, IBackdatedWrites
 {
     private static readonly WriteResult s_notAtomic = WriteResult.Permanent(
         "Kask's table cannot hold this entry: run 'holdfast schema apply', and add the key's pattern to cassandra.atomic_keys"
@@ -22,6 +26,7 @@ internal sealed class TwoTables(ClusterEntries plain, AtomicEntries atomic, Atom
             MayLag = true,
             ClockErrorMs = plain.ReadClockErrorMs,
             SlowListing = databases,
+            TableScan = scan,
             BackdatedWrites = this,
         };
 

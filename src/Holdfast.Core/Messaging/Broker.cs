@@ -105,9 +105,9 @@ internal sealed class Broker
     public Task<WriteResult> SendAsync(IReadOnlyList<Message> messages)
     {
         _metrics.CountSent(messages.Count);
-        if (_sender is not null)
+        if (_shared is not null || _old is { MayBeInUse: true })
         {
-            return _sender.SendAsync(messages);
+            return _sender!.SendAsync(messages);
         }
 
         Subscriptions.Deliver(messages);
@@ -126,7 +126,7 @@ internal sealed class Broker
 
         // The old store must have stopped sending for a topic before the client hears that it has unsubscribed.
         if (
-            _old is not null
+            _old is { MayBeInUse: true }
             && await RetryAsync(token => _old.MirrorAsync(subscriber, changes, token), stopped) is { Reason: { } reason }
         )
         {
@@ -139,6 +139,22 @@ internal sealed class Broker
         {
             await RetryAsync(token => shared.AnnounceAsync().WaitAsync(token), stopped);
         }
+    }
+
+    /// <summary>Lets the subscribers connect again when the bus of a move out comes into use. Runs until the service stops.</summary>
+    public async Task FollowMoveOutAsync(Task switched, CancellationToken stopping)
+    {
+        await switched.WaitAsync(stopping);
+        Subscriptions.DropAll(DropReason.Gap);
+        if (
+            Events.Classes.Letters is [_, ..] letters
+            && await RetryAsync(token => _old!.AddKeyEventsAsync(letters, token), stopping) is { Reason: { } reason }
+        )
+        {
+            _logger.KeyEventsNotPassedOn(letters, reason);
+        }
+
+        await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping);
     }
 
     /// <summary>Ends all subscriptions of a connection.</summary>

@@ -10,6 +10,9 @@ internal interface IMessageBus
 /// <summary>The bus of the old store, while a move forwards to it. Its clients and Holdfast's then hear each other.</summary>
 internal interface IOldBus : IMessageBus
 {
+    /// <summary>False until a move has another store.</summary>
+    bool MayBeInUse { get; }
+
     /// <summary>Whether messages must take this bus now. The old store then also sends the key events.</summary>
     ValueTask<bool> IsInUseAsync(CancellationToken cancellationToken);
 

@@ -22,6 +22,13 @@ internal static partial class MessageLog
     )]
     public static partial void OtherListingKey(this ILogger logger);
 
+    [LoggerMessage(
+        740,
+        LogLevel.Warning,
+        "Set notify-keyspace-events to {Letters} in Redis yourself, or subscribers miss key events: {Reason}"
+    )]
+    public static partial void KeyEventsNotPassedOn(this ILogger logger, string letters, string reason);
+
     [LoggerMessage(803, LogLevel.Warning, "A subscriber is disconnected, because it would miss messages: {Reason}")]
     public static partial void SubscriberCutOff(this ILogger logger, string reason);
 

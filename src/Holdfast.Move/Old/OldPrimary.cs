@@ -10,7 +10,8 @@ internal sealed class OldPrimary : IAsyncDisposable
     /// <summary>A primary that is refused is not connected to for each request.</summary>
     private static readonly TimeSpan s_pauseAfterRefusal = TimeSpan.FromMilliseconds(250);
 
-    private readonly RedisUrl _url;
+    /// <summary>Where the operator gives the URL.</summary>
+    private readonly string _urlPlace;
     private readonly OldLogin _login;
     private readonly TimeSpan _timeout;
     private readonly TimeProvider _time;
@@ -19,13 +20,15 @@ internal sealed class OldPrimary : IAsyncDisposable
     private Attempt? _attempt;
     private EndPoint? _named;
 
+    /// <param name="isTarget">True for the Redis of a move out. <c>move.password</c> may then be left from a move in, so the URL wins.</param>
     /// <exception cref="IOException">A file of <c>move.tls</c> cannot be used.</exception>
-    public OldPrimary(RedisUrl url, MoveOptions options, TimeProvider time)
+    public OldPrimary(RedisUrl url, MoveOptions options, TimeProvider time, bool isTarget = false)
     {
-        (_url, _timeout, _time) = (url, options.Timeout, time);
+        (Name, _urlPlace) = isTarget ? ($"the new store {url}", "'holdfast move out'") : ($"the old store {url}", "--from");
+        (_timeout, _time) = (options.Timeout, time);
         _login = new(
             url.User,
-            () => options.ReadPassword?.Invoke() ?? options.Password ?? url.Password,
+            () => (isTarget ? url.Password : null) ?? options.ReadPassword?.Invoke() ?? options.Password ?? url.Password,
             url.UsesTls ? new(options) : null
         );
         OldLogin ofSentinels = new(null, () => options.ReadSentinelPassword?.Invoke() ?? options.SentinelPassword, _login.Tls);
@@ -51,6 +54,9 @@ internal sealed class OldPrimary : IAsyncDisposable
         }
     }
 
+    /// <summary>Begins the message of a failure.</summary>
+    public string Name { get; }
+
     public OldLogin Login => _login;
 
     /// <summary>Whether requests still take this connection.</summary>
@@ -70,7 +76,7 @@ internal sealed class OldPrimary : IAsyncDisposable
             if (_attempt is null || (_attempt.Checking.IsFaulted && _time.GetElapsedTime(_attempt.BeganAt) > s_pauseAfterRefusal))
             {
                 Drop();
-                OldConnection connection = new(_named!, $"the old store {_url}", _login, _timeout);
+                OldConnection connection = new(_named!, Name, _login, _timeout);
                 Attempt attempt = _attempt = new(connection, _time.GetTimestamp());
                 attempt.Checking = CheckAsync(attempt);
             }
@@ -139,14 +145,14 @@ internal sealed class OldPrimary : IAsyncDisposable
                 server.Mode == "sentinel"
                     ? "write redis+sentinel://HOST:PORT/NAME"
                     : "a move needs a single primary of version 5 or later";
-            throw new StoreFailedException($"the old store {_url} is {server.Product} in the mode '{server.Mode}': {remedy}");
+            throw new StoreFailedException($"{Name} is {server.Product} in the mode '{server.Mode}': {remedy}");
         }
 
         var replication = await connection.ReadInfoAsync("replication");
         if (replication.IsReplica)
         {
             throw new StoreFailedException(
-                $"the old store {_url} is a replica, and could serve deleted sessions: name its primary in --from, or its Sentinels"
+                $"{Name} is a replica, and could serve deleted sessions: name its primary in {_urlPlace}, or its Sentinels"
             );
         }
 
@@ -154,7 +160,7 @@ internal sealed class OldPrimary : IAsyncDisposable
         if (Known?.HasReplaced(found.Identity) == true)
         {
             throw new StoreFailedException(
-                $"the old store {_url} leads to a former primary, whose replica was promoted: name that one in --from, or the Sentinels"
+                $"{Name} leads to a former primary, whose replica was promoted: name that one in {_urlPlace}, or the Sentinels"
             );
         }
 
@@ -164,7 +170,7 @@ internal sealed class OldPrimary : IAsyncDisposable
         )
         {
             throw new StoreFailedException(
-                $"the old store {_url} has just restarted, and a replica may have replaced it: it is used when a replica follows it again, "
+                $"{Name} has just restarted, and a replica may have replaced it: it is used when a replica follows it again, "
                     + $"or {OldServer.DemotionSeconds} s after its start"
             );
         }

@@ -7,10 +7,17 @@ using StackExchange.Redis;
 namespace Holdfast.Move.Old;
 
 /// <summary>The Redis, Valkey or other Holdfast from which sessions move in. Each failure is a <see cref="StoreFailedException"/>.</summary>
+/// <param name="isTarget">True for the Redis to which sessions move out. It is reached in the same way.</param>
 /// <param name="mostBytes">Larger values are not fetched.</param>
 /// <param name="nowMs">The clock of the new store. All ends that go in and out are by this clock.</param>
-internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes, Func<long> nowMs, TimeProvider time)
-    : IAsyncDisposable
+internal sealed class OldStore(
+    RedisUrl url,
+    MoveOptions options,
+    int mostBytes,
+    Func<long> nowMs,
+    TimeProvider time,
+    bool isTarget = false
+) : IAsyncDisposable
 {
     private const int KeysPerPage = 250;
 
@@ -19,12 +26,18 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
     /// <summary>The longest life of a cookie. Sessions that come over on use can need so long.</summary>
     private static readonly TimeSpan s_fenceLife = TimeSpan.FromDays(400);
 
-    private readonly OldPrimary _primary = new(url, options, time);
+    private readonly OldPrimary _primary = new(url, options, time, isTarget);
     private readonly OldClock _clock = new();
     private volatile Introduction? _introduction;
     private long _ownWrites;
 
     public RedisUrl Url => url;
+
+    /// <inheritdoc cref="OldPrimary.Name"/>
+    public string Name => _primary.Name;
+
+    /// <summary>The key that a move out has in place of a fence. Lists leave it out.</summary>
+    public string? Ledger { get; set; }
 
     /// <summary>The key that tells all instances that this store is no longer the truth. Counts and lists leave it out.</summary>
     public string Fence { get; set; } = "holdfast:moved";
@@ -91,7 +104,7 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
         var info = await ReadInfoAsync("keyspace");
         if (info["holdfast_keyspace_unavailable"] is not null)
         {
-            throw new StoreFailedException($"the old store {url} cannot reach its storage");
+            throw new StoreFailedException($"{Name} cannot reach its storage");
         }
 
         var fences = await CountFencesAsync(0);
@@ -153,6 +166,10 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
         }
     }
 
+    /// <inheritdoc cref="ScriptedEntries.WriteCopiesAsync"/>
+    public Task<long?> WriteCopiesAsync(IReadOnlyList<Change> changes, RedisValue[] rest) =>
+        OnPrimaryAsync(known => ((ScriptedEntries)known.Entries).WriteCopiesAsync(Fence, changes, rest));
+
     /// <inheritdoc cref="OldConnection.WaitUntilConnectedAsync"/>
     public async Task WaitUntilConnectedAsync(CancellationToken cancellationToken) =>
         await (await IntroduceAsync()).Primary.Connection.WaitUntilConnectedAsync(cancellationToken);
@@ -212,8 +229,8 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
             return new([], Cursor: 0, Math.Max(0, (long)reply[2] - await CountFencesAsync(database)));
         }
 
-        var fence = Encoding.UTF8.GetBytes(Fence);
-        var names = ((byte[][])reply[1]!).Where(name => !name.SequenceEqual(fence));
+        var own = Encoding.UTF8.GetBytes(Ledger ?? Fence);
+        var names = ((byte[][])reply[1]!).Where(name => !name.SequenceEqual(own));
         return new([.. names], CursorOf(reply), server.IsHoldfast ? (long)reply[2] : 0);
     }
 
@@ -243,11 +260,11 @@ internal sealed class OldStore(RedisUrl url, MoveOptions options, int mostBytes,
 
     private StoreFailedException FenceLost() =>
         new(
-            $"the old store {url} lacks the key {Fence}, so it has lost data or is the wrong store: "
+            $"{Name} lacks the key {Fence}, so it has lost data or is the wrong store: "
                 + "bring back the one that has it, or do without the rest by 'holdfast move abandon'"
         );
 
-    private StoreFailedException PrimaryChanged() => new($"the old store {url} has just restarted or changed its primary");
+    private StoreFailedException PrimaryChanged() => new($"{Name} has just restarted or changed its primary");
 
     private async Task<int> CountFencesAsync(int database) => database == 0 && await IsFencedAsync() ? 1 : 0;
 

@@ -11,7 +11,8 @@ namespace Holdfast.Move.Old;
 internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, int mostBytes, Func<long> nowMs) : IOldEntries
 {
     private static readonly string s_read = Load("entries") + Load("read");
-    private static readonly string s_commit = Load("entries") + Load("commit");
+    private static readonly string s_commit = Load("entries") + Load("changes") + Load("commit");
+    private static readonly string s_ledger = Load("entries") + Load("changes") + Load("ledger");
     private static readonly string s_rights = Load("entries") + Load("rights");
 
     private readonly RedisValue[] _settings =
@@ -32,6 +33,41 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
     }
 
     public async Task<WriteResult?> CommitAsync(string fence, IReadOnlyList<Change> changes)
+    {
+        var outcome = (string)(await SendAsync(s_commit, fence, changes, []))!;
+        return outcome switch
+        {
+            "Fenced" => null,
+            "NoSortedSets" => WriteResult.Permanent(
+                "the old store is a Holdfast without sorted sets: upgrade it, or run 'holdfast move finish'"
+            ),
+            _ => new WriteResult(Enum.Parse<StoreStatus>(outcome)),
+        };
+    }
+
+    /// <summary>Runs ledger.lua, and returns its number, or null for "Closed".</summary>
+    public async Task<long?> WriteCopiesAsync(string fence, IReadOnlyList<Change> changes, RedisValue[] rest) =>
+        await SendAsync(s_ledger, fence, changes, rest) is { Resp2Type: ResultType.Integer } number ? (long)number : null;
+
+    public async Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence) =>
+        (string[])(await EvaluateAsync(s_rights, [fence, $"{fence}:rights"], _settings))!;
+
+    /// <summary>Any of the new names in the key's database will do, because its put replaces the value afterwards.</summary>
+    private static byte[]? TakeNewName(List<SessionKey> newNames, SessionKey renamed)
+    {
+        var index = newNames.FindIndex(key => Databases.DatabaseOf(key.Utf8.Span) == Databases.DatabaseOf(renamed.Utf8.Span));
+        if (index < 0)
+        {
+            return null;
+        }
+
+        var name = Databases.NameOf(newNames[index]).ToArray();
+        newNames.RemoveAt(index);
+        return name;
+    }
+
+    /// <summary>Runs a script with the arguments of changes.lua.</summary>
+    private Task<RedisResult> SendAsync(string script, string fence, IReadOnlyList<Change> changes, RedisValue[] rest)
     {
         List<RedisKey> keys = [fence];
         List<RedisValue> arguments = [.. _settings];
@@ -62,32 +98,7 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
             arguments.AddRange(items.Select(item => (RedisValue)item));
         }
 
-        var outcome = (string)(await EvaluateAsync(s_commit, [.. keys], [.. arguments]))!;
-        return outcome switch
-        {
-            "Fenced" => null,
-            "NoSortedSets" => WriteResult.Permanent(
-                "the old store is a Holdfast without sorted sets: upgrade it, or run 'holdfast move finish'"
-            ),
-            _ => new WriteResult(Enum.Parse<StoreStatus>(outcome)),
-        };
-    }
-
-    public async Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence) =>
-        (string[])(await EvaluateAsync(s_rights, [fence, $"{fence}:rights"], _settings))!;
-
-    /// <summary>Any of the new names in the key's database will do, because its put replaces the value afterwards.</summary>
-    private static byte[]? TakeNewName(List<SessionKey> newNames, SessionKey renamed)
-    {
-        var index = newNames.FindIndex(key => Databases.DatabaseOf(key.Utf8.Span) == Databases.DatabaseOf(renamed.Utf8.Span));
-        if (index < 0)
-        {
-            return null;
-        }
-
-        var name = Databases.NameOf(newNames[index]).ToArray();
-        newNames.RemoveAt(index);
-        return name;
+        return EvaluateAsync(script, [.. keys], [.. arguments, .. rest]);
     }
 
     private async Task<RedisResult> EvaluateAsync(string script, RedisKey[] keys, RedisValue[] arguments)

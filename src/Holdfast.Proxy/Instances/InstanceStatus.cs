@@ -73,7 +73,7 @@ internal sealed record InstanceStatus(
                 $"is Holdfast {report.Version}. {Unfenced} A stop can leave a counter, a script or EXEC in doubt. The proxy cannot check "
                     + "which storage the instance has, whether it can read that, and which limits it has. Upgrade the instance.",
             { HasFences: false } =>
-                $"forwards its writes to the old store of a move. {Unfenced} That ends when the move begins to copy.",
+                $"forwards its writes to the other store of a move. {Unfenced} 'holdfast move status' has the next step.",
             { Storage: null } =>
                 "cannot write an id into its storage, so the proxy cannot check which storage it has. Run 'holdfast status' on its machine.",
             _ => null,

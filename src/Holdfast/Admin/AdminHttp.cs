@@ -69,6 +69,7 @@ internal static class AdminHttp
 [JsonSerializable(typeof(IReadOnlyList<HistoryStep>))]
 [JsonSerializable(typeof(IReadOnlyList<RecentEvent>))]
 [JsonSerializable(typeof(MoveView))]
+[JsonSerializable(typeof(MoveOutRequest))]
 [JsonSerializable(typeof(PoolAnswer))]
 [JsonSerializable(typeof(PoolRequest))]
 [JsonSerializable(typeof(RequestReport))]

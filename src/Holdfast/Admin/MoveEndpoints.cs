@@ -4,10 +4,14 @@ using Holdfast.Move.Old;
 
 namespace Holdfast.Admin;
 
-/// <summary>GET /admin/move tells the state of a move. Two POSTs on the Unix socket finish it or give it up, and answer the same.</summary>
+/// <param name="Url">It may have a password.</param>
+internal sealed record MoveOutRequest(string Url);
+
+/// <summary>GET /admin/move tells the state of a move. POSTs on the Unix socket begin, finish or abandon one, and answer the same.</summary>
 internal static class MoveEndpoints
 {
     public const string Path = "/admin/move";
+    public const string OutPath = "/admin/move/out";
     public const string FinishPath = "/admin/move/finish";
     public const string AbandonPath = "/admin/move/abandon";
 
@@ -15,16 +19,33 @@ internal static class MoveEndpoints
         [
             new("GET", Path, context => AnswerAsync(context, mover, _ => Task.CompletedTask)),
             new("POST", FinishPath, context => AnswerAsync(context, mover, mover.FinishAsync)),
-            new("POST", AbandonPath, context => AnswerAsync(context, mover, mover.AbandonAsync)),
+            new("POST", AbandonPath, context => AnswerAsync(context, mover.AbandonAsync)),
+            new("POST", OutPath, context => MoveOutAsync(context, mover)),
         ];
 
+    private static async Task MoveOutAsync(HttpContext context, Mover mover)
+    {
+        if (
+            await AdminHttp.ReadAsync(context, AdminJson.Default.MoveOutRequest, """{"url": "redis://new:6379"}""") is { } request
+        )
+        {
+            await AnswerAsync(context, mover, token => mover.MoveOutAsync(request.Url, token));
+        }
+    }
+
+    private static Task AnswerAsync(HttpContext context, Mover mover, Func<CancellationToken, Task> step) =>
+        AnswerAsync(context, async token =>
+        {
+            await step(token);
+            return mover.Describe();
+        });
+
     /// <summary>A step goes on even if its caller leaves.</summary>
-    private static async Task AnswerAsync(HttpContext context, Mover mover, Func<CancellationToken, Task> step)
+    private static async Task AnswerAsync(HttpContext context, Func<CancellationToken, Task<MoveView>> step)
     {
         try
         {
-            await step(CancellationToken.None);
-            await AdminHttp.AnswerAsync(context, mover.Describe(), AdminJson.Default.MoveView);
+            await AdminHttp.AnswerAsync(context, await step(CancellationToken.None), AdminJson.Default.MoveView);
         }
         catch (StoreFailedException failure)
         {

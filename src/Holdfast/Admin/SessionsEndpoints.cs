@@ -47,11 +47,16 @@ internal static partial class SessionsEndpoints
 
     private static async Task HandleEndAllAsync(HttpContext context, SessionService service, MoveView move)
     {
-        if (move.Phase == MovePhase.Forwarding)
+        if (move.IsForwarding)
         {
             var detail =
-                $"No session was ended. They are still in {move.Source}, which may have data of other programs too. "
-                + "Send FLUSHDB there for the databases of the sessions.";
+                $"No session was ended. They are {(move.Target is null ? $"still in {move.Source}" : $"in {move.Target}")}, which may have data of other programs too. "
+                + "Send FLUSHDB there for the databases of the sessions"
+                + (
+                    move.Phase == MovePhase.Copying
+                        ? ", but first end the move with 'holdfast move abandon', or it copies them again."
+                        : "."
+                );
             await AdminHttp.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, detail));
             return;
         }

@@ -100,7 +100,11 @@ internal static class BackupCommands
     private static async Task WarnOfMoveAsync(Terminal terminal, AdminListener listener, CancellationToken cancellation)
     {
         var status = await AdminClient.AskAsync(listener, HttpMethod.Get, StatusEndpoints.StatusPath, null, AdminJson.Default.StatusView, cancellation);
-        if (status.Move is { Phase: not MovePhase.Done } move)
+        if (status.Move is { IsForwarding: true, Target: { } target })
+        {
+            terminal.Error.WriteLine($"warning: this backup is outdated, because the sessions have moved to {target}. Back up that store.");
+        }
+        else if (status.Move is { Phase: not MovePhase.Done, Target: null } move)
         {
             terminal.Error.WriteLine($"warning: this backup lacks the sessions that are still in {move.Source}. Make another one after the move.");
         }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Admin;
+using Holdfast.Configuration;
 using Holdfast.Move;
 using Spectre.Console;
 using static System.FormattableString;
@@ -11,10 +12,17 @@ internal static class MoveCommand
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>A step may wait for other instances, or delete a large copy.</summary>
+    private static readonly TimeSpan s_stepPatience = TimeSpan.FromMinutes(10);
+
     public static Command Create(Terminal terminal) =>
-        new("move", "Moves sessions in from Redis, Valkey or another Holdfast. 'serve --from URL' begins a move.")
+        new(
+            "move",
+            "Moves sessions in from Redis, Valkey or another Holdfast, or out to Redis. 'serve --from URL' begins a move in."
+        )
         {
             MoveCheckCommand.Create(terminal),
+            Out(terminal),
             Status(terminal),
             Finish(terminal),
             Abandon(terminal),
@@ -33,6 +41,41 @@ internal static class MoveCommand
         {
             console.WriteLine($"warning: {warning}", new Style(Color.Yellow));
         }
+    }
+
+    private static Command Out(Terminal terminal)
+    {
+        Argument<string> url = new("url")
+        {
+            Description = "An empty Redis or Valkey, such as redis://new:6379. With -, the URL is read from standard input.",
+        };
+        Command moveOut = new("out", "Copies the sessions to Redis, and keeps the copy current until 'move finish'.") { url };
+        return AdminListener.Attach(terminal, moveOut, changes: true, async (listener, parsed, cancellation) =>
+        {
+            const int MaxUrlLength = 2_048;
+            var text = parsed.GetRequiredValue(url) is not "-" and var given
+                ? given
+                : await terminal.ReadSecretAsync("URL (not shown): ", MaxUrlLength, cancellation);
+            if (RedisUrl.TryParse(text, out var mistake) is null)
+            {
+                return terminal.Fail($"{mistake}.", ExitCode.BadConfiguration);
+            }
+
+            var json = AdminJson.Default;
+            Write(
+                terminal.Output,
+                await AdminClient.PostAsync(
+                    listener,
+                    MoveEndpoints.OutPath,
+                    new(text.Trim()),
+                    json.MoveOutRequest,
+                    json.MoveView,
+                    cancellation,
+                    s_stepPatience
+                )
+            );
+            return ExitCode.Success;
+        });
     }
 
     private static Command Status(Terminal terminal)
@@ -60,7 +103,10 @@ internal static class MoveCommand
         var wait = WaitOption.Create(
             "Waits up to this time, also through restarts. Without it, waits while the copy gets on. The exit code is 75 if the move is not done."
         );
-        Command finish = new("finish", "Makes Holdfast keep the sessions, and copies the rest. Afterwards no server can go back.")
+        Command finish = new(
+            "finish",
+            "Makes the new store keep the sessions, and copies the rest. Afterwards there is no way back."
+        )
         {
             wait,
         };
@@ -150,19 +196,36 @@ internal static class MoveCommand
     private static Command Abandon(Terminal terminal)
     {
         Option<bool> yes = new("--yes") { Description = "Does not ask. Needed without a terminal." };
-        Command abandon = new("abandon", "Ends the move without the sessions that are only in the old store.") { yes };
+        Command abandon = new("abandon", "Gives the move up. After 'finish', that costs the sessions that are not copied yet.")
+        {
+            yes,
+        };
         return AdminListener.Attach(terminal, abandon, changes: true, async (listener, parsed, cancellation) =>
         {
-            const string Cost = "Users whose sessions are only in the old store will not be logged in on Holdfast.";
-            if (!parsed.GetValue(yes) && !(terminal.CanAsk && await terminal.ConfirmAsync(Cost, cancellation)))
+            var cost = await AskAsync(listener, HttpMethod.Get, MoveEndpoints.Path, cancellation) switch
             {
-                return terminal.Fail($"nothing was changed. {Cost} To accept that, add --yes.", ExitCode.Failure);
+                { Target: null } => "Users whose sessions are only in the old store will not be logged in on Holdfast.",
+                { IsForwarding: true } => "Users whose sessions are not copied yet will be logged out.",
+                _ => null,
+            };
+            if (
+                cost is not null
+                && !parsed.GetValue(yes)
+                && !(terminal.CanAsk && await terminal.ConfirmAsync(cost, cancellation))
+            )
+            {
+                return terminal.Fail($"nothing was changed. {cost} To accept that, add --yes.", ExitCode.Failure);
             }
 
             var move = await AskAsync(listener, HttpMethod.Post, MoveEndpoints.AbandonPath, cancellation);
             Write(
                 terminal.Output,
-                move.Phase is null ? move with { Summary = "The move is given up. Holdfast serves its own store." } : move
+                move is { Phase: null, Target: null }
+                    ? move with
+                    {
+                        Summary = "The move is given up. Holdfast serves its own store.",
+                    }
+                    : move
             );
             return ExitCode.Success;
         });
@@ -173,5 +236,14 @@ internal static class MoveCommand
         HttpMethod method,
         string path,
         CancellationToken cancellation
-    ) => AdminClient.AskAsync(listener, method, path, null, AdminJson.Default.MoveView, cancellation);
+    ) =>
+        AdminClient.AskAsync(
+            listener,
+            method,
+            path,
+            null,
+            AdminJson.Default.MoveView,
+            cancellation,
+            method == HttpMethod.Post ? s_stepPatience : null
+        );
 }

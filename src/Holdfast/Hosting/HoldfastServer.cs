@@ -126,6 +126,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _health.ReadMove = () => mover.Health;
         _health.Use(_store);
         _endpoints.Peers = _peers = _engine.Capabilities.IsShared ? WatchPeers(mover.Store, meters) : null;
+        mover.ReadInstances = () =>
+            [.. from peer in _peers?.Read() ?? [] select (peer.Row.Id, $"{peer.Row.Machine} ({peer.Row.Address})")];
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus);
         doors.Sessions.Users.HasOlderPeer = () => _peers?.Read().Any(peer => !peer.Row.KeepsHistory) is true;
@@ -146,9 +148,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         AccessControl.LogCallers(_access, _kestrel.SessionEndPoints, _logger);
         (string Name, Func<CancellationToken, Task> RunAsync)[] background =
         [
-            ("move", mover.WatchAsync),
-            ("copy", mover.CopyAsync),
-            ("old primary", mover.FollowSentinelsAsync),
+            .. mover.Loops(),
+            ("new bus", stopping => doors.Broker.FollowMoveOutAsync(mover.SwitchedOut, stopping)),
             ("readiness", stopping => _health.WatchAsync(_store, stopping)),
             ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),

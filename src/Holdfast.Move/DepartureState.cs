@@ -1,0 +1,72 @@
+using System.Text.Json.Serialization;
+using Holdfast.Move.Old;
+
+namespace Holdfast.Move;
+
+/// <summary>A move out, as a part of the <see cref="MoveState"/>.</summary>
+/// <param name="Number">Counts the attempts of this store.</param>
+/// <param name="Id">Keeps the fence and the ledgers apart from those of other attempts and stores.</param>
+/// <param name="Target">The URL of the Redis, without a password.</param>
+internal sealed record DepartureState(int Number, string Id, string Target, DeparturePhase Phase)
+{
+    /// <summary>The URL as the operator gave it, perhaps with a password; null after <c>move abandon</c>.</summary>
+    [JsonInclude]
+    internal string? SecretUrl { get; init; } // internal, so that the record's ToString leaves it out
+
+    /// <summary>The primary of the Redis as it was last seen.</summary>
+    public OldServer? Server { get; init; }
+
+    /// <summary>The instances that look for the fence, and have reached the Redis.</summary>
+    public IReadOnlyList<string> ArmedInstances { get; init; } = [];
+
+    /// <summary>The process that sweeps.</summary>
+    public string? Sweeper { get; init; }
+
+    /// <summary>When that process last saved its progress.</summary>
+    public long SavedAtMs { get; init; }
+
+    /// <summary>Null between two sweeps.</summary>
+    public SweepProgress? Sweep { get; init; }
+
+    /// <summary>The last complete sweep; null before the first.</summary>
+    public SweepProgress? LastSweep { get; init; }
+
+    /// <summary>0 if the copy is known to be outdated.</summary>
+    public long NextSweepMs { get; init; }
+
+    /// <summary>True if sessions were given up that Redis does not have.</summary>
+    public bool IsCutShort { get; init; }
+
+    /// <summary>Whether Redis is the source of truth.</summary>
+    [JsonIgnore]
+    public bool IsForwarding => Phase is >= DeparturePhase.HandingOver and <= DeparturePhase.Done;
+
+    public bool IsLaterThan(DepartureState? other) => other is null || (Number, Phase).CompareTo((other.Number, other.Phase)) > 0;
+
+    /// <summary>A sweep belongs to one phase.</summary>
+    public DepartureState Enter(DeparturePhase phase) => this with { Phase = phase, Sweep = null, NextSweepMs = 0 };
+}
+
+/// <summary>A move out only goes forward.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<DeparturePhase>))]
+internal enum DeparturePhase
+{
+    /// <summary>The store is the source of truth, and Redis gets a copy in the background.</summary>
+    Mirroring,
+
+    /// <summary>The same, but each request looks for the fence.</summary>
+    Armed,
+
+    /// <summary>Given up before the fence.</summary>
+    Abandoned,
+
+    /// <summary>Redis is the source of truth. The copy of a key is corrected before its first use, or by a sweep.</summary>
+    HandingOver,
+
+    /// <summary>All keys in Redis are correct. It lacks those that the store cannot list, until they are used.</summary>
+    Leftover,
+
+    /// <summary>The ledgers are being removed.</summary>
+    Closing,
+    Done,
+}

@@ -1,0 +1,179 @@
+using System.Buffers;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move.Out;
+
+/// <summary>Brings the present state of keys from the store to Redis. Each failure is a <see cref="StoreFailedException"/>.</summary>
+internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, DepartureRecord record)
+{
+    private const int ReadsAtOnce = 16;
+    private const int KeysPerScript = 250;
+    private const int BytesPerScript = 4 * 1024 * 1024;
+
+    /// <summary>Some stores have TTLs of whole seconds, and the offset of the clocks is not exact.</summary>
+    private const long ExpiryToleranceMs = 1_500;
+
+    /// <summary>Before the switch. Returns how many of the keys another program has written to Redis.</summary>
+    /// <param name="repeat">Gets each key that has changed meanwhile. This call may have overwritten the newer copy of another instance.</param>
+    public async Task<long> MirrorAsync(IEnumerable<SessionKey> keys, Action<SessionKey> repeat)
+    {
+        long foreign = 0;
+        await foreach (var (database, stored) in ReadAsync(keys))
+        {
+            var outdated = await FindOutdatedAsync(database, stored);
+            if (outdated.Count == 0)
+            {
+                continue;
+            }
+
+            if (await ledger.WriteAsync(database, [.. outdated.Values], handsOver: false) is not { } met)
+            {
+                foreign += await TryOpenAsync(database, outdated.Keys, handsOver: false)
+                    ? await MirrorAsync(outdated.Keys, repeat)
+                    : 0;
+                continue;
+            }
+
+            foreign += met;
+            await foreach (var (_, now) in ReadAsync(outdated.Keys))
+            {
+                now.FindAll(copy => !IsSame(copy, outdated[copy.Key])).ForEach(copy => repeat(copy.Key));
+            }
+        }
+
+        return foreign;
+    }
+
+    /// <summary>After the switch. Lets Redis alone decide about these keys. Returns those that the store still has.</summary>
+    /// <param name="damaged">Gets each key that the store cannot read.</param>
+    public async Task<List<SessionKey>> HandOverAsync(
+        IEnumerable<SessionKey> keys,
+        Action<SessionKey, WriteResult>? damaged = null
+    )
+    {
+        List<SessionKey> held = [];
+        await foreach (var (database, stored) in ReadAsync(keys, damaged))
+        {
+            var live = stored.Where(copy => copy.Kind == ChangeKind.Put).Select(put => put.Key).ToList();
+            held.AddRange(live);
+            if (
+                await ledger.WriteAsync(database, stored, handsOver: true) is null
+                && await TryOpenAsync(database, live, handsOver: true)
+            )
+            {
+                await HandOverAsync(live);
+            }
+        }
+
+        return held;
+    }
+
+    /// <summary>Returns a put for each live key and a delete for each missing one, in parts that fit one script.</summary>
+    public async IAsyncEnumerable<(int Database, List<Change> Copies)> ReadAsync(
+        IEnumerable<SessionKey> keys,
+        Action<SessionKey, WriteResult>? damaged = null
+    )
+    {
+        foreach (var database in keys.Distinct().GroupBy(key => Databases.DatabaseOf(key.Utf8.Span)!.Value))
+        {
+            List<Change> copies = [];
+            foreach (var some in database.Chunk(ReadsAtOnce))
+            {
+                if (copies.Count >= KeysPerScript || copies.Sum(copy => copy.Value.Length) >= BytesPerScript)
+                {
+                    yield return (database.Key, copies);
+                    copies = [];
+                }
+
+                foreach (var (copy, result) in await Task.WhenAll(some.Select(ReadAsync)))
+                {
+                    if (result.IsDamaged)
+                    {
+                        damaged?.Invoke(copy.Key, result);
+                        continue;
+                    }
+
+                    StoreFailedException.IsOk(result);
+                    copies.Add(copy);
+                }
+            }
+
+            yield return (database.Key, copies);
+        }
+    }
+
+    private static Change PutOf(SessionKey key, EntryKind kind, ReadOnlyMemory<byte> value, long endsAtMs) =>
+        new(ChangeKind.Put, key)
+        {
+            EntryKind = kind,
+            Value = new ReadOnlySequence<byte>(value),
+            EndsAtMs = endsAtMs,
+        };
+
+    private static bool IsSame(Change one, Change other) =>
+        (one.Kind, one.EntryKind) == (other.Kind, other.EntryKind)
+        && Math.Abs(one.EndsAtMs - other.EndsAtMs) <= ExpiryToleranceMs
+        && one.Value.FirstSpan.SequenceEqual(other.Value.FirstSpan);
+
+    /// <summary>
+    /// Once web servers may use Redis, a new ledger could undo their logouts. This process may have stood still until then, so it reads
+    /// the phase before and after. It reads the keys again too: after a flush, the ledger stays closed to those who hold older values.
+    /// </summary>
+    private async Task<bool> TryOpenAsync(int database, IEnumerable<SessionKey> keys, bool handsOver)
+    {
+        var lastPhase = handsOver ? DeparturePhase.HandingOver : DeparturePhase.Armed;
+        if (
+            record.Current.Phase > lastPhase
+            || !await ReadAsync(keys).AnyAsync(part => part.Copies.Exists(copy => copy.Kind == ChangeKind.Put))
+            || (await record.ReadAsync()).Phase > lastPhase
+        )
+        {
+            return false;
+        }
+
+        await ledger.OpenAsync(database, mustBeEmpty: !handsOver);
+        return (await record.ReadAsync()).Phase <= lastPhase;
+    }
+
+    private async Task<Dictionary<SessionKey, Change>> FindOutdatedAsync(int database, List<Change> stored)
+    {
+        var all = stored.ToDictionary(copy => copy.Key);
+        var outdated = stored.Where(copy => copy.Kind == ChangeKind.Put).ToDictionary(copy => copy.Key);
+        await foreach (
+            var entries in redis.ReadAllAsync(
+                database,
+                stored.ConvertAll(copy => Databases.NameOf(copy.Key).ToArray()),
+                needsFence: false
+            )
+        )
+        {
+            foreach (var (name, entry) in entries)
+            {
+                var key = Databases.KeyOf(database, name);
+                if (entry.Content is { } content && IsSame(all[key], PutOf(key, content.Kind, content.Bytes, entry.EndsAtMs)))
+                {
+                    outdated.Remove(key);
+                }
+                else
+                {
+                    outdated[key] = all[key];
+                }
+            }
+        }
+
+        return outdated;
+    }
+
+    private async Task<(Change Copy, WriteResult Result)> ReadAsync(SessionKey key)
+    {
+        var read = await store.ReadAsync(key, CancellationToken.None);
+        using var value = read.Entry?.Value;
+        return (
+            read.Entry is { } entry
+                ? PutOf(key, entry.Kind, value!.ToMemory().ToArray(), entry.EndsAtMs)
+                : new(ChangeKind.Delete, key),
+            read.Result
+        );
+    }
+}

@@ -1,0 +1,269 @@
+using Holdfast.Configuration;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move.Out;
+
+/// <summary>One attempt to move out, on one instance. Each failure is a <see cref="StoreFailedException"/>.</summary>
+/// <remarks>docs/internals/decisions/moves.md has the reasons.</remarks>
+internal sealed class Departure : IAsyncDisposable
+{
+    private const int KeysPerRound = 1_000;
+
+    /// <summary>An instance that has not heard of the move yet reads its state every five seconds.</summary>
+    private const int RoundsOfArming = 60;
+
+    private static readonly TimeSpan s_armingPause = TimeSpan.FromMilliseconds(250);
+
+    private readonly DepartureState _first;
+    private readonly MoveContext _context;
+    private readonly MirrorQueue _queue = new();
+    private readonly OldStore _redis;
+    private readonly DepartureRecord _record;
+    private readonly Ledger _ledger;
+    private readonly Courier _courier;
+    private readonly SweepPages _pages;
+    private readonly Sweeper _sweeper;
+    private readonly SourceWatch _sentinels;
+    private readonly MirroringRoute _mirroring;
+    private readonly HandingOverRoute _handingOver;
+    private readonly ForwardingRoute _forwarding;
+
+    /// <exception cref="IOException">A file of <c>move.tls</c> cannot be used.</exception>
+    public Departure(DepartureState state, MoveContext context)
+    {
+        var (options, intake, store, record, _, time, logger) = _context = context;
+        var url = RedisUrl.Parse(state.SecretUrl!);
+        _first = state;
+        _redis = new(url, options, intake.MostValueBytes, () => store.NowMs, time, isTarget: true) { Known = state.Server };
+        _record = new(state, record, store);
+        _ledger = new(state.Id, _redis);
+        _redis.Ledger = _ledger.Key;
+        _courier = new(store, _redis, _ledger, _record);
+        _pages = new(store, _redis, _ledger, _courier, _queue, _record);
+        _sweeper = new(store, _redis, _pages, _record, time);
+        _sentinels = new(_redis, record, time, logger);
+        _forwarding = new(_redis, store, intake, () =>
+            throw new StoreFailedException($"{_redis.Name} has the key {_redis.Fence}: delete it")
+        );
+        _handingOver = new(store, _courier, _record, _forwarding);
+        _mirroring = new(store, _queue, _courier, _record, _handingOver);
+        Bus = new(_redis, () => Task.FromResult(Route), options.Timeout, time, logger);
+    }
+
+    public OldBus Bus { get; }
+
+    /// <summary>The settings of Redis that can cost sessions, as last seen.</summary>
+    public IReadOnlyList<string> Risks { get; private set; } = [];
+
+    /// <summary>Why Redis has not answered the last look; null if it has.</summary>
+    public string? Outage { get; private set; }
+
+    public IRoute Route =>
+        _record.Current.Phase switch
+        {
+            DeparturePhase.Mirroring or DeparturePhase.Armed or DeparturePhase.Abandoned => _mirroring,
+            DeparturePhase.HandingOver or DeparturePhase.Leftover => _handingOver,
+            DeparturePhase.Closing or DeparturePhase.Done => _forwarding,
+        };
+
+    public bool Serves(DepartureState? state) => (state?.Id, state?.SecretUrl) == (_first.Id, _first.SecretUrl);
+
+    /// <summary>The primary to which the URL leads.</summary>
+    public async Task<OldServer> IdentifyAsync() => (await _redis.LookAsync()).Identity;
+
+    /// <summary>Checks the Redis and opens the ledgers. After a failure, none stays.</summary>
+    public async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        if ((await _redis.DescribeAsync()).IsHoldfast)
+        {
+            throw new StoreFailedException($"{_redis.Url} is a Holdfast: to move there, start that one with --from");
+        }
+
+        if (await _redis.FindForbiddenCommandsAsync() is [_, ..] forbidden)
+        {
+            throw new StoreFailedException($"{_redis.Name} forbids {string.Join(", ", forbidden)}: allow them to this user");
+        }
+
+        try
+        {
+            await OpenLedgersAsync(cancellationToken);
+        }
+        catch (StoreFailedException)
+        {
+            await _ledger.CloseAllAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Call this once a second, after a read of the state.</summary>
+    public async Task LookAsync()
+    {
+        var hasSwitched = await _record.HasSwitchedAsync(); // the instance that set the fence may have been killed
+        if (await LookAtRedisAsync() is not { } server)
+        {
+            return;
+        }
+
+        var hasRestarted = _record.Current.Server is { } known && known.Run != server.Run;
+        if (hasRestarted && hasSwitched)
+        {
+            _context.Logger.TargetChanged(_redis.Url.ToString());
+        }
+
+        (var needsSweep, _queue.NeedsSweep) = (_queue.NeedsSweep || hasRestarted, false);
+        var own = _context
+            .ReadInstances()
+            .Take(_record.Current.Phase == DeparturePhase.Armed ? 1 : 0)
+            .Select(one => one.Id)
+            .ToList();
+        await _record.UpdateAsync(state =>
+            state with
+            {
+                Server = server with { HasReplicas = server.HasReplicas || state.Server is { HasReplicas: true } },
+                NextSweepMs = needsSweep ? 0 : state.NextSweepMs,
+                ArmedInstances = own.TrueForAll(state.ArmedInstances.Contains)
+                    ? state.ArmedInstances
+                    : [.. state.ArmedInstances, .. own],
+            }
+        );
+    }
+
+    /// <inheritdoc cref="SourceWatch.AskSentinelsAsync"/>
+    public Task AskSentinelsAsync(CancellationToken stopping) => _sentinels.AskSentinelsAsync(stopping);
+
+    /// <summary>Copies keys from the queue. Returns true if more are waiting.</summary>
+    public async Task<bool> MirrorAsync()
+    {
+        var keys = _queue.Take(KeysPerRound);
+        try
+        {
+            await _courier.MirrorAsync(_record.Current.Phase <= DeparturePhase.Armed ? keys : [], _queue.NoteChanged);
+            return keys.Count == KeysPerRound;
+        }
+        catch (StoreFailedException)
+        {
+            keys.ForEach(_queue.NoteChanged);
+            throw;
+        }
+    }
+
+    /// <inheritdoc cref="Sweeper.TryRunAsync"/>
+    public async Task<bool> SweepAsync(CancellationToken stopping)
+    {
+        await CloseIfDueAsync();
+        return await _sweeper.TryRunAsync(stopping);
+    }
+
+    /// <summary>Makes Redis the source of truth for all instances, if it is not yet. The hand-over follows by itself.</summary>
+    public async Task FinishAsync(CancellationToken cancellationToken)
+    {
+        if (await _record.HasSwitchedAsync())
+        {
+            return;
+        }
+
+        await OpenLedgersAsync(cancellationToken);
+        await _record.AdvanceAsync(DeparturePhase.Mirroring, DeparturePhase.Armed);
+        for (var round = 0; FindUnarmed(await _record.ReadAsync()) is [_, ..] unarmed; round++)
+        {
+            if (round == RoundsOfArming)
+            {
+                throw new StoreFailedException(
+                    $"nothing was switched, because these instances do not follow the move: {string.Join(", ", unarmed)}. "
+                        + "Each must run, be later than version 0.4, and reach Redis. 'holdfast move status' there says more. A dead one is forgotten after ten minutes"
+                );
+            }
+
+            await Task.Delay(s_armingPause, _context.Time, cancellationToken);
+        }
+
+        await _record.FenceAsync();
+        await _record.HasSwitchedAsync();
+    }
+
+    /// <summary>After the switch. Ends the move without the sessions that Redis lacks.</summary>
+    public async Task CutShortAsync()
+    {
+        var state = await _record.UpdateAsync(state =>
+            AreCopiesCorrect(state) ? state.Enter(DeparturePhase.Closing) with { IsCutShort = true } : state
+        );
+        if (state.Phase != DeparturePhase.Closing)
+        {
+            throw new StoreFailedException(
+                $"{state.Target} has the sessions since 'move finish', and there is no way back. "
+                    + "To return, let this move end, and then start a Holdfast with an empty store and --from"
+            );
+        }
+
+        await CloseIfDueAsync();
+
+        static bool AreCopiesCorrect(DepartureState state) =>
+            state
+                is { Phase: DeparturePhase.Leftover }
+                    or { Phase: DeparturePhase.HandingOver, Sweep.Steps: [{ Kind: not SweepKind.Correct }, ..] };
+    }
+
+    /// <inheritdoc cref="Ledger.EraseAllAsync"/>
+    public Task EraseCopyAsync() => _ledger.EraseAllAsync();
+
+    public ValueTask DisposeAsync() => _redis.DisposeAsync();
+
+    private List<string> FindUnarmed(DepartureState state) =>
+        [
+            .. _context
+                .ReadInstances()
+                .Skip(1)
+                .Where(one => state.Phase == DeparturePhase.Armed && !state.ArmedInstances.Contains(one.Id))
+                .Select(one => one.Name),
+        ];
+
+    private async Task OpenLedgersAsync(CancellationToken cancellationToken)
+    {
+        await _redis.LookAsync();
+        foreach (var (database, _) in await _pages.CountAsync(cancellationToken))
+        {
+            await _ledger.OpenAsync(database, mustBeEmpty: true);
+        }
+
+        // Each count of such a store is a scan, so ask only where Redis has other keys.
+        if (_context.Store.Capabilities.SlowListing is { } listing)
+        {
+            var occupied = (await _redis.CountAsync()).Select(count => count.Database).Except(await _ledger.ListOpenAsync());
+            foreach (var database in occupied.Where(database => _context.Intake.FindObstacle(database) is null))
+            {
+                var (result, keys, _) = await listing.CountAsync(database, cancellationToken);
+                await (
+                    StoreFailedException.IsOk(result) && keys > 0
+                        ? _ledger.OpenAsync(database, mustBeEmpty: true)
+                        : Task.CompletedTask
+                );
+            }
+        }
+    }
+
+    private async Task CloseIfDueAsync()
+    {
+        if (_record.Current.Phase == DeparturePhase.Closing)
+        {
+            await _ledger.CloseAllAsync();
+            await _record.AdvanceAsync(DeparturePhase.Closing, DeparturePhase.Done);
+        }
+    }
+
+    private async Task<OldServer?> LookAtRedisAsync()
+    {
+        try
+        {
+            _redis.Known = _record.Current.Server;
+            var server = await IdentifyAsync();
+            (Risks, Outage) = ([.. DepartureReport.FindRisks(await _redis.ReadInfoAsync("default"))], null);
+            return server;
+        }
+        catch (StoreFailedException failure)
+        {
+            Outage = failure.Message;
+            return null;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using System.Text;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move.Out;
+
+/// <summary>The state and the fence of one attempt to move out. Each failure is a <see cref="StoreFailedException"/>.</summary>
+internal sealed class DepartureRecord(DepartureState first, MoveRecord record, IEntryStore store)
+{
+    private const long MaxAgeMs = 10_000;
+
+    private readonly SessionKey _fence = new(Encoding.ASCII.GetBytes($"\0holdfast-left/{first.Id}"));
+
+    /// <summary>As last read. An attempt that another has replaced is abandoned.</summary>
+    public DepartureState Current =>
+        record.Current?.Out is { } state && state.Id == first.Id ? state : first.Enter(DeparturePhase.Abandoned);
+
+    /// <summary>An instance that was frozen or cut off may have missed the arming.</summary>
+    public bool MayBeFenced => Current.Phase != DeparturePhase.Mirroring || record.AgeMs > MaxAgeMs;
+
+    /// <summary>The condition of a commit that must come before the switch.</summary>
+    public Change IsUnfenced => Marks.Absent(_fence);
+
+    public Task<DepartureState> ReadAsync() => UpdateAsync(state => state);
+
+    /// <inheritdoc cref="MoveRecord.UpdateAsync"/>
+    public async Task<DepartureState> UpdateAsync(Func<DepartureState, DepartureState> change)
+    {
+        await record.UpdateAsync(
+            move =>
+                move?.Out is { } state && state.Id == first.Id && change(state) is var next && next != state
+                    ? move with
+                    {
+                        Out = next,
+                    }
+                    : move,
+            CancellationToken.None
+        );
+        return Current;
+    }
+
+    public Task<DepartureState> AdvanceAsync(DeparturePhase from, DeparturePhase to) =>
+        UpdateAsync(state => state.Phase == from ? state.Enter(to) : state);
+
+    /// <summary>A store without atomic commits writes the witnesses first.</summary>
+    public async Task FenceAsync() =>
+        StoreFailedException.IsOk(
+            await store.CommitAsync((Change[])[.. Witnesses.Puts, Marks.Put(_fence)], CancellationToken.None)
+        );
+
+    /// <summary>Whether Redis is the source of truth. Whoever finds the fence first records that.</summary>
+    public async ValueTask<bool> HasSwitchedAsync()
+    {
+        if (
+            !Current.IsForwarding
+            && MayBeFenced
+            && !StoreFailedException.IsOk(await store.CheckAsync(IsUnfenced, CancellationToken.None))
+        )
+        {
+            await AdvanceAsync(DeparturePhase.Armed, DeparturePhase.HandingOver);
+        }
+
+        return Current.IsForwarding;
+    }
+}

@@ -1,0 +1,105 @@
+using Holdfast.Configuration;
+using Holdfast.Move.Old;
+using static System.FormattableString;
+
+namespace Holdfast.Move.Out;
+
+/// <summary>Puts the state of a move out into sentences for an operator.</summary>
+internal static class DepartureReport
+{
+    public static MoveView Describe(DepartureState state, string? problem, IEnumerable<string> risks, DateTimeOffset now)
+    {
+        var isRunning = state.LastSweep is null || state.Phase == DeparturePhase.HandingOver;
+        var (shown, last) = (isRunning ? state.Sweep : state.LastSweep, isRunning ? null : state.LastSweep);
+        var phase = state.Phase switch
+        {
+            DeparturePhase.Done => MovePhase.Done,
+            DeparturePhase.Leftover => MovePhase.Forwarding,
+            _ => MovePhase.Copying,
+        };
+        shown = state.Phase == DeparturePhase.Done ? null : shown;
+        return new(phase, Summarize(state, now))
+        {
+            Target = state.Target,
+            IsForwarding = state.IsForwarding,
+            Done = shown is null ? null : Math.Max(0, shown.Seen - shown.Left),
+            Total = shown is null ? null : Math.Max(isRunning ? shown.Total : 0, shown.Seen),
+            Left = last?.Left,
+            LeftWithoutTtl = last?.LeftWithoutTtl,
+            LeftUntil = last is { LeftUntilMs: > 0 } ? TimeOf(last.LeftUntilMs) : null,
+            WaitsForUse = state.Phase == DeparturePhase.Leftover,
+            Problem = problem,
+            Warnings = [.. FindWarnings(state), .. risks],
+            IsShown = true,
+        };
+    }
+
+    /// <param name="redis">The default sections of its <c>INFO</c>.</param>
+    public static IEnumerable<string> FindRisks(OldInfo redis)
+    {
+        if (redis["aof_enabled"] == "0" && redis.Replicas == 0)
+        {
+            yield return "Redis has no append-only file. After 'move finish', its crash loses logins and undoes logouts: set 'appendonly yes' there.";
+        }
+
+        if (redis["maxmemory"] is not (null or "0") && redis["maxmemory_policy"] is not (null or "noeviction"))
+        {
+            yield return "Redis evicts keys when it is full, which logs users out: set 'maxmemory-policy noeviction' there.";
+        }
+    }
+
+    private static string Summarize(DepartureState state, DateTimeOffset now)
+    {
+        var (target, last) = (state.Target, state.LastSweep);
+        return state.Phase switch
+        {
+            DeparturePhase.Done =>
+                $"The move to {target} {(state.IsCutShort ? "was ended early, without the sessions that were not copied" : "is done")}. "
+                    + "Holdfast forwards all requests there. Point your servers at Redis one by one, and then stop Holdfast.",
+            DeparturePhase.Leftover => $"Holdfast forwards all requests to {target}. {DescribeLeft(last!, now)} "
+                + "A server that uses Redis directly does not find them, so wait with the switch. 'holdfast move abandon' ends the move without them.",
+            DeparturePhase.HandingOver or DeparturePhase.Closing =>
+                $"Holdfast forwards all requests to {target}, and checks each copy once more. Do not switch a server yet.",
+            _ when last is null =>
+                $"Holdfast is copying its sessions to {target}. Do not switch a server yet. 'holdfast move status' shows the progress.",
+            _ when last.Left == 0 =>
+                $"{target} has a copy of all sessions, and Holdfast keeps it current. Run 'holdfast move finish' before you switch a server.",
+            _ =>
+                $"Holdfast keeps a copy of its sessions current in {target}. {DescribeLeft(last, now)} Run 'holdfast move finish' before you switch a server.",
+        };
+    }
+
+    private static string DescribeLeft(SweepProgress sweep, DateTimeOffset now)
+    {
+        var until = ShortTime.Format(TimeOf(sweep.LeftUntilMs), now);
+        var end =
+            sweep.LeftWithoutTtl == 0 ? $"The last expires at {until}."
+            : sweep.LeftWithoutTtl == sweep.Left ? "None has a TTL."
+            : Invariant($"Without a TTL: {sweep.LeftWithoutTtl:N0}. The last of the others expires at {until}.");
+        return Invariant(
+            $"{sweep.Left:N0} {(sweep.Left == 1 ? "key is" : "keys are")} left that Holdfast cannot list. It copies each when it is next used. {end}"
+        );
+    }
+
+    private static DateTimeOffset TimeOf(long ms) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(ms, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
+
+    private static IEnumerable<string> FindWarnings(DepartureState state)
+    {
+        if (state is { IsForwarding: false, LastSweep.Foreign: > 0 and var foreign })
+        {
+            yield return Invariant($"Something else writes to Redis: {foreign:N0} of its keys are no copies. ")
+                + "If that is a web server, point it back at Holdfast until 'move finish': its changes to sessions are overwritten.";
+        }
+
+        if (state.LastSweep is { HasLostLedger: true })
+        {
+            yield return "Redis has lost or flushed a database. Its remaining sessions are not copied, because that could undo logouts.";
+        }
+
+        if (RedisUrl.Parse(state.SecretUrl!).Password is not null)
+        {
+            yield return "The password of Redis is in Holdfast's storage and backups. Change it when Holdfast has stopped for good.";
+        }
+    }
+}

@@ -1,0 +1,225 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Holdfast.Configuration;
+using Holdfast.Move.Old;
+
+namespace Holdfast.Move.Out;
+
+/// <summary>Begins and abandons moves out, and keeps the <see cref="Departure"/> of the present one running. Thread-safe.</summary>
+internal sealed class Departures(MoveContext context) : IAsyncDisposable
+{
+    private const string MirrorLoop = "mirror";
+    private const int RoundsOfPatience = 20;
+
+    private static readonly TimeSpan s_mirrorPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The last failure of each loop that has not succeeded since.</summary>
+    private readonly ConcurrentDictionary<string, string> _problems = [];
+    private volatile TaskCompletionSource<Departure> _current = NewSource();
+    private volatile string? _unusable;
+    private RefusingRoute? _refusing;
+
+    /// <summary>Null without a move out.</summary>
+    public Departure? Current => _current.Task is { IsCompleted: true, Result: var departure } ? departure : null;
+
+    /// <summary>Why the copy waits.</summary>
+    public string? Problem =>
+        _unusable ?? (Current is { } departure ? departure.Outage ?? _problems.Values.FirstOrDefault() : null);
+
+    public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
+        [
+            Loop(MirrorLoop, s_mirrorPause, (departure, _) => departure.MirrorAsync()),
+            Loop("sweep", s_pause, (departure, stopping) => departure.SweepAsync(stopping)),
+            Loop("new primary", s_pause, async (departure, stopping) =>
+            {
+                await departure.AskSentinelsAsync(stopping);
+                return false;
+            }),
+        ];
+
+    /// <summary>Returns the route for a state that has just been read; null without a move out. One thread at a time may call this.</summary>
+    public IRoute? Follow(DepartureState? state)
+    {
+        state = state is { Phase: DeparturePhase.Abandoned } ? null : state;
+        if (Current is { } ended && !ended.Serves(state))
+        {
+            _current = NewSource();
+            _problems.Clear();
+            _ = Task.Run(() => ended.DisposeAsync().AsTask());
+        }
+
+        try
+        {
+            if (state is not null && Current is null)
+            {
+                _current.SetResult(Open(state));
+            }
+
+            _unusable = null;
+            return Current?.Route;
+        }
+        catch (StoreFailedException failure)
+        {
+            _unusable = failure.Message;
+            return state!.IsForwarding ? _refusing ??= new(failure.Message) : null;
+        }
+    }
+
+    /// <summary>Begins a move out. If one has begun, this takes another URL of its Redis.</summary>
+    /// <exception cref="StoreFailedException">It cannot be done now.</exception>
+    public async Task BeginAsync(string secretUrl, CancellationToken cancellationToken)
+    {
+        var url = RedisUrl.TryParse(secretUrl, out var mistake)
+            ?? throw new StoreFailedException(mistake ?? "the URL of the Redis is missing");
+        var move = await context.Record.ReadAsync(cancellationToken);
+        if (move is { Phase: not MovePhase.Done } || (move is not { HasSource: true } && context.Options.From is not null))
+        {
+            throw new StoreFailedException("the move into this store has not ended: see 'holdfast move status'");
+        }
+
+        if (move is not { IsMovingOut: true })
+        {
+            DepartureState first = new(
+                (move?.Out?.Number ?? 0) + 1,
+                RandomNumberGenerator.GetHexString(16, lowercase: true),
+                url.ToString(),
+                DeparturePhase.Mirroring
+            )
+            {
+                SecretUrl = secretUrl,
+            };
+            await using var trial = Open(first);
+            await trial.PrepareAsync(cancellationToken);
+            move = await context.Record.UpdateAsync(
+                state => state is { IsMovingOut: true } ? state : (state ?? MoveState.None) with { Out = first },
+                cancellationToken
+            );
+        }
+
+        if (move!.Out!.SecretUrl != secretUrl)
+        {
+            await ChangeUrlAsync(move.Out, url.ToString(), secretUrl);
+        }
+
+        await Demand().LookAsync();
+    }
+
+    /// <inheritdoc cref="Departure.FinishAsync"/>
+    public async Task FinishAsync(CancellationToken cancellationToken)
+    {
+        // A Redis that has just come back needs a moment. A sweep that fails is no obstacle, because keys are also handed over on use.
+        for (
+            var round = 0;
+            (Demand().Outage ?? _problems.GetValueOrDefault(MirrorLoop)) is { } problem
+                && context.Record.Current is { Out.IsForwarding: false };
+            round++
+        )
+        {
+            if (round == RoundsOfPatience)
+            {
+                throw new StoreFailedException($"nothing was switched, because the copy waits: {problem}");
+            }
+
+            await Task.Delay(s_pause, context.Time, cancellationToken);
+        }
+
+        await Demand().FinishAsync(cancellationToken);
+    }
+
+    /// <summary>Before the switch, this deletes the copy. Afterwards it gives up the sessions that Redis lacks.</summary>
+    /// <returns>What the operator must know; null if the state says it.</returns>
+    public async Task<string?> AbandonAsync(DepartureState state)
+    {
+        DepartureRecord record = new(state, context.Record, context.Store);
+        await record.HasSwitchedAsync();
+        var after = await record.UpdateAsync(now =>
+            now.IsForwarding ? now : now.Enter(DeparturePhase.Abandoned) with { SecretUrl = null }
+        );
+        if (after.IsForwarding)
+        {
+            await Demand().CutShortAsync();
+            return null;
+        }
+
+        var start = $"The move to {state.Target} is given up, and Holdfast keeps all sessions.";
+        try
+        {
+            await using var ended = Open(state);
+            await ended.EraseCopyAsync();
+            return $"{start} Their copies are deleted.";
+        }
+        catch (StoreFailedException failure)
+        {
+            return $"{start} Their copies could not be deleted: {failure.Message}. They will lack later logouts, so flush their databases there.";
+        }
+    }
+
+    public ValueTask DisposeAsync() => Current?.DisposeAsync() ?? default;
+
+    private static TaskCompletionSource<Departure> NewSource() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>For a new password, or a promoted replica.</summary>
+    private async Task ChangeUrlAsync(DepartureState state, string target, string secretUrl)
+    {
+        await using var trial = Open(Changed(state));
+        var found = await trial.IdentifyAsync();
+        if (target != state.Target && state.Server?.IsContinuedBy(found) != true)
+        {
+            throw new StoreFailedException(
+                $"the move to {state.Target} has begun, and {target} is another Redis: see 'holdfast move status'"
+            );
+        }
+
+        await new DepartureRecord(state, context.Record, context.Store).UpdateAsync(Changed);
+
+        DepartureState Changed(DepartureState before) => before with { Target = target, SecretUrl = secretUrl };
+    }
+
+    private Departure Demand() => Current ?? throw new StoreFailedException(_unusable ?? MoveReport.NoMove);
+
+    private Departure Open(DepartureState state)
+    {
+        try
+        {
+            return new(state, context);
+        }
+        catch (IOException failure)
+        {
+            throw new StoreFailedException(failure.Message);
+        }
+    }
+
+    /// <param name="step">Returns true if more work is waiting.</param>
+    private (string, Func<CancellationToken, Task>) Loop(
+        string name,
+        TimeSpan pause,
+        Func<Departure, CancellationToken, Task<bool>> step
+    )
+    {
+        return (name, RunAsync);
+
+        async Task RunAsync(CancellationToken stopping)
+        {
+            while (true)
+            {
+                var departure = await _current.Task.WaitAsync(stopping);
+                var rest = s_pause;
+                try
+                {
+                    rest = await step(departure, stopping) ? TimeSpan.Zero : pause;
+                    _problems.TryRemove(name, out _);
+                }
+                catch (StoreFailedException failure)
+                {
+                    if (departure == Current && _problems.GetValueOrDefault(name) != failure.Message)
+                    {
+                        context.Logger.CopyWaits(_problems[name] = failure.Message);
+                    }
+                }
+
+                await Task.Delay(rest, context.Time, stopping);
+            }
+        }
+    }
+}

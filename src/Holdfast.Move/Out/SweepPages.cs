@@ -1,0 +1,138 @@
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move.Out;
+
+/// <summary>Plans a sweep, and does the work of each page. Each failure is a <see cref="StoreFailedException"/>.</summary>
+internal sealed class SweepPages(
+    IEntryStore store,
+    OldStore redis,
+    Ledger ledger,
+    Courier courier,
+    MirrorQueue queue,
+    DepartureRecord record
+)
+{
+    private const int KeysPerPage = 250;
+
+    private bool CanList => store.Capabilities.Listing is { CanList: true };
+
+    /// <summary>The databases of the store that have keys. A store that cannot count names database 0.</summary>
+    public async Task<List<(int Database, long Keys)>> CountAsync(CancellationToken cancellationToken)
+    {
+        if (store.Capabilities.Listing is not { } listing)
+        {
+            return [(0, 0)];
+        }
+
+        List<(int, long)> counts = [];
+        for (var database = 0; database < Databases.Count; database++)
+        {
+            var (result, keys, _) = await listing.CountAsync(database, cancellationToken);
+            counts.AddRange(StoreFailedException.IsOk(result) && keys > 0 ? [(database, keys)] : []);
+        }
+
+        return counts;
+    }
+
+    public async Task<SweepProgress> PlanAsync(DeparturePhase phase, CancellationToken stopping)
+    {
+        var run = (await redis.LookAsync()).Identity.Run;
+        var counts = await CountAsync(stopping);
+        if (phase == DeparturePhase.HandingOver && (await record.ReadAsync()).Phase == phase)
+        {
+            await Task.WhenAll(counts.Select(count => ledger.OpenAsync(count.Database, mustBeEmpty: false)));
+
+            // First end the mirroring, or a late copy could appear behind the cursor.
+            await Task.WhenAll(
+                (await ledger.ListOpenAsync()).Select(database => ledger.WriteAsync(database, [], handsOver: true))
+            );
+        }
+
+        // After a restart, Redis may be back in a state before the hand-over.
+        var corrected =
+            phase == DeparturePhase.Leftover && run == record.Current.LastSweep?.Run ? [] : await ledger.ListOpenAsync();
+        var ofStore = store.Capabilities.TableScan is { } scan
+            ? Enumerable.Range(0, scan.Tables).Select(table => new SweepStep(SweepKind.Scan, table))
+            : counts.Select(count => new SweepStep(
+                CanList && phase != DeparturePhase.Leftover ? SweepKind.List : SweepKind.Count,
+                count.Database
+            ));
+        return new(
+            run,
+            [.. corrected.Select(database => new SweepStep(SweepKind.Correct, database)), .. ofStore],
+            counts.Sum(count => count.Keys)
+        );
+    }
+
+    /// <summary>Does the next page. A page that is done twice changes nothing.</summary>
+    public Task<SweepProgress> RunAsync(DepartureState state, SweepProgress sweep, CancellationToken stopping) =>
+        sweep.Steps[0].Kind switch
+        {
+            SweepKind.Correct => CorrectAsync(state, sweep),
+            SweepKind.List => ListAsync(state, sweep, stopping),
+            SweepKind.Scan => ScanAsync(state, sweep, stopping),
+            SweepKind.Count => CountLeftAsync(state, sweep, stopping),
+        };
+
+    private async Task<SweepProgress> CorrectAsync(DepartureState state, SweepProgress sweep)
+    {
+        var database = sweep.Steps[0].Part;
+        var page = await redis.ListAsync(database, sweep.Cursor);
+        var keys = page.Names.Select(name => Databases.KeyOf(database, name)).Where(key => store.Supports(key, Need.Key));
+        return (await CopyAsync(state, sweep, keys)).After(page.Cursor);
+    }
+
+    private async Task<SweepProgress> ListAsync(DepartureState state, SweepProgress sweep, CancellationToken stopping)
+    {
+        var count = sweep.Steps[0] with { Kind = SweepKind.Count };
+        var page = await store.Capabilities.Listing!.ListAsync(count.Part, sweep.Cursor, KeysPerPage, stopping);
+        StoreFailedException.IsOk(page.Result);
+        sweep = await CopyAsync(state, sweep, page.Keys.Select(listed => listed.Key)) with
+        {
+            Seen = sweep.Seen + page.Keys.Count + page.Unlisted,
+            Steps = page.Unlisted == 0 || sweep.Steps.Contains(count) ? sweep.Steps : [.. sweep.Steps, count],
+        };
+        return sweep.After(page.Cursor);
+    }
+
+    private async Task<SweepProgress> ScanAsync(DepartureState state, SweepProgress sweep, CancellationToken stopping)
+    {
+        var (result, all, cursor) = await store.Capabilities.TableScan!.ScanAsync(sweep.Steps[0].Part, sweep.Cursor, stopping);
+        StoreFailedException.IsOk(result);
+        var keys = all.Where(key => Databases.DatabaseOf(key.Utf8.Span) is not null).ToList();
+        return (await CopyAsync(state, sweep, keys)).After(cursor) with { Seen = sweep.Seen + keys.Count };
+    }
+
+    private async Task<SweepProgress> CountLeftAsync(DepartureState state, SweepProgress sweep, CancellationToken stopping)
+    {
+        var (database, isLeftover) = (sweep.Steps[0].Part, state.Phase == DeparturePhase.Leftover);
+        var page = await store.Capabilities.SealedExport!.ExportAsync(database, sweep.Cursor, stopping);
+        StoreFailedException.IsOk(page.Result);
+        var copied = await ledger.FindAsync(database, page.Entries, isHandedOver: state.IsForwarding);
+        if (copied is null && isLeftover)
+        {
+            return sweep.After(0) with { HasLostLedger = sweep.HasLostLedger || page.Entries.Count > 0 };
+        }
+
+        var ends = page.Entries.Where((_, index) => copied?[index] != true).Select(entry => entry.EndsAtMs).ToList();
+        return sweep.After(page.Cursor) with
+        {
+            Seen = sweep.Seen + (CanList && !isLeftover ? 0 : page.Entries.Count),
+            Left = sweep.Left + ends.Count,
+            LeftWithoutTtl = sweep.LeftWithoutTtl + ends.Count(end => end == 0),
+            LeftUntilMs = ends.Append(sweep.LeftUntilMs).Max(),
+        };
+    }
+
+    private async Task<SweepProgress> CopyAsync(DepartureState state, SweepProgress sweep, IEnumerable<SessionKey> keys)
+    {
+        if (!state.IsForwarding)
+        {
+            return sweep with { Foreign = sweep.Foreign + await courier.MirrorAsync(keys, queue.NoteChanged) };
+        }
+
+        await courier.HandOverAsync(keys);
+        return sweep;
+    }
+}

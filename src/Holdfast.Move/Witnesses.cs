@@ -1,0 +1,38 @@
+using System.Text;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+
+namespace Holdfast.Move;
+
+/// <summary>
+/// Entries that say: read the state of the move before you serve. A move out writes them before its switch. On Cassandra they lie on
+/// different hosts, so an instance can usually read one of them if it can read any session.
+/// </summary>
+internal static class Witnesses
+{
+    private static readonly SessionKey[] s_keys =
+    [
+        .. Enumerable.Range(0, 8).Select(number => new SessionKey(Encoding.ASCII.GetBytes($"\0holdfast-leaving/{number}"))),
+    ];
+
+    public static Change[] Puts => Array.ConvertAll(s_keys, key => Marks.Put(key));
+
+    /// <summary>The first answer decides.</summary>
+    /// <exception cref="StoreFailedException">There is none.</exception>
+    public static async Task<bool> ExistAsync(IEntryStore store, CancellationToken cancellationToken)
+    {
+        var asked = store.Supports(Need.MultiKeyCommits) ? s_keys[..1] : s_keys;
+        WriteResult result = default;
+        await foreach (
+            var read in Task.WhenEach(asked.Select(key => store.CheckAsync(Marks.Absent(key), cancellationToken).AsTask()))
+        )
+        {
+            if ((result = await read).Status is StoreStatus.Ok or StoreStatus.Exists || result.IsDamaged)
+            {
+                return result.Status == StoreStatus.Exists;
+            }
+        }
+
+        throw new StoreFailedException(result.Reason!, result.Status) { IsPermanent = result.IsPermanent };
+    }
+}
