@@ -92,6 +92,8 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IW
     /// <summary>Null if deletes do not fall back.</summary>
     internal DeleteReach? DeleteReach => _deleteFallback?.Reach;
 
+    internal IReplicas Replicas => new AcknowledgedReplicas(Cluster, _options);
+
     internal long DeletesLocalOnly => _deleteFallback?.LocalOnly ?? 0;
 
     internal override IEntryStore Adapted => _kask;

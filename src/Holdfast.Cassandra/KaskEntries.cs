@@ -21,6 +21,7 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
             HasOtherWriters = true,
             Truncation = store,
             WriteTimestamps = store,
+            Replicas = store.Replicas,
         };
 
     protected CassandraSessionStore Store => store;

@@ -7,4 +7,7 @@ internal sealed class BackupOptions
     public string? Path;
     public TimeSpan Interval = TimeSpan.FromDays(1);
     public int Keep = 7;
+
+    /// <summary>Null to count the interval from the last backup.</summary>
+    public TimeOfDay? At;
 }

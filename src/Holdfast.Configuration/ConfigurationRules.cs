@@ -103,6 +103,11 @@ internal static class ConfigurationRules
             yield return (["redis.socket", "tls.client_ca"], "tls.client_ca demands a certificate, but a Unix socket has no TLS: remove one of them");
         }
 
+        if (options.Backup is { At: not null, Interval.Ticks: var ticks } && ticks % TimeSpan.TicksPerDay != 0 && TimeSpan.TicksPerDay % ticks != 0)
+        {
+            yield return (["backup.interval", "backup.at"], "with backup.at, the interval must be whole days or divide a day, such as 7d or 6h");
+        }
+
         if (FindUrlProblem(options.Storage, IsSet("postgres.url")) is { } problem)
         {
             yield return (["postgres.url", "postgres.url_file", "storage.engine"], problem);

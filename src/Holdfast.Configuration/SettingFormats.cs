@@ -61,6 +61,12 @@ internal static class SettingFormat
         0, SessionTtl.MaxSeconds, text => ParseTimeIn(1_000, text), number => new SessionTtl((int)number),
         value => value?.Seconds, Amounts.ExplainTime);
 
+    public static SettingFormat<TimeOfDay?> OptionalTimeOfDay() => Scalar<TimeOfDay?>(
+        "a time of day such as 02:30, 02:30 UTC or 02:30 Europe/Berlin",
+        (text, out value) => (value = TimeOfDay.Parse(text)) is not null || text.Length == 0,
+        value => value is null ? null : Quote(value.ToString()),
+        explain: text => TimeOfDay.Parse(text.Split(' ')[0]) is null ? null : "this machine knows no such time zone: check its name, or install tzdata");
+
     public static SettingFormat<double> Ratio() => Scalar<double>(
         "a number from 0 to 1, such as 0.01",
         (text, out value) => double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out value) && value is >= 0 and <= 1,

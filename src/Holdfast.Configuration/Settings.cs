@@ -123,6 +123,8 @@ internal static class Settings
             "The folder for [scheduled backups](backup.md#on-a-schedule) of the embedded store, created when absent. Without it, none are made."),
         Create("backup.interval", Duration(TimeSpan.FromMinutes(1), TimeSpan.FromDays(30)), o => ref o.Backup.Interval,
             "The time from the start of one scheduled backup to the start of the next."),
+        Create("backup.at", OptionalTimeOfDay(), o => ref o.Backup.At,
+            "The time of day of the backups, by default in the machine's time zone. Without it, the interval counts from the last backup."),
         Create("backup.keep", Integer(1, 1_000), o => ref o.Backup.Keep,
             "How many scheduled backups stay. Older ones are deleted after a new one is complete."),
     ];

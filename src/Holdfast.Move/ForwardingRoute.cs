@@ -14,6 +14,8 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
 
     public RouteKind Kind => RouteKind.Forwarding;
 
+    public IReplicas Replicas => old.Replicas;
+
     /// <inheritdoc cref="OldStore.HasOnlyStrings"/>
     public bool HasOnlyStrings => old.HasOnlyStrings;
 

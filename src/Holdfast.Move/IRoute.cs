@@ -21,6 +21,9 @@ internal interface IRoute
 
     RouteKind Kind => RouteKind.Between;
 
+    /// <summary>Those of the other store, for <see cref="RouteKind.Forwarding"/>.</summary>
+    IReplicas? Replicas => null;
+
     /// <inheritdoc cref="IEntryStore.ReadAsync"/>
     ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);
 

@@ -10,6 +10,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
 {
     private readonly TaskCompletionSource _hasRoute = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IRoute? _route;
+    private volatile Capabilities? _whileForwarding;
 
     /// <summary>Calls wait until it is first set.</summary>
     public IRoute? Route
@@ -24,7 +25,13 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
 
     public long NowMs => store.NowMs;
 
-    public Capabilities Capabilities => _route is { Kind: RouteKind.OwnStore } ? WithoutMove : DuringMove;
+    public Capabilities Capabilities =>
+        _route switch
+        {
+            { Kind: RouteKind.OwnStore } => WithoutMove,
+            { Kind: RouteKind.Forwarding } route => WhileForwardingTo(route.Replicas),
+            _ => DuringMove,
+        };
 
     public bool CanList => store.Capabilities.Listing is { CanList: true };
 
@@ -85,6 +92,11 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
         await _hasRoute.Task;
         return _route!;
     }
+
+    private Capabilities WhileForwardingTo(IReplicas? replicas) =>
+        _whileForwarding is { } known && known.Replicas == replicas
+            ? known
+            : _whileForwarding = DuringMove with { Replicas = replicas };
 
     /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
     private Limitation? WhyUnsupportedDuringMove(SessionKey key, Need need)

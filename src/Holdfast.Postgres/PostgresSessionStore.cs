@@ -27,6 +27,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private readonly List<PrimaryLink> _links;
     private readonly StoreMetrics _metrics;
     private readonly Chores _chores;
+    private readonly StandbyCounter _standbys;
     private readonly Opening _opening;
     private readonly WriteHealth _writeHealth;
     private readonly Gatherer<Read, Snapshot> _reads;
@@ -69,6 +70,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         StoreMetrics metrics = _metrics = new(meters, Hosts);
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
+        _standbys = new StandbyCounter(new PrimaryLink(Hosts, metrics, time), Hosts, options.Timeout, time);
         _opening = new Opening(Hosts, _chores, options.Timeout, time, logger);
         KeyListing listing = new(_opening, _chores, _ids, () => NowMs);
         RemovalClock removals = new(() => NowMs, expiryClock ?? time);
@@ -82,6 +84,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             Listing = listing,
             SealedExport = listing,
             SealedImport = this,
+            Replicas = _standbys,
             ExpiredEntries = _ids is null ? null : new ExpiredEntries(this, _chores, _ids, removals),
         };
         _writeHealth = new WriteHealth(Hosts);
@@ -197,7 +200,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     /// <summary>Finishes the requests that wait, and closes the connections.</summary>
     public override async ValueTask DisposeAsync()
     {
-        Task draining = Task.WhenAll(_reads.CloseAsync(), _commits.CloseAsync());
+        Task draining = Task.WhenAll(_reads.CloseAsync(), _commits.CloseAsync(), _standbys.CloseAsync());
         await draining.WaitAsync(_options.Timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Hosts.DisposeAsync().ConfigureAwait(false);
         await Task.WhenAll(draining, _background).ConfigureAwait(false);

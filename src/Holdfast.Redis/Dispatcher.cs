@@ -60,6 +60,12 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
             server.Sessions.Writers.Count(WriterOf(client), command.Effect.Written);
         }
 
+        // A delete that has found no key counts too: it may repeat a logout that no replica has yet.
+        if (((operation | command.Effect.Done) & (Operation.Write | Operation.Delete | Operation.Renew | Operation.Flush)) != 0)
+        {
+            client.NoteWrite();
+        }
+
         var ended = time.GetTimestamp();
         var (hasFailed, took) = (command.Failure is OperationException, time.GetElapsedTime(call.ArrivedAt, ended));
         if (command.IsAdmitted && UserWatch.MayCostCookie(hasFailed, took))

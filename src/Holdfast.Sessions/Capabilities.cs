@@ -58,6 +58,8 @@ internal record Capabilities
 
     public IFreeSpace? FreeSpace { get; init; }
 
+    public IReplicas? Replicas { get; init; }
+
     /// <summary>The adapter behind the public <see cref="IEntryStore.GetFeature"/>. A slow listing is found only by its own type.</summary>
     public TFeature? FindPublic<TFeature>()
         where TFeature : class =>

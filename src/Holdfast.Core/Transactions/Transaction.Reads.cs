@@ -23,6 +23,10 @@ internal sealed partial class Transaction
     /// <summary>Whether a second answer about a key has contradicted what a command has seen.</summary>
     private bool _isStale;
 
+    /// <summary>Counts the replicas that have all acknowledged writes. In an outage, the transaction waits as for a read.</summary>
+    public ValueTask<ReplicaCount> CountReplicasAsync(IReplicas replicas) =>
+        Calls.AskAsync(token => replicas.CountAsync(position: null, token), count => count.Result);
+
     /// <summary>True if the work may take long. It then leaves the thread of each answer, which serves other clients too.</summary>
     public bool IsLong { get; init; }
 

@@ -59,6 +59,10 @@ public sealed class BackupSeries(string folder, string store)
     /// <summary>Deletes what an interrupted backup has left.</summary>
     public void DeleteUnfinished(DateTimeOffset time) => Directory.Delete(UnfinishedPathOf(time), recursive: true);
 
+    /// <summary>When a backup became complete. Its manifest is written last.</summary>
+    internal DateTimeOffset ReadEnd(DateTimeOffset time) =>
+        File.GetLastWriteTimeUtc(Path.Combine(PathOf(time), BackupManifest.FileName));
+
     /// <summary>The newest complete backup of each series in a folder. The store may have had another path when they were made.</summary>
     internal static List<string> FindNewestOfEachStore(string folder) =>
         [

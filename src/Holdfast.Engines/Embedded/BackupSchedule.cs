@@ -1,7 +1,9 @@
+using Holdfast.Configuration;
+
 namespace Holdfast.Engines.Embedded;
 
 /// <summary>When the next backup is due, and which old ones go. The time of a backup is when it began.</summary>
-internal sealed record BackupSchedule(TimeSpan Interval, int Keep)
+internal sealed record BackupSchedule(TimeSpan Interval, int Keep, TimeOfDay? At = null)
 {
     private static readonly TimeSpan s_longestPause = TimeSpan.FromMinutes(10);
 
@@ -23,7 +25,8 @@ internal sealed record BackupSchedule(TimeSpan Interval, int Keep)
     /// <param name="lastAttempt">When the last attempt ended, with or without success.</param>
     public TimeSpan Wait(DateTimeOffset? newest, DateTimeOffset? lastAttempt, DateTimeOffset now)
     {
-        var (untilDue, untilRested) = (Remaining(newest, Interval, now), Remaining(lastAttempt, Pause, now));
+        var interval = At is not null && newest is { } last ? NextAfter(last, At) - last : Interval;
+        var (untilDue, untilRested) = (Remaining(newest, interval, now), Remaining(lastAttempt, Pause, now));
         return untilDue > untilRested ? untilDue : untilRested;
     }
 
@@ -36,6 +39,20 @@ internal sealed record BackupSchedule(TimeSpan Interval, int Keep)
         var past = others.FindAll(time => time < made);
         List<DateTimeOffset> byAge = [.. others.FindAll(time => time > made), .. past];
         return byAge[..Math.Max(0, byAge.Count - (Keep - 1))];
+    }
+
+    /// <summary>Whole days are those of the calendar. A shorter interval counts from the time of day, and begins anew each day.</summary>
+    private DateTimeOffset NextAfter(DateTimeOffset last, TimeOfDay at)
+    {
+        var day = at.LastDayUpTo(last);
+        if (Interval.Days > 0)
+        {
+            return at.On(day.AddDays(Interval.Days));
+        }
+
+        var (first, tomorrow) = (at.On(day), at.On(day.AddDays(1)));
+        var next = first + (Interval * (Math.Floor((last - first) / Interval) + 1));
+        return next < tomorrow ? next : tomorrow;
     }
 
     private static TimeSpan Remaining(DateTimeOffset? since, TimeSpan span, DateTimeOffset now) =>

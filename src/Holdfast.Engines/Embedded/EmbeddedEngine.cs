@@ -4,6 +4,7 @@ using Holdfast.Configuration;
 using Holdfast.Embedded;
 using Holdfast.Embedded.Backup;
 using Holdfast.Engines.Features;
+using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Systems;
 
@@ -36,6 +37,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
     public string Target => Path.GetFullPath(options.Path);
 
     public Func<CancellationToken, Task>? ScheduleLoop => _scheduled is null ? null : _scheduled.RunAsync;
+
+    public IBackgroundBackups? Background => _scheduled;
 
     private EmbeddedBackups Backups => _backups ?? throw new InvalidOperationException("The store is not open.");
 
@@ -149,7 +152,13 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         if (Schedule.Path is { } path)
         {
             BackupSeries series = new(Path.GetFullPath(path), Platform.Current.RealPath(options.Path));
-            _scheduled = new(new(Schedule.Interval, Schedule.Keep), series, _backups.BackUpInTurnAsync, time, logger);
+            _scheduled = new(
+                new(Schedule.Interval, Schedule.Keep, Schedule.At),
+                series,
+                _backups.BackUpInTurnAsync,
+                time,
+                logger
+            );
             _scheduled.RegisterMetrics(meters);
         }
     }

@@ -1,10 +1,12 @@
 using System.Diagnostics.Metrics;
+using System.Threading.Channels;
 using Holdfast.Embedded.Backup;
+using Holdfast.Operations;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Engines.Embedded;
 
-/// <summary>Makes and deletes backups as <see cref="BackupSchedule"/> says. After a restart, the folder is its memory.</summary>
+/// <summary>Makes and deletes backups as <see cref="BackupSchedule"/> says, and when a client asks. After a restart, the folder is its memory.</summary>
 /// <param name="backUp">Writes a backup to a folder. It waits for another backup that is running.</param>
 internal sealed class ScheduledBackups(
     BackupSchedule schedule,
@@ -12,12 +14,16 @@ internal sealed class ScheduledBackups(
     Func<string, CancellationToken, Task> backUp,
     TimeProvider time,
     ILogger logger
-)
+) : IBackgroundBackups
 {
     /// <summary>A timer does not follow a clock that is set, or a machine that sleeps.</summary>
     private static readonly TimeSpan s_longestSleep = TimeSpan.FromMinutes(1);
 
     private readonly DateTimeOffset _started = time.GetUtcNow();
+    private readonly TaskCompletionSource _recalled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Channel<bool> _wakeUp = Channel.CreateBounded<bool>(1);
+    private readonly Lock _lock = new();
+    private BackupActivity _activity;
     private volatile State _state = new(Newest: null, LastAttempt: null, Problem: null);
 
     /// <summary>Why the last attempt failed; null if it did not.</summary>
@@ -25,6 +31,19 @@ internal sealed class ScheduledBackups(
 
     /// <summary>The age of the newest backup. Without one, the time since the start.</summary>
     public double AgeSeconds => Math.Max(0, (time.GetUtcNow() - (_state.Newest ?? _started)).TotalSeconds);
+
+    public string Folder => series.Folder;
+
+    public Task Recalled => _recalled.Task;
+
+    public BackupActivity Activity => Update(activity => activity);
+
+    public bool TryRequest()
+    {
+        var wasIdle = TryMarkRunning();
+        _ = _wakeUp.Writer.TryWrite(true);
+        return wasIdle;
+    }
 
     public void RegisterMetrics(IMeterFactory meters)
     {
@@ -56,7 +75,10 @@ internal sealed class ScheduledBackups(
         while (true)
         {
             var wait = await StepAsync(stopping);
-            await Task.Delay(wait < s_longestSleep ? wait : s_longestSleep, time, stopping);
+            using CancellationTokenSource due = new(wait < s_longestSleep ? wait : s_longestSleep, time);
+            using var sleep = CancellationTokenSource.CreateLinkedTokenSource(due.Token, stopping);
+            await ((Task)_wakeUp.Reader.ReadAsync(sleep.Token).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stopping.ThrowIfCancellationRequested();
         }
     }
 
@@ -69,6 +91,8 @@ internal sealed class ScheduledBackups(
             var newest = BackupSchedule.Newest(series.FindComplete(), now);
             var interrupted = BackupSchedule.Newest(series.FindUnfinished(), now);
             _state = new(newest, interrupted, Problem: null);
+            var lastSave = newest is { } began ? series.ReadEnd(began).ToUnixTimeSeconds() : 0;
+            Update(activity => activity with { LastSave = lastSave });
             if (interrupted is not null && (newest is null || interrupted > newest))
             {
                 Report(DescribeFailure("the server ended in the middle of it"));
@@ -78,6 +102,9 @@ internal sealed class ScheduledBackups(
         {
             Report(DescribeFailure(failure.Message));
         }
+
+        Update(activity => activity with { HasFailed = _state.Problem is not null });
+        _recalled.TrySetResult();
     }
 
     /// <summary>Makes a backup if one is due. Returns the time until the next one.</summary>
@@ -85,24 +112,63 @@ internal sealed class ScheduledBackups(
     {
         if (Wait() == TimeSpan.Zero)
         {
+            _ = TryMarkRunning();
+            DateTimeOffset? end = null;
             try
             {
-                await AttemptAsync(stopping);
+                end = await AttemptAsync(stopping);
             }
             finally
             {
                 _state = _state with { LastAttempt = time.GetUtcNow() };
+                Update(activity =>
+                    new(
+                        RunningSince: null,
+                        LastSave: end?.ToUnixTimeSeconds() ?? activity.LastSave,
+                        HasFailed: end is null,
+                        LastDuration: time.GetUtcNow() - activity.RunningSince,
+                        Saves: activity.Saves + (end is null ? 0 : 1)
+                    )
+                );
             }
         }
 
         return Wait();
     }
 
-    private TimeSpan Wait() => schedule.Wait(_state.Newest, _state.LastAttempt, time.GetUtcNow());
+    private TimeSpan Wait()
+    {
+        var (now, activity) = (time.GetUtcNow(), Activity);
+        if (activity.RunningSince is null)
+        {
+            // A requested backup that has failed is repeated like a scheduled one.
+            return schedule.Wait(activity.HasFailed ? null : _state.Newest, _state.LastAttempt, now);
+        }
 
-    private async Task AttemptAsync(CancellationToken stopping)
+        // Each backup needs a second of its own: for its name, and so that a script sees LASTSAVE change.
+        var second = now.ToUnixTimeSeconds();
+        return TimeSpan.FromSeconds(second == activity.LastSave || second == _state.Newest?.ToUnixTimeSeconds() ? 1 : 0);
+    }
+
+    private bool TryMarkRunning() =>
+        Update(activity => activity with { RunningSince = activity.RunningSince ?? time.GetUtcNow() }).RunningSince is null;
+
+    /// <summary>Returns the activity before the change.</summary>
+    private BackupActivity Update(Func<BackupActivity, BackupActivity> change)
+    {
+        lock (_lock)
+        {
+            var before = _activity;
+            _activity = change(before);
+            return before;
+        }
+    }
+
+    /// <summary>Returns when the backup became complete; null if it has failed.</summary>
+    private async Task<DateTimeOffset?> AttemptAsync(CancellationToken stopping)
     {
         var began = DateTimeOffset.FromUnixTimeSeconds(time.GetUtcNow().ToUnixTimeSeconds()); // as in the backup's name
+        DateTimeOffset end;
         try
         {
             foreach (var interrupted in series.FindUnfinished())
@@ -112,17 +178,19 @@ internal sealed class ScheduledBackups(
 
             await backUp(series.UnfinishedPathOf(began), stopping);
             series.Finish(began);
+            end = series.ReadEnd(began);
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
         {
             Report(DescribeFailure(failure.Message));
-            return;
+            return null;
         }
 
         _state = _state with { Newest = began, Problem = null };
         var path = series.PathOf(began);
         logger.ScheduledBackupMade(path);
         TryDelete(() => DeleteSurplus(began));
+        return end;
     }
 
     private void DeleteSurplus(DateTimeOffset made)

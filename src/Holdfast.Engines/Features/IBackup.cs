@@ -1,3 +1,5 @@
+using Holdfast.Operations;
+
 namespace Holdfast.Engines.Features;
 
 /// <summary>The engine copies its open store to a folder while it serves: <c>holdfast backup</c> and <c>backup.path</c>.</summary>
@@ -5,6 +7,9 @@ internal interface IBackup
 {
     /// <summary>Makes the scheduled backups until the token is cancelled; null without a schedule. The store must be open.</summary>
     Func<CancellationToken, Task>? ScheduleLoop { get; }
+
+    /// <summary>The backups of <see cref="ScheduleLoop"/>; null without a schedule. The store must be open.</summary>
+    IBackgroundBackups? Background => null;
 
     /// <summary>Returns false if another backup is running, also a scheduled one.</summary>
     /// <param name="directory">An absolute path that is absent or empty.</param>

@@ -15,6 +15,7 @@ internal sealed class OldConnection : IAsyncDisposable
     private readonly ConfigurationOptions _options;
     private readonly string _name;
     private readonly Lock _lock = new();
+    private readonly Lazy<OldConnection> _forBlocking;
     private Task<ConnectionMultiplexer>? _connecting;
     private bool _isDisposed;
 
@@ -22,6 +23,7 @@ internal sealed class OldConnection : IAsyncDisposable
     public OldConnection(EndPoint server, string name, OldLogin login, TimeSpan timeout)
     {
         (Server, _name) = (server, name);
+        _forBlocking = new(() => new(server, name, login, timeout));
         var timeoutMs = (int)timeout.TotalMilliseconds;
         var host = (server as DnsEndPoint)?.Host;
         _options = new()
@@ -60,6 +62,15 @@ internal sealed class OldConnection : IAsyncDisposable
     public Task<RedisResult> AskServerAsync(string command, params object[] arguments) =>
         RunAsync(command, redis => redis.GetServers()[0].ExecuteAsync(command, arguments));
 
+    /// <summary>Uses a second connection, so that no other command waits behind this one.</summary>
+    public Task ExecuteBlockingAsync(string command, params object[] arguments)
+    {
+        lock (_lock)
+        {
+            return (_isDisposed ? this : _forBlocking.Value).ExecuteAsync(0, command, arguments);
+        }
+    }
+
     public async Task<OldInfo> ReadInfoAsync(string section) => new((string?)await AskServerAsync("INFO", section) ?? "");
 
     public Task<RedisResult> EvaluateAsync(string script, RedisKey[] keys, RedisValue[] arguments) =>
@@ -88,6 +99,7 @@ internal sealed class OldConnection : IAsyncDisposable
             _isDisposed = true;
         }
 
+        await (_forBlocking.IsValueCreated ? _forBlocking.Value.DisposeAsync() : default);
         if (_connecting is { } connecting)
         {
             await ((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

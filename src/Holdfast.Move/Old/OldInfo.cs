@@ -46,6 +46,17 @@ internal sealed class OldInfo(string text)
     /// <summary>The replicas that are connected.</summary>
     public long Replicas => NumberIn(this["connected_slaves"]) ?? 0;
 
+    /// <summary>The end of the stream of writes that the replicas get.</summary>
+    public long? Offset => NumberIn(this["master_repl_offset"]);
+
+    /// <summary>The <see cref="Offset"/> that each replica has confirmed. One that still loads its first copy is left out.</summary>
+    public long[] ReplicaOffsets =>
+        [
+            .. _fields
+                .Values.Where(value => value.Contains("state=online", StringComparison.Ordinal))
+                .Select(value => PartOf(value, "offset")),
+        ];
+
     /// <summary>For a primary: true if it was a replica since its start.</summary>
     public bool WasPromoted => Commands.Any(command => command.Name is "REPLICAOF" or "SLAVEOF");
 

@@ -33,6 +33,8 @@ internal sealed class OldStore(
 
     public RedisUrl Url => url;
 
+    public IReplicas Replicas => field ??= new OldReplicas(this);
+
     /// <inheritdoc cref="OldPrimary.Name"/>
     public string Name => _primary.Name;
 

@@ -9,6 +9,8 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
 {
     public RouteKind Kind => RouteKind.Forwarding;
 
+    public IReplicas Replicas => redis.Replicas;
+
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
         await courier.HandOverAsync([key], Refuse);

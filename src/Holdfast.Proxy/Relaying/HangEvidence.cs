@@ -70,7 +70,11 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
             ? context.Services.Trials.Measure(target, ExpectedLogin(), maxAge: waited)
             : ReadLatencyOf(target);
         var commandsWithMargin = Math.Max(_commands.Length, 1) + 1;
-        return roundTrip * RoundTripsPerCommand * commandsWithMargin;
+        var askedTicks = underWay
+            .Where(request => request.Name == "WAIT")
+            .Sum(request => WaitTimeout.Of(request.Arguments, context.Services.StorageWait).Ticks);
+        var asked = askedTicks == 0 ? TimeSpan.Zero : new TimeSpan(askedTicks) + Hang.Threshold;
+        return asked + (roundTrip * RoundTripsPerCommand * commandsWithMargin);
     }
 
     /// <summary>The client's AUTH may be among the commands under way.</summary>

@@ -22,6 +22,7 @@ internal sealed class Client(
     private readonly long _connected = sessions.Time.GetTimestamp();
     private long _active;
     private string? _proxiedAddress;
+    private bool _hasWrittenSinceWait;
 
     /// <summary>Different for each connection of the process.</summary>
     public long Id { get; } = clients.NextId();
@@ -93,6 +94,20 @@ internal sealed class Client(
         && !UsesSubscriptions
         && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 
+    /// <summary>The primary that took the first of the writes about which a WAIT asks. Null before any write.</summary>
+    public string? WrittenTo { get; private set; }
+
+    public void NoteWrite()
+    {
+        if (!_hasWrittenSinceWait)
+        {
+            (WrittenTo, _hasWrittenSinceWait) = (sessions.Store.Capabilities.Replicas?.Primary ?? "", true);
+        }
+    }
+
+    /// <summary>Until the next write, a further WAIT asks about the same writes.</summary>
+    public void NoteWait() => _hasWrittenSinceWait = false;
+
     /// <param name="address">The address of the proxy's client; null on a Unix socket.</param>
     public void NameProxiedClient(IPAddress? address) =>
         _proxiedAddress = address is null ? null : $"{Refusals.NameOf(address)} through the proxy {connection.Address}";
@@ -115,6 +130,7 @@ internal sealed class Client(
         Pending.Clear();
         Inbox.Dispose();
         login.LogOut();
+        (WrittenTo, _hasWrittenSinceWait) = (null, false);
         (Database, IsResp3, HasAskedForResp3, Name) = (0, false, false, null);
     }
 

@@ -23,7 +23,7 @@ internal static class CommandTable
         ("scripts", ScriptCommands.Rows),
         ("publish and subscribe", MessageCommands.Rows),
         ("connection", ConnectionCommands.Rows),
-        ("server", [.. ServerCommands.Rows, .. MemoryCommands.Rows]),
+        ("server", [.. ServerCommands.Rows, .. MemoryCommands.Rows, .. BackupCommands.Rows, .. ReplicaCommands.Rows]),
         ("moves", ExportCommands.Rows),
         ("the proxy", ProxyCommands.Rows),
     ];

@@ -36,6 +36,11 @@ internal static class ConfigCommands
             ["slowlog-log-slower-than"] = "-1",
             ["timeout"] = "0",
         };
+        if (call.Server.Backups is { } backups)
+        {
+            settings["dir"] = backups.Folder;
+        }
+
         var found = settings.Where(setting => patterns.Exists(pattern => pattern.Matches(setting.Key)));
         return Reply.Map([
             .. found.SelectMany(setting => new[] { SpelledAsAsked(call, setting.Key), Reply.String(setting.Value) }),

@@ -18,6 +18,9 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public SelfReport Report => report;
 
+    /// <summary>Null without <c>backup.path</c>, and on an engine that makes no backups.</summary>
+    public IBackgroundBackups? Backups { get; init; }
+
     public FenceQuota FenceQuota { get; } = new(sessions.Time);
 
     public ScriptCache Scripts { get; } = new();

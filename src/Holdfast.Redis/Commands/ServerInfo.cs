@@ -20,7 +20,7 @@ internal static class ServerInfo
         new("Memory", Memory),
         new("Persistence", Persistence),
         new("Stats", Stats),
-        new("Replication", _ => ["role:master", "connected_slaves:0"]),
+        new("Replication", _ => ["role:master", "connected_slaves:0", "holdfast_wait:1"]),
         new("CPU", Processor),
         new("Commandstats", CommandStats, IsDefault: false),
         new("Cluster", _ => ["cluster_enabled:0"]),
@@ -87,14 +87,29 @@ internal static class ServerInfo
         ];
     }
 
-    /// <summary>Holdfast takes no snapshots, so it counts the changes since the start. A move watches this number.</summary>
+    /// <summary>The changes count from the start, even after a backup, because a move watches this number.</summary>
     private static string[] Persistence(RedisServer server) =>
         [
             "loading:0",
             Invariant($"rdb_changes_since_last_save:{server.Sessions.Commits}"),
-            "rdb_bgsave_in_progress:0",
+            .. server.Backups is { } backups ? Backups(backups, server.Sessions.Time.GetUtcNow()) : ["rdb_bgsave_in_progress:0"],
             "aof_rewrite_in_progress:0",
         ];
+
+    private static IEnumerable<string> Backups(IBackgroundBackups backups, DateTimeOffset now)
+    {
+        var (isRecalled, activity) = (backups.Recalled.IsCompleted, backups.Activity);
+        yield return $"rdb_bgsave_in_progress:{(activity.RunningSince is null ? 0 : 1)}";
+        if (isRecalled)
+        {
+            yield return Invariant($"rdb_last_save_time:{activity.LastSave}");
+            yield return $"rdb_last_bgsave_status:{(activity.HasFailed ? "err" : "ok")}";
+        }
+
+        yield return Invariant($"rdb_last_bgsave_time_sec:{(long?)activity.LastDuration?.TotalSeconds ?? -1}");
+        yield return Invariant($"rdb_current_bgsave_time_sec:{(long?)(now - activity.RunningSince)?.TotalSeconds ?? -1}");
+        yield return Invariant($"rdb_saves:{activity.Saves}");
+    }
 
     private static string[] Stats(RedisServer server) =>
         [

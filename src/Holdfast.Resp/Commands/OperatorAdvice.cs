@@ -3,7 +3,7 @@ namespace Holdfast.Resp.Commands;
 /// <summary>What an operator does in Holdfast instead of a command with which they manage Redis.</summary>
 internal static class OperatorAdvice
 {
-    private const string Backup =
+    public const string Backup =
         "For a backup, run 'holdfast backup', or use the tools of the database that has the sessions. See docs/backup.md.";
 
     /// <summary>Returns null for a command that has no counterpart.</summary>
@@ -11,7 +11,7 @@ internal static class OperatorAdvice
     public static string? InsteadOf(string name) =>
         name switch
         {
-            "SAVE" or "BGSAVE" or "LASTSAVE" => $"Holdfast stores each write, and needs no snapshot. {Backup}",
+            "SAVE" => $"Holdfast stores each write, and needs no snapshot. With backup.path, BGSAVE works. {Backup}",
             "BGREWRITEAOF" => $"The storage frees its space by itself. {Backup}",
             "SYNC" => Backup, // redis-cli --rdb sends it
             "SHUTDOWN" => "Stop it with SIGTERM, as 'systemctl stop holdfast' does.",

@@ -4,6 +4,7 @@ using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Messaging;
+using Holdfast.Operations;
 using Holdfast.Redis;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Proxies;
@@ -28,7 +29,8 @@ internal sealed class Doors
         IMeterFactory meters,
         TimeProvider time,
         ILogger logger,
-        IOldBus? oldBus = null
+        IOldBus? oldBus = null,
+        IBackgroundBackups? backups = null
     )
     {
         Metrics = new RequestMetrics(meters);
@@ -40,7 +42,7 @@ internal sealed class Doors
         };
         (Sessions, Broker) = (service, service.Broker);
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
-        RedisServer redis = new(service, health, report, new CommandMetrics(meters));
+        RedisServer redis = new(service, health, report, new CommandMetrics(meters)) { Backups = backups };
         Dispatcher commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
         RedisConnections = new OpenConnections(redis.Clients, health, time);
         Redis = (connection, database) => RedisConnection.ServeAsync(commands, access, connection, database);

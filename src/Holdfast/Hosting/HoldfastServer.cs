@@ -129,7 +129,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         mover.ReadInstances = () =>
             [.. from peer in _peers?.Read() ?? [] select (peer.Row.Id, $"{peer.Row.Machine} ({peer.Row.Address})")];
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
-        Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus);
+        Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background);
         doors.Sessions.Users.HasOlderPeer = () => _peers?.Read().Any(peer => !peer.Row.KeepsHistory) is true;
         var hosts = _engine.Capabilities.Hosts;
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], doors.Sessions.Users.Read, _time);

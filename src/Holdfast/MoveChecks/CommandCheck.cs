@@ -79,6 +79,19 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
             return new("not supported by Holdfast. That part of the application needs a Redis of its own.");
         }
 
+        if (name is "BGSAVE" or "LASTSAVE")
+        {
+            return new("this needs backup.path, and a backup is a folder instead of dump.rdb. See docs/backup.md.", IsNote: true);
+        }
+
+        if (name == "WAIT")
+        {
+            return new(
+                "after the move, this counts the replicas of Holdfast's storage, which may be 0. See docs/redis.md.",
+                IsNote: true
+            );
+        }
+
         if (name == "CONFIG SET")
         {
             return new($"Holdfast takes only {KeyEventClasses.Name}. As a rule only operators set anything else.", IsNote: true);

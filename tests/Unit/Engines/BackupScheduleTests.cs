@@ -1,3 +1,5 @@
+using System.Globalization;
+using Holdfast.Configuration;
 using Holdfast.Engines.Embedded;
 using Xunit;
 
@@ -6,6 +8,27 @@ namespace Holdfast.Tests.Engines;
 public sealed class BackupScheduleTests
 {
     private static readonly DateTimeOffset s_now = DateTimeOffset.UnixEpoch.AddYears(56);
+
+    [Theory]
+    [InlineData("02:30 UTC", 24, "03-01 01:00", "03-01 02:30")]
+    [InlineData("02:30 UTC", 24, "03-01 02:30", "03-02 02:30")]
+    [InlineData("02:30 UTC", 24, "03-01 17:00", "03-02 02:30")] // a late or a requested backup shifts nothing
+    [InlineData("2:30 UTC", 6, "03-01 09:00", "03-01 14:30")]
+    [InlineData("02:30 UTC", 168, "03-01 02:31", "03-08 02:30")]
+    [InlineData("02:30 Europe/Berlin", 24, "03-28 01:30", "03-29 01:30")] // the clocks skip it
+    [InlineData("02:30 Europe/Berlin", 24, "03-29 01:30", "03-30 00:30")]
+    [InlineData("02:30 Europe/Berlin", 24, "10-24 00:30", "10-25 01:30")] // the clocks repeat it
+    [InlineData("02:30 Europe/Berlin", 24, "10-25 01:30", "10-26 01:30")]
+    [InlineData("00:10 Pacific/Kiritimati", 24, "03-01 10:10", "03-02 10:10")]
+    public void With_a_time_of_day_the_backups_keep_to_it(string at, int hours, string newest, string next)
+    {
+        BackupSchedule schedule = new(TimeSpan.FromHours(hours), Keep: 1, TimeOfDay.Parse(at));
+
+        Assert.Equal(Utc(next) - Utc(newest), schedule.Wait(Utc(newest), null, Utc(newest)));
+        Assert.Equal(TimeSpan.Zero, schedule.Wait(Utc(newest), null, Utc(next).AddHours(1)));
+
+        static DateTimeOffset Utc(string text) => DateTimeOffset.Parse($"2026-{text}Z", CultureInfo.InvariantCulture);
+    }
 
     /// <summary>All times are minutes from now.</summary>
     [Theory]

@@ -108,6 +108,13 @@ public sealed class BackupSettingsTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData("at: 25:00", "a time of day")]
+    [InlineData("at: 02:30 Mars/Olympus", "no such time zone")]
+    [InlineData("at: 02:30\nbackup.interval: 7h", "whole days or divide a day")]
+    public void A_time_of_day_that_cannot_be_kept_is_an_error(string yaml, string error) =>
+        Assert.Contains(error, Assert.Single(Load($"backup.path: /b\nbackup.{yaml}").Errors), StringComparison.Ordinal);
+
     private static async Task<string> ReadStatusAsync(EmbeddedServer server)
     {
         using HttpClient client = new();

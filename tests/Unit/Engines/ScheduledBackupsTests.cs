@@ -142,6 +142,21 @@ public sealed class ScheduledBackupsTests : IDisposable
         Assert.Equal(2, Entries.Count());
     }
 
+    [Fact]
+    public async Task A_request_runs_once_in_a_second_of_its_own_and_a_restart_keeps_its_time()
+    {
+        var backups = Restart();
+        await backups.StepAsync(CancellationToken.None);
+
+        Assert.Equal((true, false), (backups.TryRequest(), backups.TryRequest()));
+        _time.Advance(await backups.StepAsync(CancellationToken.None));
+        await backups.StepAsync(CancellationToken.None);
+
+        Assert.Equal([_series.PathOf(Now.AddSeconds(-1)), _series.PathOf(Now)], Entries);
+        Assert.Equal((null, 2), (backups.Activity.RunningSince, backups.Activity.Saves));
+        Assert.Equal(backups.Activity.LastSave, Restart().Activity.LastSave);
+    }
+
     /// <summary>Writes a backup of one file.</summary>
     private static string Write(string path)
     {

@@ -41,8 +41,6 @@ public sealed class OperatorCommandTests
 
     [Theory]
     [InlineData("SAVE", "'holdfast backup'")]
-    [InlineData("bgsave", "'holdfast backup'")]
-    [InlineData("LASTSAVE", "docs/backup.md")]
     [InlineData("BGREWRITEAOF", "docs/backup.md")]
     [InlineData("SYNC", "'holdfast backup'")]
     [InlineData("SHUTDOWN", "SIGTERM")]
