@@ -21,6 +21,9 @@ namespace Holdfast.Embedded;
 /// <param name="held">The open file <c>LOCK</c>.</param>
 internal sealed class DataDirectory(string path, FileStream held, TimeProvider time, ILogger logger) : IDisposable
 {
+    public const string DatabaseName = "sessions";
+    public const string JournalName = "journal";
+
     private const string CreatingName = "CREATING";
     private const string LockName = "LOCK";
 
@@ -91,11 +94,26 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     public static DataDirectory Claim(string path) =>
         Lock(System.IO.Path.GetFullPath(path), RefuseFull, TimeProvider.System, NullLogger.Instance);
 
+    /// <summary>Locks a store that may lack any of its files.</summary>
+    /// <exception cref="StoreOpenException">The folder is no store, or another process has locked it.</exception>
+    public static DataDirectory LockForRepair(string path)
+    {
+        string full = System.IO.Path.GetFullPath(path);
+        bool hadLock = File.Exists(System.IO.Path.Combine(full, LockName));
+        DataDirectory folder = Lock(full, RefuseWithoutStore, TimeProvider.System, NullLogger.Instance);
+        if (!hadLock)
+        {
+            Platform.Current.CopyOwner(full, System.IO.Path.Combine(full, LockName));
+        }
+
+        return folder;
+    }
+
     /// <summary>True for a folder that does not exist or holds nothing, where a store may be made or restored.</summary>
     public static bool IsAbsentOrEmpty(string path) => !File.Exists(path)
         && (!Directory.Exists(path) || !Directory.EnumerateFileSystemEntries(path).Any(entry => !IsIgnored(entry)));
 
-    public string DatabaseOf(int format) => System.IO.Path.Combine(Path, format == 1 ? "db" : "sessions");
+    public string DatabaseOf(int format) => System.IO.Path.Combine(Path, format == 1 ? "db" : DatabaseName);
 
     public void Dispose()
     {
@@ -245,7 +263,18 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             throw new StoreOpenException($"{path}: is a file; the data folder must be a folder.");
         }
 
+        if (new RepairSwap(path).IsCommitted)
+        {
+            throw new StoreOpenException($"{path}: a repair was interrupted. Run 'holdfast repair --yes' again, which completes it.");
+        }
+
         bool ours = AtomicFile.IsThere(System.IO.Path.Combine(path, FormatFile.Name)) || AtomicFile.IsThere(System.IO.Path.Combine(path, CreatingName));
+        if (!ours && HasFilesOfStore(path))
+        {
+            throw new StoreOpenException(
+                $"{path}: is not a Holdfast store, or has lost its file {FormatFile.Name}. Nothing was changed. {StoreDamage.Remedy}");
+        }
+
         if (!ours && !IsAbsentOrEmpty(path))
         {
             throw new StoreOpenException(
@@ -253,6 +282,18 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
                 + "Name an empty or absent folder in storage.embedded.path.");
         }
     }
+
+    private static void RefuseWithoutStore(string path)
+    {
+        if (!AtomicFile.IsThere(System.IO.Path.Combine(path, FormatFile.Name)) && !HasFilesOfStore(path) && !new RepairSwap(path).IsCommitted)
+        {
+            throw new StoreOpenException($"{path}: is not a Holdfast store. Name the data folder with --data, or the server's file with --config.");
+        }
+    }
+
+    private static bool HasFilesOfStore(string path) =>
+        AtomicFile.IsThere(System.IO.Path.Combine(path, DatabaseName, "CURRENT"))
+        || AtomicFile.IsThere(new JournalFolder(System.IO.Path.Combine(path, JournalName)).FileOf(0));
 
     private static void RefuseFull(string path)
     {

@@ -12,7 +12,7 @@ namespace Holdfast.Embedded;
 /// </remarks>
 internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
 {
-    private readonly JournalFolder _files = new(Path.Combine(folder.Path, "journal"));
+    private readonly JournalFolder _files = new(Path.Combine(folder.Path, DataDirectory.JournalName));
     private readonly long _generationBytes = RocksDatabaseSettings.GenerationBytes(folder.Path);
 
     /// <summary>Null before <see cref="Create"/> or <see cref="Load"/>.</summary>

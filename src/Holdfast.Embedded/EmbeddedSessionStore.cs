@@ -108,6 +108,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         try
         {
             StoreBackup.RemoveLeftovers(folder.Path);
+            new RepairSwap(folder.Path).Discard();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

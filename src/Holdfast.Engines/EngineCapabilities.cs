@@ -18,6 +18,8 @@ internal sealed record EngineCapabilities : Capabilities
 
     public IRestore? Restore { get; init; }
 
+    public IRepair? Repair { get; init; }
+
     public ISchema? Schema { get; init; }
 
     /// <summary>Removes the expired sorted sets, which version 0.3 cannot read. With true, it deletes the live ones too.</summary>

@@ -28,6 +28,11 @@ internal static class EditedEntry
             ? length
             : -1;
 
+    /// <summary>Whether an edit was made for this entry. Both must be whole.</summary>
+    public static bool IsEditOf(ReadOnlySpan<byte> part, ReadOnlySpan<byte> entry) =>
+        EntryHeader.TryRead(part, out EntryHeader header)
+        && EntrySeal.WriteIdOf(entry) == BinaryPrimitives.ReadInt64LittleEndian(part[(header.Bytes + EditedAt)..]);
+
     /// <param name="part">Has its header and its nonce, and is <see cref="PartBytes"/> long.</param>
     public static void Encrypt(
         ReadOnlySpan<byte> secret,
@@ -100,7 +105,7 @@ internal static class EditedEntry
         byte[] edit = new byte[length];
         bool fits =
             EntrySeal.ValueLength(entry) >= 0
-            && EntrySeal.WriteIdOf(entry) == BinaryPrimitives.ReadInt64LittleEndian(body[EditedAt..])
+            && IsEditOf(part, entry)
             && Cipher.Fastest.TryDecrypt(
                 secret,
                 body[..Cipher.NonceBytes],

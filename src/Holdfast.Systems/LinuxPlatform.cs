@@ -10,6 +10,8 @@ namespace Holdfast.Systems;
 [UnsupportedOSPlatform("windows")]
 internal sealed partial class LinuxPlatform : UnixPlatform
 {
+    private const int WorkingDirectory = -100; // AT_FDCWD
+
     private const int WouldBlock = 11; // EWOULDBLOCK
     private const int CannotSync = 22; // EINVAL, as from a pipe
     private const int NoSpace = 28; // ENOSPC
@@ -116,7 +118,6 @@ internal sealed partial class LinuxPlatform : UnixPlatform
     /// <summary>Unlike that of stat(2), the result of statx(2) has one layout on all processors.</summary>
     public override long? ReadAllocatedBytes(string path)
     {
-        const int WorkingDirectory = -100; // AT_FDCWD
         const uint Blocks = 0x400; // STATX_BLOCKS
         const int BlocksAt = 48; // stx_blocks, in units of 512 bytes
         Span<byte> status = stackalloc byte[256];
@@ -129,6 +130,24 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         catch (EntryPointNotFoundException) // an old C library
         {
             return null;
+        }
+    }
+
+    public override void CopyOwner(string from, string to)
+    {
+        const uint Owners = 0x18; // STATX_UID and STATX_GID
+        const int UserAt = 20;
+        const int GroupAt = 24;
+        Span<byte> status = stackalloc byte[256];
+        if (
+            Environment.IsPrivilegedProcess
+            && (
+                ReadStatus(WorkingDirectory, from, 0, Owners, status) != 0
+                || ChangeOwner(to, BitConverter.ToUInt32(status[UserAt..]), BitConverter.ToUInt32(status[GroupAt..])) != 0
+            )
+        )
+        {
+            throw new IOException($"{to}: cannot be given to the owner of {from}. Run the command as that user.");
         }
     }
 

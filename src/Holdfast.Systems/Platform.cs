@@ -105,6 +105,9 @@ internal abstract class Platform
     /// <summary>The space that a file takes on the disk, which is less than its length if it has holes. Null if that is unknown.</summary>
     public virtual long? ReadAllocatedBytes(string path) => null;
 
+    /// <summary>If root runs this process on Linux, gives a file or folder the owner and the group of another.</summary>
+    public virtual void CopyOwner(string from, string to) { }
+
     /// <summary>Whether a snapshot or a copy is known to use the first blocks of a file too. Shortening the file does not free those.</summary>
     public virtual bool SharesBlocks(string path) => false;
 

@@ -193,7 +193,7 @@ internal abstract partial class UnixPlatform : Platform
     private static partial nint FindGroup(string name);
 
     [LibraryImport("libc", EntryPoint = "lchown", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
-    private static partial int ChangeOwner(string path, uint user, uint group);
+    protected static partial int ChangeOwner(string path, uint user, uint group);
 
     // Do not add the argument 'mode'. On Apple's arm64, open reads variadic arguments from the stack, but .NET uses registers.
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]

@@ -6,7 +6,7 @@ const string ExitCodes = """
     Exit codes:
       0   done; for serve and proxy: stopped in good order
       1   the storage could not be opened, an address could not be bound, a backup, restore or question to the running server failed,
-          or move check found what would not work
+          repair found damage, or move check found what would not work
       75  not now, ask again later (ok-to-stop, status --wait, move finish)
       78  the configuration is wrong: every mistake is on standard error as FILE:LINE: key: message
     """;
@@ -34,6 +34,7 @@ RootCommand root = new($"Holdfast is a server that keeps web sessions.{Environme
     TopCommand.Create(terminal),
     BackupCommands.Backup(terminal),
     BackupCommands.Restore(terminal),
+    RepairCommand.Create(terminal),
 };
 var parsed = root.Parse(args);
 if (parsed.Errors.Count > 0 && parsed.CommandResult.Command.Name == WhyCommand.Name)

@@ -43,16 +43,24 @@ internal sealed class FormatFile(string folder)
         };
 
     /// <exception cref="StoreOpenException">The file is not ours, or names a format that is too new.</exception>
-    public int Read()
+    public int Read() =>
+        Parse(File.ReadAllText(Path))
+        ?? throw new StoreOpenException(
+            $"{Path}: is not the FORMAT file of a Holdfast store. Nothing was changed. {StoreDamage.Remedy}"
+        );
+
+    /// <summary>Returns null for a damaged text.</summary>
+    /// <exception cref="StoreOpenException">It names a format that is too new.</exception>
+    public int? Parse(string text)
     {
-        string line = File.ReadAllText(Path).TrimEnd('\n', '\r');
+        string line = text.TrimEnd('\n', '\r');
         if (
             !line.StartsWith(Prefix, StringComparison.Ordinal)
             || !int.TryParse(line.AsSpan(Prefix.Length), out int version)
             || version < 1
         )
         {
-            throw new StoreOpenException($"{Path}: is not the FORMAT file of a Holdfast store. Nothing was changed.");
+            return null;
         }
 
         if (version > Newest)

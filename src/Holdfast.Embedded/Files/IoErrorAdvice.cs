@@ -18,7 +18,8 @@ internal static class IoErrorAdvice
         ("Operation not permitted", "The user who runs Holdfast must own the folder and all that is in it, and nothing in it may be immutable (lsattr)."),
         ("Too many open files", "Allow the process more open files (ulimit -n, LimitNOFILE=); a store needs some two thousand."),
         ("Cannot allocate memory", "The machine, or the group of processes, has no memory left: free some and start again."),
-        ("Input/output error", "The disk does not answer as it should (dmesg says more). Keep a copy of the folder before anything else is tried."),
+        ("Input/output error", "The disk does not answer as it should (dmesg says more). Keep a copy of the folder before anything else is tried. "
+            + "If only some blocks are bad, 'holdfast repair' saves the rest."),
         ("Stale file handle", "The file system went away under the process: mount it again and start again."),
         ("Transport endpoint is not connected", "The file system went away: mount it again and start again."),
         ("Resource temporarily unavailable", "Another process holds the database: end it and start again."),

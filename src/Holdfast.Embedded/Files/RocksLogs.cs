@@ -19,7 +19,7 @@ internal static class RocksLogs
         {
             throw new StoreOpenException(
                 $"{database}: CURRENT is missing, so the database cannot be opened without losing data. "
-                    + "Nothing was changed. Put the file back, or restore a backup into an empty folder."
+                    + $"Nothing was changed. {StoreDamage.Remedy}"
             );
         }
 

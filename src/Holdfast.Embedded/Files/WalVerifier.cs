@@ -15,8 +15,8 @@ namespace Holdfast.Embedded.Files;
 /// </remarks>
 internal static class WalVerifier
 {
-    private const int BlockBytes = 32 * 1024;
-    private const int HeaderBytes = 7;
+    public const int BlockBytes = 32 * 1024;
+    public const int HeaderBytes = 7;
     private const int SectorBytes = 512; // the smallest unit that a disk writes
     private const uint MaskDelta = 0xA282EAD8;
 
@@ -42,7 +42,7 @@ internal static class WalVerifier
         return IsZeroToItsEnd(log);
     }
 
-    private static LogCheck Check(Stream log)
+    public static LogCheck Check(Stream log)
     {
         byte[] block = new byte[BlockBytes];
         for (long start = 0; ; start += BlockBytes)
@@ -120,7 +120,7 @@ internal static class WalVerifier
         return read == 0;
     }
 
-    private static bool IsWhole(ReadOnlySpan<byte> record) => Masked(Crc(~0u, record[6..])) == Expected(record);
+    public static bool IsWhole(ReadOnlySpan<byte> record) => Masked(Crc(~0u, record[6..])) == Expected(record);
 
     /// <summary>
     /// True if these bytes start with a whole record of another length. The length in the header is then damaged. The bytes after that

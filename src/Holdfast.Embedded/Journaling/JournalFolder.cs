@@ -88,7 +88,7 @@ internal sealed class JournalFolder(string path)
     public long FindSurelyMerged()
     {
         JournalHeader newest = new[] { ReadHeader(0), ReadHeader(1) }.MaxBy(header => header.Generation);
-        return newest.Generation - (newest.PreviousEnd == JournalHeader.PreviousIsMerged ? 1 : 2);
+        return newest.SurelyMerged;
     }
 
     /// <summary>Reads the one or two generations that RocksDB lacks. Leaves out torn writes, and changes no file.</summary>

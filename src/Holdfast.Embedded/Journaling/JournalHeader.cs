@@ -9,6 +9,9 @@ internal readonly record struct JournalHeader(long Generation, long PreviousEnd)
     /// <summary>For <see cref="PreviousEnd"/>: only RocksDB has the generation before, so no file can stand in for it.</summary>
     public const long PreviousIsMerged = long.MaxValue;
 
+    /// <summary>The last generation that RocksDB must have had when this file began.</summary>
+    public long SurelyMerged => Generation - (PreviousEnd == PreviousIsMerged ? 1 : 2);
+
     private static ReadOnlySpan<byte> Title => "holdfast journal"u8;
 
     /// <summary>Returns null if these bytes are no header.</summary>

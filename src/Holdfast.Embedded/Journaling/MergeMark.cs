@@ -9,6 +9,8 @@ namespace Holdfast.Embedded.Journaling;
 /// <param name="TablesFormat">The oldest format that can hold its entries. A backup has no journal, so it has this format.</param>
 internal readonly record struct MergeMark(long Generation, int TablesFormat)
 {
+    public static ReadOnlyMemory<byte> StoredKey { get; } = new EntryKey(Id, new byte[EntryKey.DigestBytes]).Stored.ToArray();
+
     private static ReadOnlySpan<byte> Id => "\0holdfast-journal"u8;
 
     /// <summary>Returns null if there is none.</summary>
@@ -17,12 +19,13 @@ internal readonly record struct MergeMark(long Generation, int TablesFormat)
     {
         EntryKey key = new(Id, stackalloc byte[EntryKey.DigestBytes]);
         using PinnedEntry entry = database.Get(key);
-        if (entry.Bytes.IsEmpty)
-        {
-            return null;
-        }
+        return entry.Bytes.IsEmpty ? null : Parse(entry.Bytes);
+    }
 
-        byte[] value = key.Decrypt(entry.Bytes);
+    /// <exception cref="RocksDbException">The entry is damaged.</exception>
+    public static MergeMark Parse(ReadOnlySpan<byte> entry)
+    {
+        byte[] value = new EntryKey(Id, stackalloc byte[EntryKey.DigestBytes]).Decrypt(entry);
         return new(BinaryPrimitives.ReadInt64LittleEndian(value), value[sizeof(long)]);
     }
 

@@ -80,6 +80,8 @@ internal static class Sector
         return false;
     }
 
+    public static long GenerationOf(ReadOnlySpan<byte> sector) => BinaryPrimitives.ReadUInt32LittleEndian(sector[GenerationAt..]);
+
     public static long SyncedEndOf(ReadOnlySpan<byte> sector) =>
         (long)BinaryPrimitives.ReadUInt32LittleEndian(sector[SyncedAt..]) * PageBytes;
 

@@ -6,6 +6,10 @@ namespace Holdfast.Embedded.RocksDb;
 /// <remarks>They are written before the journal begins, and reach the disk with its first merge.</remarks>
 internal static class OwnEntries
 {
+    /// <summary>The stored key of <see cref="MarkAsNew"/>.</summary>
+    public static ReadOnlyMemory<byte> NewMarkKey { get; } =
+        new EntryKey(EndlessByDefault, new byte[EntryKey.DigestBytes]).Stored.ToArray();
+
     private static ReadOnlySpan<byte> EndlessByDefault => "\0holdfast-endless-by-default"u8;
 
     private static ReadOnlySpan<byte> LastBackup => "\0holdfast-backup"u8;

@@ -29,6 +29,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         {
             Backup = this,
             Restore = this,
+            Repair = new EmbeddedRepair(options.Path, time),
             DataFolder = new DataFolder(options.Path),
             CheckFiles = CheckFiles,
             PrepareToStop = drain => _store?.PrepareToStop(drain),

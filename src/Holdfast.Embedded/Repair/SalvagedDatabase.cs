@@ -1,0 +1,198 @@
+using Holdfast.Embedded.Files;
+using Holdfast.Embedded.Journaling;
+using Holdfast.Embedded.RocksDb;
+
+namespace Holdfast.Embedded.Repair;
+
+/// <summary>All that can be read of RocksDB's files, without RocksDB. It changes no file.</summary>
+internal sealed class SalvagedDatabase
+{
+    private readonly List<SalvagedTable> _tables = [];
+    private readonly List<Row> _flushes = [];
+    private readonly List<Row> _logged = [];
+    private long _markSequence = -1;
+    private bool _isMarkedAsNew;
+
+    /// <param name="surelyMerged">The last generation that the journal expects here. Null for a format without the journal.</param>
+    public SalvagedDatabase(string folder, long? surelyMerged, CancellationToken cancellationToken)
+    {
+        string[] files = AtomicFile.IsThere(folder) ? Directory.GetFiles(folder) : [];
+        Manifest manifest = new(folder, files);
+        List<string> tables = Numbered(files, ".sst").FindAll(file => !manifest.Replaced.Contains(Manifest.NumberOf(file)));
+        ILookup<bool, string> byListed = tables.ToLookup(file => manifest.Tables.ContainsKey(Manifest.NumberOf(file)));
+        ReadTables(byListed[true], cancellationToken);
+        List<Damage> missing =
+        [
+            .. manifest
+                .Tables.ExceptBy(tables.Select(Manifest.NumberOf), table => table.Key)
+                .Select(table => new Damage(
+                    Path.Combine(folder, $"{table.Key:D6}.sst"),
+                    "the file is missing",
+                    new(null, table.Value)
+                )),
+        ];
+        Findings.AddRange(missing);
+        Add(manifest.Damage);
+        if (Findings.Count == 0 && !manifest.IsTorn)
+        {
+            Add(AskRocksDb(folder, hasOwnLog: surelyMerged is null));
+        }
+
+        // A file that a whole manifest does not list is the leftover of a crash. But a manifest that has lost its end looks whole.
+        bool isBehind = Merged < surelyMerged;
+        if (isBehind || Findings.Count > _tables.Count(table => table.Damage is not null))
+        {
+            ReadTables(byListed[false], cancellationToken);
+        }
+
+        if (Merged < surelyMerged && !HasLoss)
+        {
+            Add(
+                new(folder, "the table files lack writes that have left the journal", new(Merged < 0 ? null : WrittenUpTo, null))
+            );
+        }
+        else if (isBehind && Findings.Count == 0)
+        {
+            Add(new(manifest.Path, "it has lost its last records"));
+        }
+
+        if (HasLoss && !_isMarkedAsNew)
+        {
+            Add(
+                new(
+                    folder,
+                    "it may have lost the mark that keys without a TTL never expire: to keep that, set redis.default_ttl to 0"
+                )
+            );
+        }
+
+        if (surelyMerged is null)
+        {
+            ReadLogs(Numbered(files, ".log").FindAll(log => Manifest.NumberOf(log) >= manifest.FirstLog));
+        }
+    }
+
+    public List<Damage> Findings { get; } = [];
+
+    public bool HasLoss => Findings.Exists(damage => damage.Loss is not null);
+
+    /// <summary>The generation of the newest <see cref="MergeMark"/> that can be read; -1 without one.</summary>
+    public long Merged { get; private set; } = -1;
+
+    /// <summary>A time before all writes that are newer than these files; null if no entry tells one.</summary>
+    public DateTimeOffset? WrittenUpTo { get; private set; }
+
+    /// <summary>The most that <see cref="ReadEntries"/> returns.</summary>
+    public long Bytes => _tables.Sum(table => table.Bytes) + _logged.Sum(row => (long)row.Key.Length + row.Value.Length);
+
+    /// <summary>The newest row of each key that is neither deleted nor flushed, in the order of the keys.</summary>
+    public IEnumerable<Row> ReadEntries()
+    {
+        List<IEnumerator<Row>> sources =
+        [
+            .. _tables.Select(table => table.ReadRows().GetEnumerator()),
+            _logged.Order(Row.Order).GetEnumerator(),
+        ];
+        try
+        {
+            PriorityQueue<IEnumerator<Row>, Row> heads = new(
+                sources.Where(source => source.MoveNext()).Select(source => (source, source.Current)),
+                Row.Order
+            );
+            for (
+                ReadOnlyMemory<byte> last = default;
+                heads.TryDequeue(out IEnumerator<Row>? source, out Row? row);
+                last = row.Key
+            )
+            {
+                if (
+                    row.Kind == RowKind.Put
+                    && !row.Key.Span.SequenceEqual(last.Span)
+                    && !_flushes.Exists(flush => flush.Covers(row))
+                )
+                {
+                    yield return row;
+                }
+
+                if (source.MoveNext())
+                {
+                    heads.Enqueue(source, source.Current);
+                }
+            }
+        }
+        finally
+        {
+            sources.ForEach(source => source.Dispose());
+        }
+    }
+
+    private static List<string> Numbered(string[] files, string extension) =>
+        [.. files.Where(file => Path.GetExtension(file) == extension && Manifest.NumberOf(file) >= 0).OrderBy(Manifest.NumberOf)];
+
+    /// <summary>A repair must not call a database whole that a start refuses.</summary>
+    private static Damage? AskRocksDb(string folder, bool hasOwnLog)
+    {
+        try
+        {
+            RocksDatabase.OpenReadOnly(folder, hasOwnLog).Dispose();
+            return null;
+        }
+        catch (RocksDbException error) when (IoErrorAdvice.RemedyFor(error.Message) is null)
+        {
+            return new(folder, $"RocksDB refuses it: {error.SafeMessage.TrimEnd('.')}", default(Period));
+        }
+    }
+
+    private void ReadTables(IEnumerable<string> files, CancellationToken cancellationToken)
+    {
+        foreach (string file in files)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            DateTimeOffset made = File.GetLastWriteTimeUtc(file);
+            _tables.Add(new(file, row => Note(row, made)));
+            Add(_tables[^1].Damage);
+        }
+    }
+
+    private void ReadLogs(List<string> files)
+    {
+        Damage? torn = null;
+        foreach (string file in files)
+        {
+            (SalvagedLog log, DateTimeOffset made) = (new(file), File.GetLastWriteTimeUtc(file));
+            Damage? damage = log.Check.Damage is { } what ? new(file, what, new(WrittenUpTo, made)) : null;
+            List<Row> rows = log.ReadRows();
+            Add(rows.Count > 0 ? torn : null); // a power cut tears only the last log
+            Add(log.Check.TornAt is null ? damage : null);
+            torn = log.Check.TornAt is null ? null : damage;
+            rows.ForEach(row => Note(row, made));
+            _logged.AddRange(rows.Where(row => row.Kind != RowKind.DeleteRange));
+        }
+    }
+
+    /// <param name="made">The time of its file. The nonce of an earlier release can look like a TTL, and so give a later time.</param>
+    private void Note(Row row, DateTimeOffset made)
+    {
+        _isMarkedAsNew |= row.Key.Span.SequenceEqual(OwnEntries.NewMarkKey.Span);
+        if (row.Kind == RowKind.DeleteRange)
+        {
+            _flushes.Add(row with { Value = row.Value.ToArray() });
+        }
+        else if (row.Kind == RowKind.Put && row.Sequence > _markSequence && row.Key.Span.SequenceEqual(MergeMark.StoredKey.Span))
+        {
+            (Merged, _markSequence) = (MergeMark.Parse(row.Value.Span).Generation, row.Sequence);
+        }
+        else if (WriteTime.Of(row.Key.Span, row.Value.Span).From is { } written && written <= made)
+        {
+            WrittenUpTo = WriteTime.Later(WrittenUpTo, written);
+        }
+    }
+
+    private void Add(Damage? damage)
+    {
+        if (damage is not null)
+        {
+            Findings.Add(damage);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+using System.Text;
+using Holdfast.Embedded.Files;
+using Holdfast.Embedded.Journaling;
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
+
+namespace Holdfast.Embedded.Repair;
+
+/// <summary>Examines a closed store, and makes a new one of all that can be read (docs/internals/decisions/disk-failures.md).</summary>
+/// <remarks>Each failure is a <see cref="StoreOpenException"/>, or one of the <see cref="DiskErrors"/>.</remarks>
+internal sealed class StoreRepair : IDisposable
+{
+    private const int BatchBytes = 1024 * 1024;
+
+    private readonly DataDirectory _folder;
+    private readonly RepairSwap _swap;
+    private SalvagedDatabase? _database;
+    private SalvagedJournal? _journal;
+
+    /// <summary>Locks the folder.</summary>
+    public StoreRepair(string path)
+    {
+        _folder = DataDirectory.LockForRepair(path);
+        _swap = new(_folder.Path);
+    }
+
+    private List<Generation> Generations => _journal?.Generations ?? [];
+
+    /// <summary>Reads every file, and changes none. Returns no finding for a whole store.</summary>
+    public List<Damage> Examine(CancellationToken cancellationToken)
+    {
+        if (_swap.IsCommitted)
+        {
+            return [new(_folder.Path, "a repair was interrupted while it put the repaired files in place")];
+        }
+
+        string journal = Path.Combine(_folder.Path, DataDirectory.JournalName);
+        int? format = _folder.Format.Parse(Encoding.UTF8.GetString(DamagedFile.Read(_folder.Format.Path)));
+        if (format < FormatFile.Encrypted)
+        {
+            throw new StoreOpenException(
+                $"{_folder.Path}: a store of version 0.1 cannot be repaired. Restore a backup into an empty folder."
+            );
+        }
+
+        _journal = format >= FormatFile.WithJournal || (format is null && AtomicFile.IsThere(journal)) ? new(journal) : null;
+        _database = new(_folder.Database, _journal?.SurelyMerged, cancellationToken);
+        _journal?.Read(_database);
+        List<Damage> findings = format is null ? [new(_folder.Format.Path, "the file is missing or damaged")] : [];
+        return [.. findings, .. _database.Findings, .. _journal?.Findings ?? []];
+    }
+
+    /// <summary>Follows <see cref="Examine"/>. Returns the folder that keeps the old files.</summary>
+    public string Apply(DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (!_swap.IsCommitted)
+        {
+            Prepare(cancellationToken);
+        }
+
+        return _swap.Finish(now);
+    }
+
+    /// <summary>Makes and commits the new store beside the old one.</summary>
+    public void Prepare(CancellationToken cancellationToken)
+    {
+        try
+        {
+            string target = _swap.Begin();
+            long bytes = _database!.Bytes + Generations.Sum(generation => generation.CostBytes);
+            long withIndexes = bytes + (bytes / 20);
+            if (DiskSpace.FindShortage(withIndexes, DiskSpace.FreeBytes(target), 0) is { } shortage)
+            {
+                throw new StoreOpenException(
+                    $"{_folder.Path}: no room for the repaired copy: {shortage}. Nothing was changed. "
+                        + "Make room, or copy the folder to a larger disk and repair it there."
+                );
+            }
+
+            Write(target, cancellationToken);
+            _swap.Commit();
+        }
+        finally
+        {
+            _swap.Discard();
+        }
+    }
+
+    public void Dispose()
+    {
+        _journal?.Dispose();
+        _folder.Dispose();
+    }
+
+    /// <summary>Entries that look expired are kept, because the clock may be ahead.</summary>
+    private void Write(string target, CancellationToken cancellationToken)
+    {
+        string tables = Path.Combine(target, DataDirectory.DatabaseName);
+        AtomicFile.MakePrivateFolder(tables);
+        using RocksDatabase database = RocksDatabase.Open(tables, certainMs: () => 0, create: true);
+        MergeMark mark = new(Generation: -1, CopyEntries(database, cancellationToken));
+        foreach (Generation generation in Generations)
+        {
+            mark = Merge.Run(generation, database, mark);
+        }
+
+        using Journal journal = Journal.Empty(
+            new(Path.Combine(target, DataDirectory.JournalName)),
+            RocksDatabaseSettings.GenerationBytes(target),
+            mark.TablesFormat
+        );
+        journal.Restart(database);
+        new FormatFile(target).Write(Math.Max(FormatFile.WithJournal, Math.Max(mark.TablesFormat, _folder.Format.Current)));
+    }
+
+    /// <summary>Returns the oldest format that can hold the entries.</summary>
+    private int CopyEntries(RocksDatabase database, CancellationToken cancellationToken)
+    {
+        using WriteBatch batch = new();
+        (int format, long bytes) = (FormatFile.Encrypted, 0);
+        foreach (Row row in _database!.ReadEntries())
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            batch.Put(row.Key.Span, row.Value.Span);
+            if (EntryHeader.TryRead(row.Value.Span, out EntryHeader header))
+            {
+                format = Math.Max(format, FormatFile.NeededBy(KeyRange.Of(row.Key.Span), header));
+            }
+
+            if ((bytes += row.Value.Length) > BatchBytes)
+            {
+                database.Write(batch);
+                batch.Clear();
+                bytes = 0;
+            }
+        }
+
+        database.Write(batch);
+        if (_folder.Format.Current < FormatFile.WithJournal)
+        {
+            OwnEntries.MoveLastBackup(database);
+        }
+
+        return format;
+    }
+}
