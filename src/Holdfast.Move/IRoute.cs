@@ -21,7 +21,7 @@ internal interface IRoute
 
     RouteKind Kind => RouteKind.Between;
 
-    /// <summary>Those of the other store, for <see cref="RouteKind.Forwarding"/>.</summary>
+    /// <summary>Those of the other store, if the writes go there. Otherwise null.</summary>
     IReplicas? Replicas => null;
 
     /// <inheritdoc cref="IEntryStore.ReadAsync"/>

@@ -28,8 +28,8 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     public Capabilities Capabilities =>
         _route switch
         {
+            { Replicas: { } replicas } => WhileForwardingTo(replicas),
             { Kind: RouteKind.OwnStore } => WithoutMove,
-            { Kind: RouteKind.Forwarding } route => WhileForwardingTo(route.Replicas),
             _ => DuringMove,
         };
 
@@ -93,7 +93,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
         return _route!;
     }
 
-    private Capabilities WhileForwardingTo(IReplicas? replicas) =>
+    private Capabilities WhileForwardingTo(IReplicas replicas) =>
         _whileForwarding is { } known && known.Replicas == replicas
             ? known
             : _whileForwarding = DuringMove with { Replicas = replicas };

@@ -17,6 +17,8 @@ internal sealed class MirroringRoute(
 
     public RouteKind Kind => RouteKind.OwnStore;
 
+    public IReplicas? Replicas => record.Current.IsForwarding ? afterSwitch.Replicas : null;
+
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
         var read = await store.ReadAsync(key, cancellationToken);

@@ -39,6 +39,26 @@ public sealed class ReplicaCountTests
     }
 
     [Fact]
+    public async Task After_a_move_out_the_replicas_of_Redis_count()
+    {
+        using TemporaryFolder folder = new();
+        using var redis = await RealRedis.StartAsync();
+        using var replica = await redis.AddReplicaAsync();
+        await redis.Address.AskAsync("WAIT 1 0");
+        await using var holdfast = await Moves.StartEmbeddedAsync(
+            folder,
+            from: null,
+            s_longWait,
+            HoldfastProcess.LongMoveTimeout
+        );
+
+        Assert.Equal(0, (await holdfast.RunAsync("move", "out", $"redis://{redis.Address.Authority}")).ExitCode);
+        Assert.Equal(0, await holdfast.Redis!.AskNumberAsync("DEL a", "WAIT 1 0"));
+        await holdfast.FinishAsync();
+        Assert.Equal(1, await holdfast.Redis!.AskNumberAsync("SET a 1", "WAIT 1 0"));
+    }
+
+    [Fact]
     public async Task The_replicas_of_the_old_store_count_only_while_a_move_forwards()
     {
         using TemporaryFolder folder = new();
