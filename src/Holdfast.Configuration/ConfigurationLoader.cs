@@ -1,4 +1,5 @@
 using System.Collections;
+using Holdfast.Access;
 
 namespace Holdfast.Configuration;
 
@@ -133,6 +134,10 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
             ListenerWarnings = [.. ConfigurationWarnings.FindMisdirected(loader._options, loader._written)],
         };
     }
+
+    /// <summary>Reads only <c>redis.password_file</c>, with the rules of a start.</summary>
+    public static LoadedConfiguration LoadPasswordFile(string path) =>
+        Load(path, () => Stream.Null, new Dictionary<string, string>(), [(path, "redis.password_file", path)]);
 
     private void ApplyFile(Func<Stream> open)
     {
@@ -304,6 +309,14 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         try
         {
             var file = _options.Secrets[secret.Path] = new SecretFile(path);
+            if (secret.Path == "redis.password")
+            {
+                var error = PasswordFile.FindError(file.Last, line => secret.Apply(entry with { Kind = EntryKind.Quoted, Text = line }, _options));
+                _warnings.AddRange(PasswordFile.FindWarnings(file.Last).Select(warning => $"{source.Place}: {secret.Path}_file: {path} {warning}"));
+                _options.Redis.Password = error is null ? file.Last : null;
+                return error;
+            }
+
             if (secret.Path.EndsWith("password", StringComparison.Ordinal) && file.Oddity is { } oddity)
             {
                 _warnings.Add($"{source.Place}: {secret.Path}_file: {path} {oddity}, and that is part of the password: remove it if the login fails");

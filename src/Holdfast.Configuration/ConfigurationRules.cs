@@ -81,7 +81,8 @@ internal static class ConfigurationRules
             ("cassandra.tls.cert", "cassandra.tls.key"), ("cassandra.tls.key", "cassandra.tls.cert"), ("cassandra.tls.cert", "cassandra.tls.ca"),
             ("move.tls.cert", "move.tls.key"), ("move.tls.key", "move.tls.cert"),
             ("proxy.tls.cert", "proxy.tls.key"), ("proxy.tls.key", "proxy.tls.cert"), ("redis.socket_group", "redis.socket"),
-            ("redis.sentinel_port", "redis.listen_port"),
+            ("redis.sentinel_port", "redis.listen_port"), ("redis.sentinel_tls_port", "redis.tls_port"),
+            ("redis.tls_port", "tls.cert"), ("http.tls_port", "tls.cert"),
         ];
         foreach (var (one, needed) in needs.Where(pair => IsSet(pair.One) && !IsSet(pair.Needed)))
         {
@@ -108,6 +109,14 @@ internal static class ConfigurationRules
             yield return (["backup.interval", "backup.at"], "with backup.at, the interval must be whole days or divide a day, such as 7d or 6h");
         }
 
+        (string Tls, string Plain, bool IsOpen)[] pairs =
+            [("redis.tls_port", "redis.listen_port", IsSet("redis.listen_port")), ("http.tls_port", "listen_port", options.Service.ServesHttp)];
+        foreach (var (tls, plain, _) in pairs.Where(pair => pair.IsOpen && IsSet(pair.Tls) && IsSet("tls.client_ca") && !options.Proxy.IsSet))
+        {
+            yield return ([tls, "tls.client_ca"],
+                $"tls.client_ca demands a certificate, but beside {tls}, {plain} has no TLS: set tls.client_ca after you have closed the plain port");
+        }
+
         if (FindUrlProblem(options.Storage, IsSet("postgres.url")) is { } problem)
         {
             yield return (["postgres.url", "postgres.url_file", "storage.engine"], problem);
@@ -130,6 +139,8 @@ internal static class ConfigurationRules
         [
             ("listen_port", service.ListenAddress, options.Proxy.IsSet || !service.ServesHttp ? 0 : service.ListenPort), ("admin.listen_port", admin.ListenAddress, admin.ListenPort),
             ("redis.listen_port", redis.ListenAddress, redis.ListenPort ?? 0), ("redis.sentinel_port", redis.ListenAddress, redis.SentinelPort ?? 0),
+            ("http.tls_port", service.ListenAddress, options.Proxy.IsSet || !service.ServesHttp ? 0 : service.TlsPort ?? 0),
+            ("redis.tls_port", redis.ListenAddress, redis.TlsPort ?? 0), ("redis.sentinel_tls_port", redis.ListenAddress, redis.SentinelTlsPort ?? 0),
         ];
         foreach (var (one, other) in listeners.SelectMany((one, index) => listeners[(index + 1)..].Select(other => (one, other))))
         {
@@ -206,8 +217,8 @@ internal static class ConfigurationRules
             return $"{url} is this server's own redis.socket: while both run, give Holdfast another path";
         }
 
-        var isOwn = url.Servers is [System.Net.DnsEndPoint { Host: var host, Port: var port }] && port == redis.ListenPort
-            && (host == redis.ListenAddress || (host is "localhost" or "127.0.0.1" && Overlap(host, redis.ListenAddress)));
+        var isOwn = url.Servers is [System.Net.DnsEndPoint { Host: var host, Port: var port }] && (port == redis.ListenPort || port == redis.TlsPort)
+            && (Hosts.Split(redis.ListenAddress).Contains(host) || (host is "localhost" or "127.0.0.1" && Overlap(host, redis.ListenAddress)));
         return isOwn ? $"{url} is this server's own Redis listener: while both run, give Holdfast another port" : null;
     }
 
@@ -215,8 +226,8 @@ internal static class ConfigurationRules
 
     private static bool Overlap(string one, string other)
     {
-        var (left, right) = (Normalize(one), Normalize(other));
-        return left == right || IsAnyAddress(left) || IsAnyAddress(right);
+        var (left, right) = (Array.ConvertAll(Hosts.Split(one), Normalize), Array.ConvertAll(Hosts.Split(other), Normalize));
+        return left.Intersect(right).Any() || left.Concat(right).Any(IsAnyAddress);
 
         static string Normalize(string address) => address is "localhost" ? "127.0.0.1" : address.Trim('[', ']');
         static bool IsAnyAddress(string address) => address is "" or "0.0.0.0" or "::";

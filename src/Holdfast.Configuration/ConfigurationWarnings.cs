@@ -57,7 +57,7 @@ internal static class ConfigurationWarnings
 
     private static IEnumerable<(string Path, string Reason)> ListUnusedByListeners(RedisOptions redis)
     {
-        if (redis.ListenPort is null)
+        if ((redis.ListenPort ?? redis.TlsPort) is null)
         {
             yield return ("redis.listen_address", "redis.listen_port is not set: set it, or remove the address");
         }
@@ -67,7 +67,7 @@ internal static class ConfigurationWarnings
             yield return ("redis.socket_mode", "redis.socket is not set: set it, or remove the mode");
         }
 
-        if (redis.SentinelPort is null)
+        if ((redis.SentinelPort ?? redis.SentinelTlsPort) is null)
         {
             yield return ("redis.sentinel_name", "redis.sentinel_port is not set: set it to answer Sentinel clients");
             yield return ("redis.sentinel_announce", "redis.sentinel_port is not set: set it to answer Sentinel clients");
@@ -124,6 +124,11 @@ internal static class ConfigurationWarnings
         if (options.Backup.Path is null)
         {
             unused.Add(("backup", "backup.path is not set: set it to get backups on a schedule"));
+        }
+
+        if (!options.Service.ServesHttp)
+        {
+            unused.Add(("http.tls_port", "http.enabled is false: remove it"));
         }
 
         if (!options.Redis.HasListener)
@@ -199,15 +204,28 @@ internal static class ConfigurationWarnings
         if (
             redis.ListenPort is { } port
             && Find("redis.listen_address") is null
-            && Hosts.IsLoopback(redis.ListenAddress)
-            && !Hosts.IsLoopback(service.ListenAddress)
+            && Hosts.AreLoopback(redis.ListenAddress)
+            && !Hosts.AreLoopback(service.ListenAddress)
             && Find("listen_address") is { } address
         )
         {
-            var host = service.ListenAddress is "" ? "::" : service.ListenAddress.Trim('[', ']');
+            var host = service.ListenAddress is ""
+                ? "::"
+                : Hosts.Split(service.ListenAddress).First(one => !Hosts.IsLoopback(one)).Trim('[', ']');
             yield return $"{address.Source.Place}: listen_address: is only for HTTP, so Redis clients are served on loopback alone: "
                 + $"give --redis {(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}, or set redis.listen_address"
                 + (redis.Password is null && options.AccessFile is null ? ", and protect the port with redis.password_file" : "");
+        }
+
+        if (
+            !options.Proxy.IsSet
+            && service is { ServesHttp: true, HasTlsOnListenPort: true }
+            && redis is { ListenPort: not null, TlsPort: not null }
+            && Find("redis.tls_port") is { } tls
+        )
+        {
+            yield return $"{tls.Source.Place}: redis.tls_port: is only for Redis clients, so listen_port requires TLS: "
+                + "if HTTP clients or health checks use it without TLS, set http.tls_port too";
         }
 
         if (service.ListenPort == RedisOptions.UsualPort && !redis.HasListener && Find("listen_port") is { } http)

@@ -49,7 +49,10 @@ internal sealed class HoldfastOptions
 
     public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout, History);
 
-    public AccessOptions Access => new(AccessFile, Redis.Password, NeedsCertificate: Service.TlsClientCaPath is not null);
+    public AccessOptions Access => new(AccessFile, Redis.Password, NeedsCertificate: Service.TlsClientCaPath is not null)
+    {
+        PasswordPath = Secrets.GetValueOrDefault("redis.password")?.Path,
+    };
 
     /// <summary>Returns what reads the current value of a password; null unless it comes from a file.</summary>
     public Func<string>? ReaderOf(string setting) => Secrets.TryGetValue(setting, out var file) && file.Last.Length > 0 ? file.Read : null;

@@ -8,4 +8,9 @@ internal static class Hosts
     /// <summary>Whether a host is this machine's loopback. No name is resolved.</summary>
     public static bool IsLoopback(string host) =>
         host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
+
+    /// <summary>The hosts of a listen address. An empty setting has one empty host.</summary>
+    public static string[] Split(string hosts) => hosts.Split(',');
+
+    public static bool AreLoopback(string hosts) => Split(hosts).All(IsLoopback);
 }

@@ -13,7 +13,7 @@ internal static partial class RedisDirectives
         ("protected-mode", "Redis clients are served on loopback, unless you set redis.listen_address"),
         ("unixsocket", "give --redis PATH, or set redis.socket"),
         ("unixsocketperm", "set redis.socket_mode, and redis.socket_group"),
-        ("aclfile user", "set access.file; 'holdfast token' writes its lines"),
+        ("aclfile user", "set access.file; 'holdfast token' writes its lines, and keeps a user's password with --ask-password"),
         ("dir", "give --data FOLDER, or set storage.embedded.path"),
         ("save dbfilename", "each write is on the disk before its reply; for snapshots, set backup.path"),
         ("appendonly appendfsync", "each write is on the disk before its reply, unless you set storage.embedded.durability"),
@@ -25,7 +25,8 @@ internal static partial class RedisDirectives
         ("rename-command", "commands keep their names; to turn FLUSHDB and FLUSHALL off, set redis.allow_flush to false"),
         ("maxclients", "set limits.max_connections"),
         ("databases", "there are always 16"),
-        ("tls-port tls-cert-file tls-key-file", "set tls.cert and tls.key; redis.listen_port then needs TLS"),
+        ("tls-port tls-cert-file tls-key-file", "set tls.cert, tls.key and redis.tls_port"),
+        ("timeout", "set redis.idle_timeout"),
         ("tls-ca-cert-file tls-auth-clients", "set tls.client_ca"),
         (
             "replicaof slaveof masterauth",

@@ -10,6 +10,8 @@ internal sealed class SecretFile
     /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
     public SecretFile(string path) => (_path, _last) = (path, ReadText(path));
 
+    public string Path => _path;
+
     /// <summary>What an editor or a shell may have added unnoticed; null if there is nothing of the kind.</summary>
     public string? Oddity =>
         _last switch

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Access;
 using Holdfast.Sessions;
 
 namespace Holdfast.Configuration;
@@ -29,6 +30,7 @@ internal static class SettingFormat
     public const string Mask = "********";
 
     private const int MaxMessageChars = 100;
+    private const int MaxHosts = 8;
 
     private static readonly (string Suffix, long Factor)[] s_byteUnits =
         [("TiB", 1L << 40), ("GiB", 1L << 30), ("MiB", 1L << 20), ("KiB", 1L << 10), ("", 1)];
@@ -66,6 +68,12 @@ internal static class SettingFormat
         (text, out value) => (value = TimeOfDay.Parse(text)) is not null || text.Length == 0,
         value => value is null ? null : Quote(value.ToString()),
         explain: text => TimeOfDay.Parse(text.Split(' ')[0]) is null ? null : "this machine knows no such time zone: check its name, or install tzdata");
+
+    /// <summary>For timeouts that Redis has too. A number without a unit is in seconds, as there.</summary>
+    public static SettingFormat<TimeSpan> TimeoutSeconds() => Number(
+        "whole seconds, or a time such as 5m; 0 for never",
+        0, int.MaxValue, text => ParseTimeIn(1_000, text), number => TimeSpan.FromSeconds(number),
+        value => (long)value.TotalSeconds, Amounts.ExplainTime);
 
     public static SettingFormat<double> Ratio() => Scalar<double>(
         "a number from 0 to 1, such as 0.01",
@@ -147,7 +155,7 @@ internal static class SettingFormat
     /// <summary>A password that clients must give. The mask is refused, or the output of <c>config show</c> would set a known one.</summary>
     public static SettingFormat<string?> Password() => Scalar<string?>(
         "a password of 1 to 1024 bytes, other than the asterisks that 'config show' prints",
-        (text, out value) => Encoding.UTF8.GetByteCount(value = text) is > 0 and <= 1024 && text != Mask,
+        (text, out value) => PasswordFile.HasValidLength(value = text) && text != Mask,
         value => value is null ? null : Quote(value),
         isPrivate: true);
 
@@ -173,6 +181,21 @@ internal static class SettingFormat
                 : null;
         },
         value => value.Count == 0 ? null : $"[{string.Join(", ", value.Select(Quote))}]");
+
+    /// <summary>A YAML list, or text with commas or spaces. The value has commas. An empty host is valid only alone.</summary>
+    public static SettingFormat<string> HostList(string description, Func<string, bool> isValid) => new(
+        description,
+        (entry, out value) =>
+        {
+            var hosts = entry.Kind is EntryKind.List or EntryKind.Section ? entry.Items ?? []
+                : entry.Text.Length == 0 ? [""]
+                : entry.Text.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+            value = string.Join(',', hosts);
+            return hosts.Count is 0 or > MaxHosts ? $", found {hosts.Count} of them, but 1 to {MaxHosts} are allowed"
+                : hosts.All(host => isValid(host) && !host.StartsWith('-') && (host.Length > 0 || hosts.Count == 1)) ? null
+                : "";
+        },
+        value => Hosts.Split(value) is [_, _, ..] hosts ? $"[{string.Join(", ", hosts.Select(Quote))}]" : Quote(value));
 
     /// <summary>Text as a message repeats it: on one line, short, without control characters.</summary>
     public static string Abbreviate(string text)

@@ -27,7 +27,7 @@ internal static class HttpCallers
         }
 
         var token = Encoding.UTF8.GetBytes(text[Scheme.Length..].Trim(' '));
-        return access.LogIn(token, certificate, context.Connection.RemoteIpAddress, out wait) is { } credential
+        return access.LogIn(token, certificate, new(context.Connection.RemoteIpAddress), out wait) is { } credential
             ? access.Find(credential, certificate)
             : null;
     }

@@ -15,9 +15,6 @@ internal sealed record Hints
     /// <summary>Why the system forbids a port.</summary>
     public required string ForbiddenPort { get; init; }
 
-    /// <summary>What makes a server read its access file again.</summary>
-    public required string Reload { get; init; }
-
     /// <summary>What to do if the admin socket denies access.</summary>
     public required string SocketPermission { get; init; }
 

@@ -17,7 +17,6 @@ internal sealed partial class MacPlatform : UnixPlatform
         {
             ListPorts = "lsof -nP -iTCP -sTCP:LISTEN",
             ForbiddenPort = "choose a port above 1023",
-            Reload = "a restart",
         };
 
     public override StringComparison PathComparison => StringComparison.OrdinalIgnoreCase;

@@ -24,7 +24,6 @@ internal abstract partial class UnixPlatform : Platform
             Quote = '\'',
             ListPorts = "ss -ltnp",
             ForbiddenPort = "ports below 1024 need the capability CAP_NET_BIND_SERVICE",
-            Reload = "'systemctl reload holdfast'",
             SocketPermission = "run the command as root or as the user of the server.",
             CloseFolder = path => $"Run as root: chown -R {Environment.UserName} {path} && chmod -R go= {path}",
         };

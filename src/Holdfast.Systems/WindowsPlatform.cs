@@ -28,7 +28,6 @@ internal sealed class WindowsPlatform : Platform
             ForbiddenPort =
                 "another program has the port, or Windows has reserved it "
                 + "('netsh interface ipv4 show excludedportrange tcp' lists those)",
-            Reload = "a restart",
             SocketPermission = "run the command as the user of the server, and as administrator only if the server runs so.",
             CloseFolder = _ => "Name a folder of your own on an NTFS drive in storage.embedded.path.",
             IoErrors =

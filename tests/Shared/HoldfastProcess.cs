@@ -148,7 +148,7 @@ internal sealed class HoldfastProcess : IAsyncDisposable
             using var json = JsonDocument.Parse(line);
             Uri[] addresses = [.. json.RootElement.GetProperty("addresses").GetString()!.Split(' ').Select(address => new Uri(address))];
             Redis = addresses.ElementAtOrDefault(2);
-            _serving.TrySetResult((addresses[0], addresses[1]));
+            _serving.TrySetResult((addresses[0], addresses.Skip(1).FirstOrDefault(address => address.Scheme == "http", addresses[1])));
         }
     }
 }

@@ -29,6 +29,10 @@ files: {}
 # The chart refuses that unless this is true.
 openToEveryPod: false
 
+# settings.redis.tls_port and settings.http.tls_port add TLS ports beside the plain ports 6379 and 8080.
+# When all clients use them, false closes each plain port that has a TLS port.
+plainPorts: true
+
 # For the embedded store and its backups. 'helm uninstall' keeps the volume.
 volume:
   size: 10Gi

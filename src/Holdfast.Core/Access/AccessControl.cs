@@ -9,94 +9,111 @@ internal sealed class AccessControl
 {
     private const int MaxLoggedErrors = 5;
 
-    /// <summary>The credential of a client that has given the password. It outlasts a change of the password, as a login on Redis does.</summary>
-    private const string KnowsPassword = "password";
-
     private static readonly Caller s_anyCertificate = new("any", Rights.Read | Rights.Write | Rights.Delete, [[]]);
 
     private readonly string? _path;
     private readonly bool _needsCertificate;
-    private readonly Password? _password;
+    private readonly Passwords? _passwords;
+    private readonly Guesses _guesses = new();
+    private readonly TimeProvider _time;
+    private readonly long _started;
     private volatile AccessList? _list;
 
-    private AccessControl(string? path, bool needsCertificate, Password? password)
+    private AccessControl(AccessOptions options, TimeProvider time)
     {
-        (_path, _needsCertificate, _password) = (path, needsCertificate, password);
-        if (path is not null)
+        (_path, _needsCertificate, _time, _started) = (options.File, options.NeedsCertificate, time, time.GetTimestamp());
+        _passwords = options.Password is { } text ? new(text, options.PasswordPath is not null, time) : null;
+        if (_path is { } path)
         {
             _list = AccessFile.Read(path, out var errors) ?? throw new IOException(string.Join(Environment.NewLine, errors));
         }
     }
 
     /// <summary>Whether callers can have tokens. The password counts as one.</summary>
-    public bool HasTokens => _list is not null || _password is not null;
+    public bool HasTokens => _list is not null || _passwords is not null;
 
     /// <summary>Returns null if the configuration restricts nobody.</summary>
     /// <exception cref="IOException">The access file has errors.</exception>
-    public static AccessControl? Create(AccessOptions options, TimeProvider time)
-    {
-        var password = options.Password is { } text ? new Password(text, time) : null;
-        return options.File is null && password is null && !options.NeedsCertificate ? null : new(options.File, options.NeedsCertificate, password);
-    }
+    public static AccessControl? Create(AccessOptions options, TimeProvider time) =>
+        options is { File: null, Password: null, NeedsCertificate: false } ? null : new(options, time);
 
-    /// <summary>Takes the password of a configuration that was read again. A mistake in that must not open the server, or close it.</summary>
+    /// <summary>Takes the passwords of a configuration that was read again. A mistake in that must not open the server, or close it.</summary>
     /// <param name="access">Null if nobody is restricted.</param>
-    public static void ReloadPassword(AccessControl? access, string? next, IReadOnlyList<string> errors, ILogger logger)
+    /// <returns>Why the old passwords stay; null if they do not.</returns>
+    public static string? ReloadPassword(AccessControl? access, AccessOptions next, IReadOnlyList<string> errors, ILogger logger)
     {
-        var password = access?._password;
-        if (password is null && next is null)
+        var passwords = access?._passwords;
+        if (passwords is null && next.Password is null)
         {
-            return;
+            return null;
         }
 
-        if (errors.Count > 0)
+        if (errors.Count > 0 || passwords is null || next.Password is null)
         {
-            logger.PasswordNotReloaded($"the configuration has errors ({string.Join("; ", errors.Take(MaxLoggedErrors))})");
+            var problem = errors.Count > 0
+                ? $"the configuration has errors ({string.Join("; ", errors.Take(MaxLoggedErrors))})"
+                : $"restart Holdfast to {(next.Password is null ? "remove the" : "add a")} password";
+            logger.PasswordNotReloaded(problem);
+            return problem;
         }
-        else if (password is null || next is null)
-        {
-            logger.PasswordNotReloaded($"restart Holdfast to {(next is null ? "remove the" : "add a")} password");
-        }
-        else if (password.Change(next))
+
+        if (passwords.Change(next.Password, next.PasswordPath is not null))
         {
             logger.PasswordChanged();
+            foreach (var warning in next.PasswordPath is null ? [] : PasswordFile.FindWarnings(next.Password).Take(MaxLoggedErrors))
+            {
+                logger.DoubtfulPassword(warning);
+            }
         }
+
+        return null;
     }
 
-    /// <summary>Reads the access file again. If it has errors, the old callers stay.</summary>
-    public void Reload(ILogger logger)
+    /// <summary>Reads the access file again. If it has errors, this returns them, and the old callers stay.</summary>
+    public string? Reload(ILogger logger)
     {
-        if (_path is null)
-        {
-            return;
-        }
-
-        if (AccessFile.Read(_path, out var errors) is { } list)
+        if (AccessFile.Read(_path!, out var errors) is { } list)
         {
             _list = list;
-            logger.AccessGiven(_path, list.Count);
+            logger.AccessGiven(_path!, list.Count);
+            return null;
         }
-        else
-        {
-            logger.AccessNotReloaded(string.Join("; ", errors.Take(MaxLoggedErrors)));
-        }
+
+        var problem = string.Join("; ", errors.Take(MaxLoggedErrors));
+        logger.AccessNotReloaded(problem);
+        return problem;
     }
 
-    /// <summary>Returns the credential for a token or the password; null if it is neither.</summary>
-    /// <param name="client">Null on a Unix socket.</param>
+    /// <summary>Returns the credential for a token or a password; null if it is neither.</summary>
     /// <param name="wait">For so long, the client must not learn the result. A token cannot be guessed, and never waits.</param>
-    public string? LogIn(ReadOnlySpan<byte> token, string? certificate, IPAddress? client, out TimeSpan wait)
+    public string? LogIn(ReadOnlySpan<byte> token, string? certificate, LoginAttempt attempt, out TimeSpan wait)
     {
         wait = TimeSpan.Zero;
-        var credential = AccessList.CredentialOf(token);
-        return Find(credential, certificate) is not null ? credential
-            : !Lacks(certificate) && _password?.Check(credential, client, out wait) is true ? KnowsPassword
-            : null;
+        var hash = AccessList.CredentialOf(token);
+        if (Find(hash, certificate) is not null)
+        {
+            return hash;
+        }
+
+        if (Lacks(certificate) || (_passwords is null && _list is not { HasPasswords: true }))
+        {
+            return null;
+        }
+
+        var credential = LogInWithPassword(hash, attempt);
+        wait = _guesses.Note(attempt.Client, credential is not null, _time.GetElapsedTime(_started));
+        return credential;
     }
+
+    /// <summary>Whether a user could log in with the token or password of this hash. Only for checks: it does not slow guesses down.</summary>
+    public bool Accepts(string hash, string? user) => _list?.Find(hash) is not null || LogInWithPassword(hash, new(null, user)) is not null;
+
+    /// <inheritdoc cref="Passwords.ReadUsage"/>
+    public List<Usage> ReadPasswordUsage(IEnumerable<string?> connections) => _passwords?.ReadUsage(connections) ?? [];
 
     /// <summary>Returns null if nobody has these credentials. A token has priority over the certificate.</summary>
     public Caller? Find(string? token, string? certificate) => Lacks(certificate) ? null
-        : token == KnowsPassword ? Password.Holder
+        : Passwords.HasIssued(token) ? Passwords.Holder
         : !HasTokens ? s_anyCertificate
         : (token ?? certificate) is { } credential ? _list?.Find(credential) : null;
 
@@ -111,7 +128,7 @@ internal sealed class AccessControl
             logger.AccessGiven(access._path!, list.Count);
         }
 
-        if (access?._password is not null)
+        if (access?._passwords is not null)
         {
             logger.PasswordGiven();
         }
@@ -123,6 +140,10 @@ internal sealed class AccessControl
             logger.AccessOpen(isExposed ? LogLevel.Warning : LogLevel.Information, reached);
         }
     }
+
+    /// <summary>The name only decides between those who share a password, because HTTP clients and proxies of 0.4.0 do not send it.</summary>
+    private string? LogInWithPassword(string hash, LoginAttempt attempt) =>
+        _list?.FindPassword(hash, attempt.User) ?? _passwords?.LogIn(hash, attempt) ?? _list?.FindUnsharedPassword(hash);
 
     private bool Lacks(string? certificate) => _needsCertificate && certificate is null;
 }

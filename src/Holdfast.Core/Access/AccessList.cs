@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -9,7 +8,7 @@ namespace Holdfast.Access;
 /// The callers of an access file. Each line has a name, a credential, rights and key prefixes:
 /// <c>wiki sha256:9f86… read,write enwiki:</c>.
 /// </summary>
-/// <param name="callers">By credential, as the file has it.</param>
+/// <param name="callers">By credential, as the file has it. That of a password also has the name of its caller.</param>
 internal sealed class AccessList(Dictionary<string, Caller> callers)
 {
     public const string AllKeys = "*";
@@ -17,21 +16,37 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
     /// <summary>The start of a token lets scanners find it in source code.</summary>
     public const string TokenStart = "holdfast_";
     public const int TokenBytes = 32;
+    public const int MaxNameLength = 64;
 
-    private const string TokenMarker = "sha256:";
+    public const string TokenMarker = "sha256:";
+
+    /// <summary>Stands before the hash of a password. Unlike a token, a password can be guessed.</summary>
+    private const string PasswordMarker = "password:";
     private const string CertificateMarker = "cert:";
     private const int MaxErrors = 100;
-    private const int MaxNameLength = 64;
 
-    /// <summary>The number of tokens and certificates.</summary>
+    /// <summary>The credentials of all callers that have a password, by its hash. As on Redis, users can share a password.</summary>
+    private readonly ILookup<string, string> _passwords = callers
+        .Keys.Where(credential => credential.StartsWith(PasswordMarker, StringComparison.Ordinal))
+        .ToLookup(credential => credential.Split(' ')[0][PasswordMarker.Length..], new ConstantTimeComparer());
+
+    /// <summary>The number of tokens, passwords and certificates.</summary>
     public int Count => callers.Count;
+
+    public bool HasPasswords => _passwords.Count > 0;
 
     /// <summary>Valid lines that may not mean what their writer expects.</summary>
     public IReadOnlyList<(int Line, string Message)> Warnings { get; private init; } = [];
 
-    /// <summary>Returns the line for a new token.</summary>
-    public static string Format(string name, ReadOnlySpan<byte> token, string rights, IReadOnlyList<string> prefixes) =>
-        $"{name} {CredentialOf(token)} {rights} {(prefixes.Count == 0 ? AllKeys : string.Join(',', prefixes))}";
+    /// <summary>Returns the line for a token or a password.</summary>
+    public static string Format(
+        string name,
+        ReadOnlySpan<byte> token,
+        string rights,
+        IReadOnlyList<string> prefixes,
+        bool isPassword = false
+    ) =>
+        $"{name} {(isPassword ? PasswordMarker : "")}{CredentialOf(token)} {rights} {(prefixes.Count == 0 ? AllKeys : string.Join(',', prefixes))}";
 
     /// <summary>Reads the lines of a file. Adds each error with its line number. No error repeats a credential.</summary>
     public static AccessList Parse(IEnumerable<string> lines, List<(int Line, string Message)> errors)
@@ -73,10 +88,7 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
                 continue;
             }
 
-            if (
-                fields[0].Length > MaxNameLength
-                || !fields[0].All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.')
-            )
+            if (fields[0].Length > MaxNameLength || !fields[0].All(IsNameLetter))
             {
                 errors.Add((number, $"the name must have at most {MaxNameLength} letters, digits, dots, dashes and underscores"));
             }
@@ -117,22 +129,9 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
                     ]
                     : [.. prefixes.Select(Encoding.UTF8.GetBytes)]
             );
-            var isCertificate =
-                fields[1].StartsWith(CertificateMarker, StringComparison.Ordinal) && fields[1].Length > CertificateMarker.Length;
-            if (!isCertificate && !IsToken(fields[1]))
+            if (Add(callers, fields[1], caller) is { } error)
             {
-                errors.Add(
-                    (
-                        number,
-                        $"the credential must be {TokenMarker} and 64 hexadecimal digits, or {CertificateMarker} and a name; 'holdfast token' prints a line"
-                    )
-                );
-            }
-            else if (!callers.TryAdd(isCertificate ? fields[1] : fields[1].ToLowerInvariant(), caller))
-            {
-                errors.Add(
-                    (number, isCertificate ? "another line has the same certificate name" : "another line has the same token")
-                );
+                errors.Add((number, error));
             }
         }
 
@@ -152,6 +151,15 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
 
     /// <summary>Returns null if no line has the credential.</summary>
     public Caller? Find(string credential) => callers.GetValueOrDefault(credential);
+
+    /// <summary>Returns the credential of the caller with this password and name, or null.</summary>
+    public string? FindPassword(string hash, string? user) =>
+        _passwords[hash].FirstOrDefault(credential => callers[credential].Name == user);
+
+    /// <summary>Returns the credential of the caller with this password; null if there is none, or more than one.</summary>
+    public string? FindUnsharedPassword(string hash) => _passwords[hash].ToList() is [var only] ? only : null;
+
+    public static bool IsNameLetter(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.';
 
     public bool HasCaller(string name) => callers.Values.Any(caller => caller.Name == name);
 
@@ -180,6 +188,35 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
     public static string ToText(Rights rights) =>
         rights.ToString().ToLowerInvariant().Replace(", ", " and ", StringComparison.Ordinal);
 
+    /// <summary>Returns null, or the error of the credential.</summary>
+    private static string? Add(Dictionary<string, Caller> callers, string credential, Caller caller)
+    {
+        if (credential.StartsWith(CertificateMarker, StringComparison.Ordinal) && credential.Length > CertificateMarker.Length)
+        {
+            return callers.TryAdd(credential, caller) ? null : "another line has the same certificate name";
+        }
+
+        if (IsToken(credential))
+        {
+            return callers.TryAdd(credential.ToLowerInvariant(), caller) ? null : "another line has the same token";
+        }
+
+        if (!credential.StartsWith(PasswordMarker, StringComparison.Ordinal))
+        {
+            return $"the credential must be {TokenMarker} and 64 hexadecimal digits, or {CertificateMarker} and a name; 'holdfast token' prints a line";
+        }
+
+        if (!IsToken(credential[PasswordMarker.Length..]))
+        {
+            return $"the file takes only the hash of a password, as {PasswordMarker}{TokenMarker} and 64 hexadecimal digits; "
+                + "'holdfast token --ask-password' prints a line";
+        }
+
+        return callers.TryAdd($"{credential.ToLowerInvariant()} {caller.Name}", caller)
+            ? null
+            : "another line has the same name and password";
+    }
+
     private static bool IsSecret(string word) =>
         word.StartsWith(TokenStart, StringComparison.Ordinal)
         && word.Length == TokenStart.Length + (2 * TokenBytes)
@@ -189,13 +226,4 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
         credential.StartsWith(TokenMarker, StringComparison.Ordinal)
         && credential.Length == TokenMarker.Length + (2 * SHA256.HashSizeInBytes)
         && credential[TokenMarker.Length..].All(char.IsAsciiHexDigit);
-
-    /// <summary>Compares credentials in constant time. Attackers cannot predict hash codes, because .NET seeds them at random.</summary>
-    private sealed class ConstantTimeComparer : IEqualityComparer<string>
-    {
-        public bool Equals(string? x, string? y) =>
-            CryptographicOperations.FixedTimeEquals(MemoryMarshal.AsBytes(x.AsSpan()), MemoryMarshal.AsBytes(y.AsSpan()));
-
-        public int GetHashCode(string credential) => credential.GetHashCode(StringComparison.Ordinal);
-    }
 }

@@ -11,4 +11,7 @@ internal static partial class AccessLog
 
     [LoggerMessage(1132, LogLevel.Error, "redis.password stays as it was: {Reason}")]
     public static partial void PasswordNotReloaded(this ILogger logger, string reason);
+
+    [LoggerMessage(820, LogLevel.Warning, "In redis.password_file, {Warning}")]
+    public static partial void DoubtfulPassword(this ILogger logger, string warning);
 }

@@ -6,5 +6,8 @@ namespace Holdfast.Configuration;
 /// <param name="NeedsCertificate">Whether <c>tls.client_ca</c> is set.</param>
 internal readonly record struct AccessOptions(string? File, string? Password, bool NeedsCertificate)
 {
+    /// <summary>The file whose text <see cref="Password"/> is; null if the setting gives the password itself.</summary>
+    public string? PasswordPath { get; init; }
+
     public override string ToString() => nameof(AccessOptions); // without the password
 }

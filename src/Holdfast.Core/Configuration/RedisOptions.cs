@@ -6,12 +6,19 @@ internal sealed class RedisOptions
 {
     public const int UsualPort = 6379;
 
-    public string ListenAddress = "127.0.0.1";
+    /// <summary>One or more hosts, with commas between.</summary>
+    public string ListenAddress = "localhost";
 
     /// <summary>Null for no port.</summary>
     public int? ListenPort;
 
-    /// <summary>Null for none. It holds for HTTP too.</summary>
+    /// <summary>Null for none. With it, <see cref="ListenPort"/> and <see cref="SentinelPort"/> have no TLS.</summary>
+    public int? TlsPort;
+
+    /// <summary>Zero for never.</summary>
+    public TimeSpan IdleTimeout;
+
+    /// <summary>Null for none. It holds for HTTP too. From a file, it has a password on each line.</summary>
     public string? Password;
 
     /// <summary>The path of a Unix socket; null for none.</summary>
@@ -24,12 +31,13 @@ internal sealed class RedisOptions
 
     /// <summary>Null to answer no Sentinel clients.</summary>
     public int? SentinelPort;
+    public int? SentinelTlsPort;
     public string SentinelName = "mymaster";
 
     /// <summary><c>HOST:PORT</c>; null for the address at which each client has reached the Sentinel port.</summary>
     public string? SentinelAnnounce;
 
-    public bool HasListener => ListenPort is not null || Socket is not null;
+    public bool HasListener => (ListenPort ?? TlsPort) is not null || Socket is not null;
 
     /// <summary>The life of a string that is written without a time. Null to let the store decide.</summary>
     public SessionTtl? DefaultTtl;

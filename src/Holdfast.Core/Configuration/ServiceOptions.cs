@@ -17,11 +17,18 @@ internal sealed class ServiceOptions
 
     /// <summary>Whether Kask's default path <c>/v1/</c> works too: true until <see cref="BaseUri"/> is set.</summary>
     public bool AcceptsKaskPath => _baseUri is null;
+
+    /// <summary>One or more hosts, with commas between.</summary>
     public string ListenAddress = "localhost";
 
     /// <summary>It also names the instance for commands, even without <see cref="ServesHttp"/>.</summary>
     public int ListenPort = 8080;
     public bool ServesHttp = true;
+
+    /// <summary>Null for none. With it, <see cref="ListenPort"/> has no TLS.</summary>
+    public int? TlsPort;
+
+    public bool HasTlsOnListenPort => TlsCertificatePath is not null && TlsPort is null;
 
     /// <summary>
     /// Whether a request is answered 403 if its <c>Host</c> does not name this machine. Not a setting: true while the service listens on

@@ -46,10 +46,8 @@ internal sealed class Refusals
             _ => "right",
         };
 
-    /// <summary>A client's address for the operator. The same IPv4 client has one name on all listeners.</summary>
-    /// <param name="client">Null on a Unix socket.</param>
-    public static string NameOf(IPAddress? client) =>
-        (client is { IsIPv4MappedToIPv6: true } ? client.MapToIPv4() : client)?.ToString() ?? "the Unix socket";
+    /// <inheritdoc cref="ClientName"/>
+    public static string NameOf(IPAddress? client) => ClientName.Of(client);
 
     /// <param name="client">The address of the client.</param>
     /// <param name="isLoggedIn">True for a request of a client that has logged in, or needs no login. Only those can recur.</param>

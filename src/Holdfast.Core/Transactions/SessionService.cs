@@ -48,6 +48,9 @@ internal sealed class SessionService(
     /// <summary>Whether clients may flush a database. The operator always may.</summary>
     public bool AllowsFlush { get; } = options.Redis.AllowsFlush;
 
+    /// <summary><c>redis.idle_timeout</c>, for clients that ask for it.</summary>
+    public TimeSpan IdleTimeout { get; } = options.Redis.IdleTimeout;
+
     public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
 
     /// <summary>The client of all HTTP requests.</summary>

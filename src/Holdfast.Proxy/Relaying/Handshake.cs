@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Access;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Values;
@@ -20,6 +21,9 @@ internal sealed record Handshake
 
     public bool SkipsPushes => IsResp3 && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 
+    /// <summary>Null for the user <c>default</c>.</summary>
+    private byte[]? User { get; init; }
+
     private string? Name { get; init; }
 
     private string? LibraryName { get; init; }
@@ -37,7 +41,7 @@ internal sealed record Handshake
             "HELLO" => AfterHello(arguments, reply),
             "SELECT" when reply[0] == '-' => this with { Database = RefusedSelect.DatabaseAfter(arguments, Database) },
             _ when reply[0] == '-' => this,
-            "AUTH" => this with { Token = arguments[arguments.Count - 1].ToArray() },
+            "AUTH" => AfterLogin(arguments.Count == 3 ? arguments[1] : default, arguments[arguments.Count - 1]),
             "SELECT" => this with { Database = (int)(Integers.Parse(arguments[1].Span) ?? 0) },
             "RESET" => new() { LibraryName = LibraryName, LibraryVersion = LibraryVersion },
             "CLIENT" when arguments.Is(1, "SETNAME"u8) => this with { Name = TextOf(arguments[2]) },
@@ -50,12 +54,12 @@ internal sealed record Handshake
         };
     }
 
-    /// <summary>The commands that tell it to a new link. The login names the one user that an instance without a password accepts.</summary>
+    /// <summary>The commands that tell it to a new link. The login always has a user, because an instance without a password accepts only <c>default</c>.</summary>
     public IEnumerable<Arguments> ToCommands()
     {
         Arguments?[] commands =
         [
-            Token is null ? null : new Arguments(["AUTH"u8.ToArray(), "default"u8.ToArray(), Token]),
+            Token is null ? null : new Arguments(["AUTH"u8.ToArray(), User ?? "default"u8.ToArray(), Token]),
             IsResp3 ? Arguments.Of("HELLO", "3") : null,
             Database is 0 or RefusedSelect.NoDatabase
                 ? null
@@ -71,6 +75,14 @@ internal sealed record Handshake
 
     private static string? TextOf(ReadOnlyMemory<byte> name) => name.IsEmpty ? null : Encoding.Latin1.GetString(name.Span);
 
+    /// <summary>No caller has a longer name, so such a name need not take up memory.</summary>
+    private Handshake AfterLogin(ReadOnlyMemory<byte> user, ReadOnlyMemory<byte> token) =>
+        this with
+        {
+            User = user.Length is > 0 and <= AccessList.MaxNameLength ? user.ToArray() : null,
+            Token = token.ToArray(),
+        };
+
     /// <summary>An option holds even if a later one is wrong. The error tells which one that was.</summary>
     private Handshake AfterHello(Arguments arguments, ReadOnlySpan<byte> reply)
     {
@@ -84,7 +96,8 @@ internal sealed record Handshake
         {
             if (arguments.Is(index, "AUTH"u8) && index + 2 < arguments.Count && !hasBadToken)
             {
-                next = next with { Token = arguments[index += 2].ToArray() };
+                next = next.AfterLogin(arguments[index + 1], arguments[index + 2]);
+                index += 2;
             }
             else if (arguments.Is(index, "SETNAME"u8) && index + 1 < arguments.Count && !hasBadName)
             {

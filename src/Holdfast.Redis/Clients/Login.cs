@@ -1,4 +1,3 @@
-using System.Net;
 using Holdfast.Access;
 
 namespace Holdfast.Redis.Clients;
@@ -12,6 +11,9 @@ internal sealed class Login(AccessControl? access, string? certificate)
 
     /// <summary>Whether clients have tokens or a password at all.</summary>
     public bool TakesTokens => access?.HasTokens is true;
+
+    /// <summary>What the last successful login has returned; null without one.</summary>
+    public string? Credential => _token;
 
     public bool IsComplete => TryFindCaller(out _);
 
@@ -30,10 +32,10 @@ internal sealed class Login(AccessControl? access, string? certificate)
 
     /// <summary>After a wrong token, the earlier one stays in force.</summary>
     /// <param name="wait">For so long, the client must not learn the result.</param>
-    public bool TryLogIn(ReadOnlySpan<byte> token, IPAddress? client, out TimeSpan wait)
+    public bool TryLogIn(ReadOnlySpan<byte> token, LoginAttempt attempt, out TimeSpan wait)
     {
         wait = TimeSpan.Zero;
-        var credential = access?.LogIn(token, certificate, client, out wait);
+        var credential = access?.LogIn(token, certificate, attempt, out wait);
         _token = credential ?? _token;
         return credential is not null;
     }

@@ -1,3 +1,5 @@
+using System.Text;
+using Holdfast.Access;
 using Holdfast.Health;
 using Holdfast.Limiting;
 using Holdfast.Operations;
@@ -168,7 +170,12 @@ internal static class ConnectionCommands
             return;
         }
 
-        var isRight = client.Login.TryLogIn(call.Arguments[index].Span, client.Remote?.Address, out var wait);
+        var user =
+            hasUser && call.Arguments[index - 1] is { Length: <= AccessList.MaxNameLength } name
+                ? Encoding.Latin1.GetString(name.Span)
+                : null;
+        LoginAttempt attempt = new(client.Remote?.Address, user, client.Address);
+        var isRight = client.Login.TryLogIn(call.Arguments[index].Span, attempt, out var wait);
         if (wait > TimeSpan.Zero)
         {
             await Task.Delay(wait, call.Server.Sessions.Time);

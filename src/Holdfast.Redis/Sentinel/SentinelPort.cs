@@ -12,10 +12,13 @@ namespace Holdfast.Redis.Sentinel;
 /// A server that cannot serve closes each connection without a reply. After a nil or an error, Predis and Redisson ask no other Sentinel.
 /// Lettuce asks another one only if the handshake fails, so even HELLO and PING get no reply.
 /// </remarks>
-/// <param name="redisPort">The real number of <c>redis.listen_port</c>.</param>
+/// <param name="redisPort">The real number of the port that it names.</param>
 /// <param name="canServe">Whether clients should come to this server now.</param>
 internal sealed class SentinelPort(RedisOptions options, int redisPort, Func<ValueTask<bool>> canServe, Refusals refusals)
 {
+    /// <summary>True for a TLS port beside a plain one. It takes only the host from <c>redis.sentinel_announce</c>.</summary>
+    public bool IsSecond { get; init; }
+
     /// <summary>Serves until the client leaves, or the server stops.</summary>
     public Task ServeAsync(ClientConnection connection)
     {
@@ -29,9 +32,13 @@ internal sealed class SentinelPort(RedisOptions options, int redisPort, Func<Val
     private DnsEndPoint PrimaryFor(ClientWire wire)
     {
         var own = ((IPEndPoint)wire.Local!).Address;
-        return options.SentinelAnnounce is { } announced
-            ? ProxyOptions.Parse(announced)!
-            : new($"{(own.IsIPv4MappedToIPv6 ? own.MapToIPv4() : own)}", redisPort);
+        if (options.SentinelAnnounce is null)
+        {
+            return new($"{(own.IsIPv4MappedToIPv6 ? own.MapToIPv4() : own)}", redisPort);
+        }
+
+        var announced = ProxyOptions.Parse(options.SentinelAnnounce)!;
+        return IsSecond ? new(announced.Host, redisPort) : announced;
     }
 
     private sealed class Handler(

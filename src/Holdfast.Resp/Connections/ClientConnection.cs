@@ -57,6 +57,9 @@ internal sealed class ClientConnection : IDisposable
     /// <summary>Null while the server starts.</summary>
     public ICommandHandler? Handler { get; private set; }
 
+    /// <summary>Null if the client may stay idle for ever.</summary>
+    public IdleTimer? Idle { get; private set; }
+
     public Backlog Backlog { get; } = new();
 
     public CommandBuffer Input { get; }
@@ -136,6 +139,9 @@ internal sealed class ClientConnection : IDisposable
             }
         }
     }
+
+    /// <summary>Sets the idle timeout; zero for none. A command that has arrived by then still gets its reply.</summary>
+    public void StopWhenIdle(TimeSpan timeout) => Idle = timeout > TimeSpan.Zero ? new(timeout, Stop, _time) : null;
 
     /// <inheritdoc cref="Backlog.WaitAsync"/>
     public async Task WhenInputAsync() => await Backlog.WaitAsync();
@@ -237,6 +243,7 @@ internal sealed class ClientConnection : IDisposable
     {
         TryEnter(ConnectionState.Closed);
         _login?.Dispose();
+        Idle?.Dispose();
         Input.Clear();
         Output.Dispose();
     }

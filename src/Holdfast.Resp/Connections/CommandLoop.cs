@@ -33,6 +33,7 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
     {
         do
         {
+            connection.Idle?.Stop();
             var socketRound = SocketRound.Current;
             _reader.MaxArgumentBytes = handler.MaxArgumentBytes;
             _input.BeginRound();
@@ -67,6 +68,13 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
             }
 
             await connection.SendAsync();
+
+            // A subscriber only listens. A proxy has its own timeout, and closes the link when its client is gone.
+            if (connection.Idle is { } idle && !handler.IsSubscribed && !handler.FailsOver)
+            {
+                idle.Start();
+            }
+
             await (
                 handler.IsSubscribed && !connection.IsClosing
                     ? new(handler.ListenAsync(connection.WhenInputAsync()))

@@ -1,7 +1,12 @@
+using Holdfast.Access;
 using Holdfast.Users;
 
 namespace Holdfast.Resp.Proxying;
 
 /// <summary>What the clients of an instance experience, for the status of its proxies.</summary>
 /// <param name="Problems">Why requests or connections fail now, in sentences.</param>
-internal sealed record ClientReport(UserReport? Users, IReadOnlyList<string>? Problems);
+internal sealed record ClientReport(UserReport? Users, IReadOnlyList<string>? Problems)
+{
+    /// <summary>Null from an instance that does not tell.</summary>
+    public IReadOnlyList<Usage>? Passwords { get; init; }
+}

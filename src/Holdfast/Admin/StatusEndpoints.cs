@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Access;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Http;
@@ -64,6 +65,12 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 
     /// <summary>A server of an older version sends none.</summary>
     public UserReport? Users { get; init; }
+
+    /// <summary>The lines of <c>redis.password_file</c>. A server of an older version sends none.</summary>
+    public IReadOnlyList<Usage> Passwords { get; init => field = value ?? []; } = [];
+
+    /// <summary>Each plain port with the TLS port beside it. A server of an older version sends none.</summary>
+    public IReadOnlyList<Usage> Ports { get; init => field = value ?? []; } = [];
 
     /// <summary>Null without a move.</summary>
     public MoveView? Move { get; init; }

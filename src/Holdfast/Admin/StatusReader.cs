@@ -1,3 +1,4 @@
+using Holdfast.Access;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Limiting;
@@ -21,6 +22,12 @@ internal sealed class StatusReader(
     Func<Lockout?> findLockout
 )
 {
+    public required Func<List<Usage>> ReadPasswords { private get; init; }
+
+    public required Func<List<Usage>> ReadPorts { private get; init; }
+
+    public required Func<IEnumerable<Finding>> FindFileProblems { private get; init; }
+
     public async Task<StatusView> ReadAsync(InstanceView instance, CancellationToken cancellation)
     {
         var count = await sessions.ReadSoonAsync();
@@ -38,6 +45,7 @@ internal sealed class StatusReader(
                 .. ClientFindings.OfUsers(users),
                 .. FindRefusedClients(),
                 .. PeerFindings.Of(instances),
+                .. FindFileProblems(),
             ],
             storage.Summary
         );
@@ -50,6 +58,8 @@ internal sealed class StatusReader(
             Embedded = storage.Disk,
             Sessions = count,
             Users = users,
+            Passwords = ReadPasswords(),
+            Ports = ReadPorts(),
             Move = move.IsShown ? move : null,
             Warnings = warnings,
             Refusals = RefusalView.ReadRecent(service.Refusals, service.Time),
@@ -61,9 +71,13 @@ internal sealed class StatusReader(
     {
         var users = service.Users.Read();
         var findings = FindClientFailures().ToList();
+        var passwords = ReadPasswords();
         return (
-            new(users, findings.ConvertAll(finding => finding.Text)),
+            new(users, findings.ConvertAll(finding => finding.Text)) { Passwords = passwords },
             new(ProxiedUsers.Anonymize(users), [.. findings.Select(finding => finding.PublicText).OfType<string>()])
+            {
+                Passwords = passwords.ConvertAll(usage => usage with { LastClient = null }),
+            }
         );
     }
 

@@ -36,6 +36,7 @@ internal static class ProxyStatusText
                 $"commands       {counts.Commands}, repeated: {counts.Repeated}, not served: {counts.Unavailable}, in doubt: {counts.InDoubt}"
             )
         );
+        UsageText.Write(console, [.. status.Passwords, .. status.Ports]);
         if (status.Writers is { Top.Count: > 0 })
         {
             console.WriteLine();

@@ -51,7 +51,7 @@ internal static class ServeCommand
             // Without a configuration file, this is a developer's machine. It has a browser, and no proxy that forwards the Host header of
             // clients.
             options.Service.OnlyLoopbackHosts =
-                file is null && IPAddress.IsLoopback(ListenAddress.Resolve(options.Service.ListenAddress, options.Service.ListenPort).Address);
+                file is null && ListenAddress.ResolveAll(options.Service.ListenAddress).TrueForAll(IPAddress.IsLoopback);
 
             options.Service.IsLogText = file is null && terminal.IsOutputWatched;
 
@@ -91,6 +91,11 @@ internal static class ServeCommand
         if (server.AdminAddress is { } admin)
         {
             console.MarkupLineInterpolated($"  for operators  {Trimmed(admin)} (/healthz /readyz /metrics)");
+        }
+
+        foreach (var http in server.HttpAddresses.Skip(1))
+        {
+            console.MarkupLineInterpolated($"  HTTP clients   {Trimmed(http)}{options.Service.BaseUri}");
         }
 
         foreach (var redis in server.RedisAddresses)

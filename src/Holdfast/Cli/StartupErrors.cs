@@ -35,7 +35,11 @@ internal static class StartupErrors
                     : $"{options.Service.ListenAddress}:{options.Service.ListenPort} or "
             )
             + $"{options.Admin.ListenAddress}:{options.Admin.ListenPort}"
-            + (options.Redis.ListenPort is { } redis ? $" or {options.Redis.ListenAddress}:{redis}" : "");
+            + (
+                (options.Redis.ListenPort ?? options.Redis.TlsPort) is { } redis
+                    ? $" or {options.Redis.ListenAddress}:{redis}"
+                    : ""
+            );
         var hints = Platform.Current.Hints;
         return failure switch
         {
@@ -45,6 +49,9 @@ internal static class StartupErrors
                         IsBusy(options.Admin.ListenPort) ? "admin.listen_port or HOLDFAST__ADMIN__LISTEN_PORT"
                         : IsBusy(options.Redis.ListenPort) ? "--redis"
                         : IsBusy(options.Redis.SentinelPort) ? "redis.sentinel_port"
+                        : IsBusy(options.Redis.TlsPort) ? "redis.tls_port"
+                        : IsBusy(options.Redis.SentinelTlsPort) ? "redis.sentinel_tls_port"
+                        : IsBusy(options.Service.TlsPort) ? "http.tls_port"
                         : "--port"
                     )
                     + " sets another port.",

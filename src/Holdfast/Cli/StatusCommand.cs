@@ -230,6 +230,7 @@ internal static class StatusCommand
             );
         }
 
+        UsageText.Write(console, [.. status.Passwords, .. status.Ports]);
         WriteInstances(console, status.Instances);
 
         if (status.Move is { } move)

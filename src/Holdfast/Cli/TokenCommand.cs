@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Access;
-using Holdfast.Systems;
 using Spectre.Console;
 
 namespace Holdfast.Cli;
@@ -36,62 +35,101 @@ internal static class TokenCommand
             Description = "Adds the line to this access file, and prints only the token. The file is created if it is absent.",
             HelpName = "FILE",
         };
+        Option<bool> asksPassword = new("--ask-password")
+        {
+            Description = "Reads the password that the client has already from standard input, and makes no token.",
+        };
         Command command = new("token", "Prints a new token for a client, and its line for access.file.")
         {
             name,
             rights,
             prefixes,
             file,
+            asksPassword,
         };
-        command.SetAction(parsed =>
-        {
-            // After a space, the rest could be read as a comment, and the caller would get more keys than were asked for.
-            string[] words = [parsed.GetRequiredValue(name), parsed.GetRequiredValue(rights), .. parsed.GetValue(prefixes) ?? []];
-            if (words.Any(word => word.AsSpan().ContainsAny(" \t\r\n")))
+        command.SetAction(
+            async (parsed, cancellation) =>
             {
-                return terminal.Fail(
-                    "the name, the rights and the prefixes cannot contain a space or a line end",
-                    ExitCode.Failure
+                // After a space, the rest could be read as a comment, and the caller would get more keys than were asked for.
+                string[] words =
+                [
+                    parsed.GetRequiredValue(name),
+                    parsed.GetRequiredValue(rights),
+                    .. parsed.GetValue(prefixes) ?? [],
+                ];
+                if (words.Any(word => word.AsSpan().ContainsAny(" \t\r\n")))
+                {
+                    return terminal.Fail(
+                        "the name, the rights and the prefixes cannot contain a space or a line end",
+                        ExitCode.Failure
+                    );
+                }
+
+                var isPassword = parsed.GetValue(asksPassword);
+                var token = isPassword
+                    ? await terminal.ReadSecretAsync(
+                        "The password of the client: ",
+                        PasswordFile.MaxPasswordBytes + 1,
+                        cancellation
+                    )
+                    : AccessList.TokenStart + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(AccessList.TokenBytes));
+                if (!PasswordFile.HasValidLength(token))
+                {
+                    return terminal.Fail(
+                        $"expected a password of 1 to {PasswordFile.MaxPasswordBytes} bytes on standard input",
+                        ExitCode.Failure
+                    );
+                }
+
+                var line = AccessList.Format(
+                    parsed.GetRequiredValue(name),
+                    Encoding.UTF8.GetBytes(token),
+                    parsed.GetRequiredValue(rights),
+                    parsed.GetValue(prefixes) ?? [],
+                    isPassword
                 );
-            }
+                List<(int Line, string Message)> errors = [];
+                AccessList.Parse([line], errors);
+                if (errors.Count > 0)
+                {
+                    return terminal.Fail(string.Join("; ", errors.Select(error => error.Message)), ExitCode.Failure);
+                }
 
-            var token = AccessList.TokenStart + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(AccessList.TokenBytes));
-            var line = AccessList.Format(
-                parsed.GetRequiredValue(name),
-                Encoding.ASCII.GetBytes(token),
-                parsed.GetRequiredValue(rights),
-                parsed.GetValue(prefixes) ?? []
-            );
-            List<(int Line, string Message)> errors = [];
-            AccessList.Parse([line], errors);
-            if (errors.Count > 0)
-            {
-                return terminal.Fail(string.Join("; ", errors.Select(error => error.Message)), ExitCode.Failure);
-            }
+                var path = parsed.GetValue(file);
+                if (path is not null && AccessFile.Add(path, line) is [_, ..] problems)
+                {
+                    return terminal.Fail($"no token was added:\n{string.Join('\n', problems)}", ExitCode.Failure);
+                }
 
-            var path = parsed.GetValue(file);
-            if (path is not null && AccessFile.Add(path, line) is [_, ..] problems)
-            {
-                return terminal.Fail($"no token was added:\n{string.Join('\n', problems)}", ExitCode.Failure);
-            }
+                if (isPassword)
+                {
+                    terminal.Error.WriteLine(
+                        "A weak password can be found from its hash. Let only root and Holdfast read the access file.",
+                        Style.Plain
+                    );
+                }
+                else
+                {
+                    terminal.Error.WriteLine("The token for the client. It is stored nowhere, so copy it now:", Style.Plain);
+                    terminal.Output.WriteLine(token, Style.Plain);
+                }
 
-            terminal.Error.WriteLine("The token for the client. It is stored nowhere, so copy it now:", Style.Plain);
-            terminal.Output.WriteLine(token, Style.Plain);
-            if (path is null)
-            {
-                terminal.Error.WriteLine("The line for access.file:", Style.Plain);
-                terminal.Output.WriteLine(line, Style.Plain);
-            }
-            else
-            {
-                terminal.Error.WriteLine(
-                    $"Its hash is now in {path}. A running server reads it after {Platform.Current.Hints.Reload}.",
-                    Style.Plain
-                );
-            }
+                if (path is null)
+                {
+                    terminal.Error.WriteLine("The line for access.file:", Style.Plain);
+                    terminal.Output.WriteLine(line, Style.Plain);
+                }
+                else
+                {
+                    terminal.Error.WriteLine(
+                        $"Its hash is now in {path}. A running server reads it within seconds.",
+                        Style.Plain
+                    );
+                }
 
-            return ExitCode.Success;
-        });
+                return ExitCode.Success;
+            }
+        );
         return command;
     }
 }

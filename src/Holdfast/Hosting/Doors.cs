@@ -44,6 +44,8 @@ internal sealed class Doors
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
         RedisServer redis = new(service, health, report, new CommandMetrics(meters)) { Backups = backups };
         Dispatcher commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
+        ReadPasswordUsage = () =>
+            access?.ReadPasswordUsage(redis.Clients.WithMonitors.Select(client => client.Login.Credential)) ?? [];
         RedisConnections = new OpenConnections(redis.Clients, health, time);
         Redis = (connection, database) => RedisConnection.ServeAsync(commands, access, connection, database);
     }
@@ -57,6 +59,8 @@ internal sealed class Doors
     public SessionEndpoint Http { get; }
 
     public ServeClient Redis { get; }
+
+    public Func<List<Usage>> ReadPasswordUsage { get; }
 
     public OpenConnections RedisConnections { get; }
 }

@@ -6,6 +6,7 @@ using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Health;
+using Holdfast.Hosting.Reloading;
 using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Peers;
@@ -30,6 +31,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private readonly RecentEvents _events;
     private readonly ConsoleLogWriter _logQueue;
     private readonly ConsoleLoggerProvider _log;
+    private readonly FileWatch _files;
     private readonly AccessControl? _access;
     private readonly KestrelConfiguration _kestrel;
     private readonly WebApplication _app;
@@ -63,6 +65,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _events = new RecentEvents(time);
         _logQueue = new ConsoleLogWriter(logOutput, time);
         _log = WebHostSetup.CreateLog(options.Service, _logQueue, time);
+        _files = new FileWatch(time);
+        WatchFiles();
         _access = AccessControl.Create(options.Access, time);
         _kestrel = new KestrelConfiguration(options, time);
         _app = WebHostSetup.Build(options, _kestrel, _log, _events, () => _logger!);
@@ -76,6 +80,9 @@ internal sealed class HoldfastServer : IAsyncDisposable
 
     /// <summary>Where sessions are served, with the real port and without a path: over HTTP, unless that is off. Known once started.</summary>
     public Uri Address => _kestrel.HttpAddress ?? RedisAddress!;
+
+    /// <inheritdoc cref="KestrelConfiguration.HttpAddresses"/>
+    public IEnumerable<Uri> HttpAddresses => _kestrel.HttpAddresses;
 
     /// <summary>Where the admin port is; null if another program uses it. Known once started.</summary>
     public Uri? AdminAddress => _kestrel.AdminAddress;
@@ -144,7 +151,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         StoredSockets.Current?.HandOver(_logger);
         _logger.Serving(
             _options.Service.ServesHttp ? $"{Address}{_options.Service.BaseUri.TrimStart('/')}" : Address.OriginalString,
-            string.Join(' ', new[] { _kestrel.HttpAddress, AdminAddress }.OfType<Uri>().Concat(RedisAddresses)));
+            string.Join(' ', new[] { _kestrel.HttpAddress, AdminAddress }.OfType<Uri>().Concat(RedisAddresses).Concat(HttpAddresses.Skip(1))));
         AccessControl.LogCallers(_access, _kestrel.SessionEndPoints, _logger);
         (string Name, Func<CancellationToken, Task> RunAsync)[] background =
         [
@@ -153,6 +160,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             ("readiness", stopping => _health.WatchAsync(_store, stopping)),
             ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),
+            ("files", _files.RunAsync),
             ("connections", doors.RedisConnections.WatchAsync),
             .. doors.Broker.Loops(),
             .. doors.Sessions.Users.Loops(),
@@ -187,13 +195,14 @@ internal sealed class HoldfastServer : IAsyncDisposable
     public void Reload()
     {
         _logger.Reloading();
-        _kestrel.Certificate?.Reload(_logger);
-        _access?.Reload(_logger);
-        if (ReadConfiguration is not null)
+        _files.Reload(["tls", "access.file"], () =>
         {
-            var configuration = ReadConfiguration();
-            AccessControl.ReloadPassword(_access, configuration.Options.Redis.Password, [.. configuration.Errors.Select(error => $"{error}")], _logger);
-        }
+            // The configuration can name another password file now.
+            if (ReadConfiguration?.Invoke() is { } configuration && ReloadPassword(configuration) is null)
+            {
+                WatchPasswordFile(configuration.Options.Access is { Password: not null } access ? access.PasswordPath : null);
+            }
+        });
     }
 
     /// <summary>
@@ -258,9 +267,23 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await _logQueue.DisposeAsync();
     }
 
+    private void WatchFiles()
+    {
+        var service = _options.Service;
+        _files.Watch("tls", new([service.TlsCertificatePath, service.TlsKeyPath, service.TlsClientCaPath], () => _kestrel.Certificate?.Reload(_logger)));
+        _files.Watch("access.file", new([_options.AccessFile], () => _access!.Reload(_logger)));
+        WatchPasswordFile(_options.Access.PasswordPath);
+    }
+
+    private void WatchPasswordFile(string? path) =>
+        _files.Watch("redis.password_file", new([path], () => ReloadPassword(ConfigurationLoader.LoadPasswordFile(path!)), wasRead: true));
+
+    private string? ReloadPassword(LoadedConfiguration configuration) =>
+        AccessControl.ReloadPassword(_access, configuration.Options.Access, configuration.Errors, _logger);
+
     private PeerWatch WatchPeers(IEntryStore entries, IMeterFactory meters)
     {
-        var own = OwnRow.Create(_options, _kestrel.SessionEndPoints.First(), _kestrel.AdminEndPoint, _started);
+        var own = OwnRow.Create(_options, _kestrel.EndPointForPeers, _kestrel.AdminEndPoint, _started);
         return new PeerWatch(own, _options.LeavesPool, entries, _health, meters, _time, _logger)
         {
             Probe = _options.Move.From is null ? InternalKeys.Probe : InternalKeys.ProbeOfMove,
@@ -295,7 +318,12 @@ internal sealed class HoldfastServer : IAsyncDisposable
     {
         StatusReader reader = new(
             _engine, doors.Sessions, _health, sessions, mover, _peers, () => _canary?.Report() ?? CanaryReport.None,
-            () => _kestrel.FindLockout(needsLogin: _access is not null));
+            () => _kestrel.FindLockout(needsLogin: _access is not null))
+        {
+            ReadPasswords = doors.ReadPasswordUsage,
+            ReadPorts = _kestrel.ReadUsage,
+            FindFileProblems = () => _files.Findings,
+        };
         _report!.ClientSource = reader.ReadForProxies;
         _peers?.ReadClientsFail = () => reader.FindClientFailures().Any();
         var status = StatusEndpoints.Create(
@@ -303,7 +331,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             () => new InstanceView(Address.ToString(), BuildInfo.Version, _started, _health.IsInUse, _depooling.Current)
             {
                 Machine = Environment.MachineName,
-                Listeners = [.. RedisAddresses.Select(redis => redis.OriginalString).Prepend(_kestrel.HttpAddress?.ToString()).OfType<string>()],
+                Listeners = [.. HttpAddresses.Select(http => http.ToString()), .. RedisAddresses.Select(redis => redis.OriginalString)],
                 LeftPool = _health.LeftPool,
                 WaitingCommands = doors.Sessions.Waits.Waiting,
             },

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
+using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Limiting;
 using Holdfast.Redis;
@@ -34,7 +35,7 @@ internal sealed class KestrelConfiguration : IListeners
     private readonly TaskCompletionSource<ServeClient> _serveRedis = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<EndPoint, Socket> _bound = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<EndPoint, Func<bool>> _late = new(ReferenceEqualityComparer.Instance);
-    private ListenOptions? _main;
+    private readonly List<ClientPort> _http = [];
     private ListenOptions? _admin;
 
     public KestrelConfiguration(HoldfastOptions options, TimeProvider time)
@@ -53,6 +54,11 @@ internal sealed class KestrelConfiguration : IListeners
         }
 
         Redis = new RedisListeners(options.Redis, Certificate, _mainConnections, time);
+        if (options.Service is { ServesHttp: true } http)
+        {
+            _http.Add(new("HTTP", http.ListenAddress, http.ListenPort, http.HasTlsOnListenPort ? Certificate : null, time));
+            _http.AddRange(http.TlsPort is { } tls ? [new ClientPort("HTTP", http.ListenAddress, tls, Certificate, time)] : []);
+        }
     }
 
     /// <summary>Counts the connections that the main listener refuses; null until the metrics have started.</summary>
@@ -64,7 +70,11 @@ internal sealed class KestrelConfiguration : IListeners
     public RedisListeners Redis { get; }
 
     /// <summary>Where the main listener is bound; null if HTTP is off. Known once the server has started.</summary>
-    public Uri? HttpAddress => _main is null ? null : ListenAddress.ToUri(_main.IPEndPoint!, Certificate is not null);
+    public Uri? HttpAddress => HttpAddresses.FirstOrDefault();
+
+    /// <summary>All addresses for HTTP clients, those of <c>listen_port</c> first.</summary>
+    public IEnumerable<Uri> HttpAddresses =>
+        from port in _http from address in port.Shown select ListenAddress.ToUri(address, port.Certificate is not null);
 
     /// <summary>Where the admin port is bound; null if another program uses it. Known once the server has started.</summary>
     public Uri? AdminAddress => _admin is null ? null : ListenAddress.ToUri(_admin.IPEndPoint!, secure: false);
@@ -76,7 +86,7 @@ internal sealed class KestrelConfiguration : IListeners
     public IPEndPoint? AdminEndPoint => _admin?.IPEndPoint;
 
     /// <summary>Where the server listens; known once it has started.</summary>
-    public IEnumerable<EndPoint> EndPoints => SessionEndPoints.Append(AdminEndPoint).Append(Redis.SentinelEndPoint).OfType<EndPoint>();
+    public IEnumerable<EndPoint> EndPoints => Redis.Bound.Concat(_http.SelectMany(port => port.EndPoints)).Append(AdminEndPoint).OfType<EndPoint>();
 
     /// <summary>The path of the Unix socket; null if the server has none. Known once the server has started.</summary>
     public string? SocketPath { get; private set; }
@@ -85,7 +95,14 @@ internal sealed class KestrelConfiguration : IListeners
     public Action? SocketOpened { get; set; }
 
     /// <summary>Where sessions are served; known once the server has started.</summary>
-    public IEnumerable<EndPoint> SessionEndPoints => Redis.EndPoints.Prepend(_main?.EndPoint).OfType<EndPoint>();
+    public IEnumerable<EndPoint> SessionEndPoints => _http.SelectMany(port => port.Shown).Concat(Redis.EndPoints);
+
+    /// <summary>The address of the first listener that other machines can reach best.</summary>
+    public EndPoint EndPointForPeers =>
+        _http.Concat(Redis.Ports).FirstOrDefault()?.EndPoints.MinBy(bound => IPAddress.IsLoopback(bound.Address)) ?? SessionEndPoints.First();
+
+    /// <inheritdoc cref="RedisListeners.ReadUsage"/>
+    public List<Usage> ReadUsage() => [.. ClientPort.ReadUsage(_http), .. Redis.ReadUsage()];
 
     /// <summary>
     /// Begins to serve the connections of Redis clients. Those that are open already have waited for this: Django logs a user out when its
@@ -108,7 +125,7 @@ internal sealed class KestrelConfiguration : IListeners
         // Bound before the first request, and not changed after. Two addresses may share one port.
         var port = context.Connection.LocalPort;
         return port == 0 || (_admin?.IPEndPoint is { } admin && port == admin.Port
-            && (_main?.IPEndPoint!.Port != admin.Port || admin.Address.Equals(context.Connection.LocalIpAddress)));
+            && (!IsHttpPort(port) || admin.Address.Equals(context.Connection.LocalIpAddress)));
     }
 
     public void Configure(KestrelServerOptions kestrel)
@@ -127,14 +144,9 @@ internal sealed class KestrelConfiguration : IListeners
         limits.MinRequestBodyDataRate = s_slowest;
         limits.MinResponseDataRate = s_slowest;
 
-        var main = _options.Service.ServesHttp ? ListenAddress.Resolve(_options.Service.ListenAddress, _options.Service.ListenPort) : null;
-        EndPoint[] forClients = [.. Redis.Wanted.Prepend(main).OfType<EndPoint>()];
+        EndPoint[] forClients = [.. _http.SelectMany(port => port.Wanted), .. Redis.Wanted];
         StoredSockets.Current?.KeepOnly(forClients);
-        if (main is not null)
-        {
-            kestrel.Listen(main, listen => _main = ForClients(listen));
-        }
-
+        _http.ForEach(port => port.AddTo(kestrel, listen => ForClients(listen, port.Certificate)));
         ListenForOperators(kestrel);
         Redis.AddTo(kestrel, connection => new EarlyConnection(connection, _serveRedis.Task, _options.Redis.StorageWait, _time).ServeAsync());
     }
@@ -145,11 +157,12 @@ internal sealed class KestrelConfiguration : IListeners
     /// <summary>The sockets that Kestrel listens on.</summary>
     public IConnectionListenerFactory CreateSockets(IServiceProvider services)
     {
-        return new LimitedSockets(
+        LimitedSockets sockets = new(
             new LateSockets(ListeningSockets.CreateFactory(services, isBare: Redis.Includes), _late, _time),
-            endpoint => Redis.Includes(endpoint) || ReferenceEquals(endpoint, _main?.EndPoint) ? _mainConnections
+            endpoint => Redis.Includes(endpoint) || _http.Exists(port => port.Includes(endpoint)) ? _mainConnections
                 : endpoint is UnixDomainSocketEndPoint ? _socketConnections
                 : _adminConnections);
+        return new ClientPortSockets(sockets, _http.Concat(Redis.Ports), services.GetRequiredService<ILoggerFactory>());
     }
 
     /// <summary>Closes the sockets that Kestrel did not take because the start failed. Otherwise the file of the Unix socket would stay.</summary>
@@ -252,11 +265,14 @@ internal sealed class KestrelConfiguration : IListeners
         return problem;
     }
 
-    private ListenOptions ForClients(ListenOptions listen)
+    private bool IsHttpPort(int number) => _http.Exists(port => port.Number == number);
+
+    private void ForClients(ListenOptions listen, ServerCertificate? certificate)
     {
         listen.Use(_mainConnections.Count);
-        return Certificate is { } certificate
-            ? listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(certificate.Options) })
-            : listen;
+        if (certificate is not null)
+        {
+            listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(certificate.Options) });
+        }
     }
 }

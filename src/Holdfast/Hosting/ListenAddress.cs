@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Holdfast.Configuration;
 
 namespace Holdfast.Hosting;
 
@@ -17,6 +18,29 @@ internal static class ListenAddress
             Array.Find(addresses, candidate => candidate.AddressFamily == AddressFamily.InterNetwork) ?? addresses[0],
             port
         );
+    }
+
+    /// <summary>
+    /// The addresses of a list of hosts, without those that a wildcard covers. <c>localhost</c> stands for both loopback addresses.
+    /// <c>::1</c> comes last, because a machine may lack it.
+    /// </summary>
+    public static List<IPAddress> ResolveAll(string hosts)
+    {
+        var all = Hosts
+            .Split(hosts)
+            .SelectMany<string, IPAddress>(host =>
+                host == "localhost" ? [IPAddress.Loopback, IPAddress.IPv6Loopback] : [Resolve(host, 0).Address]
+            )
+            .Distinct()
+            .ToList();
+        return [.. all.Where(address => !all.Exists(other => Covers(other, address))).OrderBy(IPAddress.IPv6Loopback.Equals)];
+
+        static bool Covers(IPAddress wildcard, IPAddress address) =>
+            !wildcard.Equals(address)
+            && (
+                wildcard.Equals(IPAddress.IPv6Any)
+                || (wildcard.Equals(IPAddress.Any) && address.AddressFamily == AddressFamily.InterNetwork)
+            );
     }
 
     /// <summary>The address for users and clients. They cannot connect to a wildcard address, so loopback replaces it.</summary>

@@ -33,7 +33,7 @@ internal static class OwnRow
     /// <param name="admin">Where the admin port is bound; null without one.</param>
     public static InstanceRow Create(HoldfastOptions options, EndPoint main, IPEndPoint? admin, DateTimeOffset started)
     {
-        var scheme = options.Service.TlsCertificatePath is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps;
+        var scheme = options.Service.HasTlsOnListenPort ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
         var ofMain = UrlsOf(scheme, main as IPEndPoint).ToList();
         var urls = options.Admin.Only || !options.Service.ServesHttp ? UrlsOf(Uri.UriSchemeHttp, admin) : ofMain;
         return new(

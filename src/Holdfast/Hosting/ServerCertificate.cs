@@ -40,17 +40,19 @@ internal sealed class ServerCertificate
         }
     }
 
-    /// <summary>Reads the files again. If one cannot be used, all stay as they were.</summary>
-    public void Reload(ILogger logger)
+    /// <summary>Reads the files again. If one cannot be used, this returns the reason, and all stay as they were.</summary>
+    public string? Reload(ILogger logger)
     {
         try
         {
             _options = Read();
             logger.CertificateReloaded();
+            return null;
         }
         catch (IOException failure)
         {
             logger.CertificateNotReloaded(failure.Message);
+            return failure.Message;
         }
     }
 

@@ -18,6 +18,8 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
     private static readonly string[] s_own =
     [
         "RANDOMKEY",
+        "ACL",
+        "ACL LIST",
         "EXPORTKEYS",
         "EXPORTSEALED",
         "HPEXPIRETIME",

@@ -94,6 +94,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
                 HasSubscribers = commands.Any(command => command.Name is "SUBSCRIBE" or "PSUBSCRIBE"),
                 HasFlushes = commands.Any(command => OldFlushes.Commands.Contains(command.Name)),
                 Setup = await OldSetup.ReadAsync(old, late.Token),
+                Clients = server.IsHoldfast ? new() : await OldClientRules.ReadAsync(old, late.Token),
             }
         );
         return report;

@@ -24,5 +24,7 @@ internal sealed record OldHabits
     /// <summary>Whether the store has run a flush for any client.</summary>
     public bool HasFlushes { get; init; }
 
+    public OldClientRules Clients { get; init; } = new();
+
     public OldSetup Setup { get; init; } = new();
 }

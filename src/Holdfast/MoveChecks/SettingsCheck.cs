@@ -19,6 +19,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
     public const string CreateListingKey = $"holdfast listing-key {ListingKeyFile}";
 
     private const string PasswordFile = "/etc/holdfast/password";
+    private const string AccessFile = "/etc/holdfast/access";
     private const int SentinelPort = 26379;
 
     private readonly RedisUrl _url = RedisUrl.Parse(options.Move.From!);
@@ -28,6 +29,8 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
         ProposeListeners(habits.Setup);
         ProposeSource();
         CheckPassword(habits);
+        CheckUsers(habits.Clients.Users);
+        CheckConnections(habits.Clients);
         CheckEviction(habits);
         CheckKeyEvents(habits);
         CheckListing(habits);
@@ -105,7 +108,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
                     "The old store needs no password, but Holdfast will. Give it to the application when you switch."
                 );
             }
-            else if (habits.HasLogins)
+            else if (habits.HasLogins && habits.Clients.Users is null or [])
             {
                 report.Notes.Add(
                     "The old store needs no password, but clients have sent one. If they log in as another user than 'default', "
@@ -131,9 +134,62 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
         }
     }
 
-    /// <summary>A client certificate is another matter, so the login has one.</summary>
     private bool Accepts(string password) =>
-        access!.LogIn(Encoding.UTF8.GetBytes(password), certificate: "", client: null, out _) is not null;
+        access!.Accepts(AccessList.CredentialOf(Encoding.UTF8.GetBytes(password)), _url.User);
+
+    private void CheckUsers(IReadOnlyList<AclUser>? users)
+    {
+        if (users is null)
+        {
+            report.Notes.Add(
+                "The old store does not tell its ACL users. If an application has a user of its own, "
+                    + "add it to access.file with 'holdfast token NAME --ask-password'."
+            );
+            return;
+        }
+
+        foreach (var user in users)
+        {
+            var name = SettingFormat.Abbreviate(user.Name);
+            var accepted = user.Hashes.Count(hash => access?.Accepts(hash, user.Name) is true);
+            var remedy = $"If an application uses it, run '{user.ToCommand(options.AccessFile ?? AccessFile)}'.";
+            if (user.Hashes.Count == 0)
+            {
+                report.Notes.Add(
+                    $"The ACL user {name} takes any password, but Holdfast must know the one that it sends. {remedy}"
+                );
+            }
+            else if (accepted == user.Hashes.Count)
+            {
+                report.Notes.Add($"The ACL user {name} can log in to Holdfast with its password.");
+            }
+            else if (accepted > 0 || user.Name == _url.User) // one password may be retired, and the move may have a user of its own
+            {
+                report.Notes.Add($"The ACL user {name} has a password that Holdfast would refuse. {remedy}");
+            }
+            else
+            {
+                report.Problems.Add($"The ACL user {name} could not log in to Holdfast. {remedy}");
+                if (options.AccessFile is null)
+                {
+                    Propose("access.file", AccessFile, "'holdfast token' creates it; every client must then log in");
+                }
+            }
+        }
+    }
+
+    private void CheckConnections(OldClientRules old)
+    {
+        if (old.IdleSeconds > 0 && options.Redis.IdleTimeout == TimeSpan.Zero)
+        {
+            Propose("redis.idle_timeout", Invariant($"{old.IdleSeconds}"), "as 'timeout' of the old store");
+        }
+
+        if (old.HasTlsPort && options.Service.TlsCertificatePath is null)
+        {
+            report.Notes.Add("The old store has a TLS port. If clients use that, set tls.cert, tls.key and redis.tls_port.");
+        }
+    }
 
     private void CheckEviction(OldHabits habits)
     {

@@ -11,7 +11,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Holdfast.Proxying;
 
-/// <summary>The listeners of a proxy: a port and a Unix socket for Redis clients, and the admin port.</summary>
+/// <summary>The listeners of a proxy: ports and a Unix socket for Redis clients, and the admin port.</summary>
 internal sealed class ProxyListeners : IListeners
 {
     private readonly HoldfastOptions _options;
@@ -43,8 +43,7 @@ internal sealed class ProxyListeners : IListeners
 
     public RedisListeners ForClients { get; }
 
-    public IEnumerable<EndPoint> EndPoints =>
-        ForClients.EndPoints.Append(_admin?.EndPoint).Append(ForClients.SentinelEndPoint).OfType<EndPoint>();
+    public IEnumerable<EndPoint> EndPoints => ForClients.Bound.Append(_admin?.EndPoint).OfType<EndPoint>();
 
     /// <summary>Null if another program uses the default port. Known once the server has started.</summary>
     public Uri? AdminAddress => _admin is null ? null : ListenAddress.ToUri(_admin.IPEndPoint!, secure: false);
@@ -80,8 +79,12 @@ internal sealed class ProxyListeners : IListeners
         );
 
     public IConnectionListenerFactory CreateSockets(IServiceProvider services) =>
-        new LimitedSockets(ListeningSockets.CreateFactory(services, ForClients.Includes), endpoint =>
-            ForClients.Includes(endpoint) ? _clientLimits : _adminLimits
+        new ClientPortSockets(
+            new LimitedSockets(ListeningSockets.CreateFactory(services, ForClients.Includes), endpoint =>
+                ForClients.Includes(endpoint) ? _clientLimits : _adminLimits
+            ),
+            ForClients.Ports,
+            services.GetRequiredService<ILoggerFactory>()
         );
 
     private async Task ServeAsync(ClientConnection connection) =>

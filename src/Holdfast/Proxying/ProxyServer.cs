@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
+using Holdfast.Hosting.Reloading;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
@@ -18,6 +19,7 @@ internal sealed class ProxyServer : IAsyncDisposable
 {
     private readonly HoldfastOptions _options;
     private readonly TimeProvider _time;
+    private readonly FileWatch _files;
     private readonly SocketNetwork _network;
     private readonly ProxyListeners _listeners;
     private readonly ConsoleLogWriter _logQueue;
@@ -36,6 +38,8 @@ internal sealed class ProxyServer : IAsyncDisposable
     public ProxyServer(HoldfastOptions options, TimeProvider time, Stream? logOutput = null)
     {
         (_options, _time) = (options, time);
+        _files = new FileWatch(time);
+        WatchFiles();
         _network = new SocketNetwork(options.Proxy);
         _linkExpiries = ReadLinkExpiries(options.Proxy);
         _listeners = new ProxyListeners(options, time);
@@ -89,7 +93,11 @@ internal sealed class ProxyServer : IAsyncDisposable
         ProxyEndpoints endpoints = new(
             _options.Admin.ListenAddress,
             ScrapeEndpoint.Create(_app.Services, isAdmin: _ => true),
-            () => ProxyStatus.Read(services, addresses, started, _listeners.FindLockout()),
+            () =>
+                ProxyStatus.Read(services, addresses, started, _listeners.FindLockout(), _files.Findings) with
+                {
+                    Ports = _listeners.ForClients.ReadUsage(),
+                },
             PageEndpoints.Create(ProxyStatus.Path, history, _events),
             () => _isDraining
         );
@@ -107,6 +115,7 @@ internal sealed class ProxyServer : IAsyncDisposable
             loops.RunAsync("instances", services.Pool.RunAsync, _stopping.Token),
             loops.RunAsync("connections", services.WatchAsync, _stopping.Token),
             loops.RunAsync("fences", services.Abandoned.RunAsync, _stopping.Token),
+            loops.RunAsync("files", _files.RunAsync, _stopping.Token),
             loops.RunAsync("history", history.RunAsync, _stopping.Token),
             loops.RunAsync("memory", stopping => MemoryReturn.RunAsync(_time, stopping), _stopping.Token),
             loops.RunAsync("log", SumUpAsync, _stopping.Token)
@@ -117,16 +126,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     public void Reload()
     {
         _logger.Reloading();
-        _listeners.Certificate?.Reload(_logger);
-        try
-        {
-            _network.Reload();
-            _linkExpiries = ReadLinkExpiries(_options.Proxy);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
-        {
-            _logger.CertificateNotReloaded(failure.Message);
-        }
+        _files.Reload(["tls", "proxy.tls"]);
     }
 
     /// <summary>Serves on for the time of the drain, in which the application beside it can end its pages. Then it stops.</summary>
@@ -173,6 +173,33 @@ internal sealed class ProxyServer : IAsyncDisposable
             }
 
             return certificates.Count == 0 ? [] : [(setting, certificates.Min(one => one.NotAfter))];
+        }
+    }
+
+    private void WatchFiles()
+    {
+        var (service, proxy) = (_options.Service, _options.Proxy);
+        _files.Watch("tls", new([service.TlsCertificatePath, service.TlsKeyPath], () => _listeners.Certificate?.Reload(_logger)));
+        _files.Watch(
+            "proxy.tls",
+            new(proxy.UsesTls ? [proxy.TlsCaPath, proxy.TlsCertificatePath, proxy.TlsKeyPath] : [], ReloadLinkCertificates)
+        );
+    }
+
+    /// <summary>Returns null, or why the old ones stay in use.</summary>
+    private string? ReloadLinkCertificates()
+    {
+        try
+        {
+            _network.Reload();
+            _linkExpiries = ReadLinkExpiries(_options.Proxy);
+            _logger.CertificateReloaded();
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            _logger.CertificateNotReloaded(failure.Message);
+            return failure.Message;
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Holdfast.Access;
 using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Limiting;
@@ -33,11 +34,26 @@ internal sealed record ProxyStatus(
     /// <summary>Combined from its instances; null while none tells. A proxy of an older version sends none.</summary>
     public UserReport? Users { get; init; }
 
+    /// <summary>The passwords of each instance that serves, whose files can differ. A server of an older version sends none.</summary>
+    public IReadOnlyList<Usage> Passwords
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
+
+    /// <summary>Each plain port with the TLS port beside it. A server of an older version sends none.</summary>
+    public IReadOnlyList<Usage> Ports
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
+
     public static ProxyStatus Read(
         ProxyServices proxy,
         IReadOnlyList<string> addresses,
         DateTimeOffset started,
-        Lockout? lockout = null
+        Lockout? lockout = null,
+        IEnumerable<Finding>? ofFiles = null
     )
     {
         var (instances, metrics) = (proxy.Pool.Describe(), proxy.Metrics);
@@ -51,6 +67,7 @@ internal sealed record ProxyStatus(
                 .. ClientFindings.Of(lockout, proxy.Refusals.ReadRecurring()),
                 .. ProxyFindings.OfReports(reports),
                 .. ProxyFindings.OfFailures(proxy.Failures.ReadRecurring(), proxy.Failures.KeepWaiting),
+                .. ofFiles ?? [],
             ],
             instances.Count(one => one.Is(InstanceState.Serving)) switch
             {
@@ -74,6 +91,15 @@ internal sealed record ProxyStatus(
         {
             Writers = proxy.Writers.Read(),
             Users = users,
+            Passwords =
+            [
+                .. from one in reports
+                from usage in one.Report.Passwords ?? []
+                select usage with
+                {
+                    Name = $"{usage.Name} at {one.Address}",
+                },
+            ],
         };
     }
 }

@@ -15,6 +15,7 @@ public sealed class ChartTests
     [InlineData("engine=postgres", "engine postgres needs a URL")]
     [InlineData("engine=cassandra", "engine cassandra needs hosts")]
     [InlineData("engine=redis", "must be one of")]
+    [InlineData("settings.redis.tls_port=6380,plainPorts=false", "TLS needs a certificate")]
     [InlineData("replicaCount=2", "replicaCount")]
     [InlineData("settings.postgres.url=postgres://db/sessions", "postgres.url has no effect, because engine is embedded")]
     [InlineData("settings.listen_port=9000", "the chart sets listen_port itself")]
@@ -38,6 +39,22 @@ public sealed class ChartTests
         Assert.NotEqual(0, helm.ExitCode);
         Assert.Contains(message, helm.Printed, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", helm.Printed, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, 6379)]
+    [InlineData(false, 6380)]
+    public async Task A_TLS_port_opens_beside_the_plain_one_and_then_replaces_it(bool hasPlainPorts, int listenPort)
+    {
+        const string Values = "image=h,openToEveryPod=true,secrets.tls.cert=t/c,secrets.tls.key=t/k,settings.redis.tls_port=6380";
+
+        var helm = await Chart.HelmAsync("template", Chart.Folder, "--set", $"{Values},plainPorts={hasPlainPorts}");
+
+        Assert.Contains("{ name: rediss, port: 6380, targetPort: rediss }", helm.Printed, StringComparison.Ordinal);
+        Assert.Contains("{ name: rediss, containerPort: 6380 }", helm.Printed, StringComparison.Ordinal);
+        Assert.Matches($"REDIS__LISTEN_PORT\\s+value: \"{listenPort}\"", helm.Printed);
+        Assert.Equal(hasPlainPorts, helm.Printed.Contains("port: 6379", StringComparison.Ordinal));
+        Assert.Equal(hasPlainPorts, helm.Printed.Contains("REDIS__TLS_PORT", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -7,22 +7,27 @@ namespace Holdfast.Acceptance.Frameworks;
 internal sealed class ExampleApplication : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
+    private readonly (string, string)[] _variables;
     private ForeignProgram? _program;
 
-    private ExampleApplication(string name, Uri store)
+    private ExampleApplication(string name, Uri store, ClientSetup? setup)
     {
+        _variables = setup?.Variables ?? [];
         foreach (string file in Directory.GetFiles(RepositoryRoot.Combine("examples", name)))
         {
-            _folder.Write(Path.GetFileName(file), File.ReadAllText(file).Replace("127.0.0.1:6379", store.Authority, StringComparison.Ordinal));
+            string text = File.ReadAllText(file);
+            _folder.Write(Path.GetFileName(file), setup?.ApplyTo(text) ?? text.Replace("127.0.0.1:6379", store.Authority, StringComparison.Ordinal));
         }
     }
 
     public Uri Address { get; } = new($"http://127.0.0.1:{Ports.Free()}");
 
-    public static async Task<ExampleApplication> StartPhpAsync(Uri store)
+    public static Task<ExampleApplication> StartPhpAsync(Uri store) => StartPhpWithAsync(store, null);
+
+    public static async Task<ExampleApplication> StartPhpWithAsync(Uri store, ClientSetup? setup)
     {
         await ForeignProgram.RequireAsync("php", "--ri", "redis");
-        ExampleApplication application = new("php", store);
+        ExampleApplication application = new("php", store, setup);
         return await application.StartAsync("php", ["-c", "php.ini", "-S", application.Address.Authority, "index.php"]);
     }
 
@@ -30,10 +35,10 @@ internal sealed class ExampleApplication : IDisposable
 
     /// <param name="store">The store's address.</param>
     /// <param name="moreCode">Is appended to app.js.</param>
-    public static async Task<ExampleApplication> StartExpressWithAsync(Uri store, string moreCode)
+    public static async Task<ExampleApplication> StartExpressWithAsync(Uri store, string moreCode, ClientSetup? setup = null)
     {
         string packages = await RequireExpressPackagesAsync();
-        ExampleApplication application = new("express", store);
+        ExampleApplication application = new("express", store, setup);
         await File.AppendAllTextAsync(application._folder.Combine("app.js"), moreCode);
         Directory.CreateSymbolicLink(application._folder.Combine("node_modules"), packages);
         return await application.StartAsync("node", ["app.js"], ("PORT", $"{application.Address.Port}"));
@@ -48,27 +53,31 @@ internal sealed class ExampleApplication : IDisposable
         return Path.Combine(example, "node_modules");
     }
 
-    public static async Task<ExampleApplication> StartDjangoAsync(Uri store)
+    public static Task<ExampleApplication> StartDjangoAsync(Uri store) => StartDjangoWithAsync(store, null);
+
+    public static async Task<ExampleApplication> StartDjangoWithAsync(Uri store, ClientSetup? setup)
     {
         const string Retries = "ConstantBackoff(0.2), 100)";
         const string Python = "/usr/bin/python3"; // Debian's, which has Debian's packages
         await ForeignProgram.RequireAsync(Python, "-c", "import django, django_redis");
-        ExampleApplication application = new("django", store);
+        ExampleApplication application = new("django", store, setup);
         string code = await File.ReadAllTextAsync(application._folder.Combine("app.py"));
         Assert.Contains(Retries, code, StringComparison.Ordinal);
         application._folder.Write("app.py", code.Replace(Retries, "ConstantBackoff(0.2), -1)", StringComparison.Ordinal)); // however slow the store starts
         return await application.StartAsync(Python, ["app.py", "runserver", "--noreload", application.Address.Authority]);
     }
 
-    public static async Task<ExampleApplication> StartAspNetCoreAsync(Uri store)
+    public static Task<ExampleApplication> StartAspNetCoreAsync(Uri store) => StartAspNetCoreWithAsync(store, null);
+
+    public static async Task<ExampleApplication> StartAspNetCoreWithAsync(Uri store, ClientSetup? setup)
     {
         string example = RepositoryRoot.Combine("examples", "aspnetcore");
         string built = await DotnetBuilds.RequireAsync(Path.Combine(example, "aspnetcore.csproj"), Path.Combine(example, "Program.cs"));
-        ExampleApplication application = new("aspnetcore", store);
+        ExampleApplication application = new("aspnetcore", store, setup);
         return await application.StartAsync(
             "dotnet",
             [Path.Combine(built, "aspnetcore.dll"), "--urls", $"{application.Address}"],
-            ("ConnectionStrings__sessions", store.Authority),
+            ("ConnectionStrings__sessions", setup?.Address ?? store.Authority),
             ("HOME", application._folder.Path)); // its keys for cookies are there
     }
 
@@ -80,7 +89,7 @@ internal sealed class ExampleApplication : IDisposable
 
     private async Task<ExampleApplication> StartAsync(string program, string[] arguments, params (string, string)[] environment)
     {
-        _program = ForeignProgram.Start(_folder.Path, program, arguments, environment);
+        _program = ForeignProgram.Start(_folder.Path, program, arguments, [.. environment, .. _variables]);
         await _program.WaitForPageAsync(Address);
         return this;
     }

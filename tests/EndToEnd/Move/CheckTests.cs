@@ -191,6 +191,31 @@ public sealed class CheckTests
         Assert.Contains("A client has flushed the old store", refusing.Output);
     }
 
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task An_ACL_user_is_named_with_the_command_that_keeps_its_password()
+    {
+        const string Command = "token shop --ask-password --rights read,write,delete --prefix shop: --add-to";
+        using TemporaryFolder folder = new();
+        using var redis = await RealRedis.StartAsync("--timeout", "3000");
+        await redis.Address.AskAsync("ACL SETUSER shop on >MARKER ~shop:* +@all");
+
+        var before = await CheckAsync(redis);
+        await using var adding = Testing.HoldfastProcess.StartThrough(
+            ["sh", "-c", "echo MARKER | \"$@\"", "sh"],
+            folder.Path,
+            [.. Command.Split(' '), "access"]
+        );
+        Assert.Equal(0, await adding.ExitAsync());
+        var after = await CheckAsync(redis, ("HOLDFAST__ACCESS__FILE", folder.Combine("access")));
+
+        Assert.Equal((1, 0), (before.ExitCode, after.ExitCode));
+        Assert.Matches($"would not work: The ACL user shop .*{Command}", before.Output);
+        Assert.Contains("redis.idle_timeout: 3000", before.Output);
+        Assert.Contains("The ACL user shop can log in", after.Output);
+        Assert.DoesNotMatch("MARKER|[0-9a-f]{64}|ACL LIST", before.Output + adding.Output + adding.Error + after.Output);
+    }
+
     private static Task<(int ExitCode, string Output)> CheckAsync(RealRedis redis, params (string, string)[] settings) =>
         Moves.CheckAsync($"redis://{redis.Address.Authority}", settings);
 }

@@ -35,6 +35,16 @@ internal sealed class SwitchingSite(Func<Uri, Task<ExampleApplication>> start) :
         await LetUsersVisitAsync();
     }
 
+    /// <summary>Ends the servers that have been replaced, and so their connections.</summary>
+    public void StopReplaced()
+    {
+        foreach (var replaced in _started.FindAll(application => !_servers.Contains(application.Address)))
+        {
+            _started.Remove(replaced);
+            replaced.Dispose();
+        }
+    }
+
     /// <summary>Call it before the store is killed, and after it is back. A page in between may fail, but must not be wrong.</summary>
     public void ToggleOutage() => Interlocked.Increment(ref _outages);
 

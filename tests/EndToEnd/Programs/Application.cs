@@ -40,6 +40,9 @@ internal sealed class Application : IDisposable
     /// <summary>The variable SETUP, by which an application chooses between its configurations.</summary>
     public string Setup { get; set; } = "";
 
+    /// <summary>More variables. For Laravel, Rails and Symfony, STORE_URL replaces the whole address.</summary>
+    public (string, string)[] Variables { get; set; } = [];
+
     public static Task<Application> PhpRedisAsync(Uri store) => PhpRedisAsync(store, Source("phpredis.php"));
 
     public static async Task<Application> PhpRedisAsync(Uri store, string source)
@@ -147,11 +150,14 @@ internal sealed class Application : IDisposable
             _folder.Path,
             HasLowPriority ? "nice" : _program,
             HasLowPriority ? ["-n", "15", _program, .. _arguments] : _arguments,
-            ("STORE", Store.Authority),
-            ("SETUP", Setup),
-            ("HOME", _folder.Combine($"home-{++_starts}")), // no file of an earlier process can stand in for the store
-            ("WORKERS", $"{Workers}"),
-            ("PHP_CLI_SERVER_WORKERS", $"{Workers}")
+            [
+                ("STORE", Store.Authority),
+                ("SETUP", Setup),
+                ("HOME", _folder.Combine($"home-{++_starts}")), // no file of an earlier process can stand in for the store
+                ("WORKERS", $"{Workers}"),
+                ("PHP_CLI_SERVER_WORKERS", $"{Workers}"),
+                .. Variables,
+            ]
         );
         await _process.WaitForPageAsync(Address);
     }

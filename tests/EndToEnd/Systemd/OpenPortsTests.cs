@@ -35,7 +35,7 @@ public sealed class OpenPortsTests
     {
         string unit = File.ReadAllText(RepositoryRoot.Combine("ops", "systemd", "holdfast.service"));
 
-        Assert.Matches("(?m)^FileDescriptorStoreMax=[2-9]$", unit);
+        Assert.Matches("(?m)^FileDescriptorStoreMax=64$", unit); // six ports on nine addresses, and a socket
         Assert.Matches("(?m)^NotifyAccess=main$", unit);
     }
 }

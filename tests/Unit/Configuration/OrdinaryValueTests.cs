@@ -67,7 +67,7 @@ public sealed class OrdinaryValueTests
     }
 
     [Theory]
-    [InlineData("6379", "127.0.0.1")]
+    [InlineData("6379", "localhost")]
     [InlineData("127.0.0.2:6379", "127.0.0.2")]
     [InlineData("[::1]:6379", "::1")]
     [InlineData("::1:6379", null)]

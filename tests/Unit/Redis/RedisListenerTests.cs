@@ -18,7 +18,7 @@ public sealed class RedisListenerTests
         await using var server = await TestServer.StartAsync();
 
         Assert.Null(server.Server.RedisAddress);
-        Assert.Equal("127.0.0.1", new HoldfastOptions().Redis.ListenAddress);
+        Assert.Equal("localhost", new HoldfastOptions().Redis.ListenAddress);
     }
 
     [Fact]

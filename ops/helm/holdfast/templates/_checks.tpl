@@ -47,6 +47,11 @@
   {{- end -}}
 {{- end -}}
 
+{{- $hasTlsPort := or (hasKey $given "redis.tls_port") (hasKey $given "http.tls_port") -}}
+{{- if and (or $hasTlsPort (eq (toString .Values.plainPorts) "false")) (not (hasKey (include "holdfast.settings" . | fromJson) "tls.cert")) -}}
+  {{- fail "TLS needs a certificate: set secrets.tls.cert and secrets.tls.key." -}}
+{{- end -}}
+
 {{- if and (include "holdfast.isOpen" .) (not .Values.openToEveryPod) -}}
   {{- fail "every pod of the cluster could read, change and delete all sessions: set secrets.redis.password_file, secrets.access.file or secrets.tls.client_ca, or accept that with openToEveryPod=true." -}}
 {{- end -}}

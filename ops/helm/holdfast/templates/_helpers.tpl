@@ -87,7 +87,29 @@ labels:
 {{- range $path, $_ := include "holdfast.flatten" .Values.secrets | fromJson -}}
   {{- $_ := set $settings $path (printf "/etc/holdfast/%s" $path) -}}
 {{- end -}}
+{{- range $tls, $plain := dict "http.tls_port" "listen_port" "redis.tls_port" "redis.listen_port" -}}
+  {{- if and (eq (toString $.Values.plainPorts) "false") (hasKey $settings $tls) -}}
+    {{- $_ := set $settings $plain (get $settings $tls) -}}
+    {{- $_ = unset $settings $tls -}}
+  {{- end -}}
+{{- end -}}
 {{- merge $settings (include "holdfast.fixedSettings" . | fromJson) (dict "admin.listen_address" "::") | toJson -}}
+{{- end -}}
+
+{{/* The ports for clients by their names, as JSON. A TLS port keeps its name when the plain one closes, so old pods still serve it. */}}
+{{- define "holdfast.ports" -}}
+{{- $given := include "holdfast.flatten" .Values.settings | fromJson -}}
+{{- $ports := dict -}}
+{{- range $name, $plain := dict "http" "8080" "redis" "6379" -}}
+  {{- $tls := get $given (printf "%s.tls_port" $name) -}}
+  {{- if $tls -}}
+    {{- $_ := set $ports (printf "%ss" $name) $tls -}}
+  {{- end -}}
+  {{- if not (and $tls (eq (toString $.Values.plainPorts) "false")) -}}
+    {{- $_ := set $ports $name $plain -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $ports -}}
 {{- end -}}
 
 {{/* The files in /etc/holdfast, each with its SECRET/KEY, as JSON. */}}

@@ -58,8 +58,9 @@ spec:
               value: {{ replace "$" "$$" $value | quote }}
             {{- end }}
           ports:
-            - { name: http, containerPort: 8080 }
-            - { name: redis, containerPort: 6379 }
+            {{- range $name, $port := include "holdfast.ports" . | fromJson }}
+            - { name: {{ $name }}, containerPort: {{ $port }} }
+            {{- end }}
             - { name: admin, containerPort: 8089 }
           # The admin port never has TLS. Neither probe fails when the storage goes away later.
           livenessProbe:

@@ -11,5 +11,7 @@ spec:
   selector:
     {{- include "holdfast.selector" . | nindent 4 }}
   ports:
-    - { name: redis, port: 6379, targetPort: redis }
+    {{- range $name, $port := pick (include "holdfast.ports" . | fromJson) "redis" "rediss" }}
+    - { name: {{ $name }}, port: {{ $port }}, targetPort: {{ $name }} }
+    {{- end }}
 {{- end }}

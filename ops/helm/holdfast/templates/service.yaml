@@ -6,5 +6,6 @@ spec:
   selector:
     {{- include "holdfast.selector" . | nindent 4 }}
   ports:
-    - { name: http, port: 8080, targetPort: http }
-    - { name: redis, port: 6379, targetPort: redis }
+    {{- range $name, $port := include "holdfast.ports" . | fromJson }}
+    - { name: {{ $name }}, port: {{ $port }}, targetPort: {{ $name }} }
+    {{- end }}

@@ -10,8 +10,8 @@ $app = new Illuminate\Foundation\Application(getcwd());
 $app->instance('config', new Illuminate\Config\Repository([
     'database' => ['redis' => [
         'client' => 'phpredis',
-        'default' => ['host' => $host, 'port' => $port, 'database' => 0],
-        'cache' => ['host' => $host, 'port' => $port, 'database' => 1],
+        'default' => ['url' => getenv('STORE_URL') ?: null, 'host' => $host, 'port' => $port, 'database' => 0],
+        'cache' => ['url' => getenv('STORE_URL') ?: null, 'host' => $host, 'port' => $port, 'database' => 1],
     ]],
     'cache' => [
         'default' => 'redis',

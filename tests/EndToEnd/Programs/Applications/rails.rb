@@ -18,7 +18,7 @@ class Site < Rails::Application
   config.cache_store = :null_store
 
   cache = ENV["SETUP"] == "usual" ? ActiveSupport::Cache::RedisCacheStore : SessionCache
-  config.session_store :cache_store, cache: cache.new(url: "redis://#{ENV.fetch("STORE")}", **TIMEOUTS), expire_after: 14.days
+  config.session_store :cache_store, cache: cache.new(url: ENV["STORE_URL"] || "redis://#{ENV.fetch("STORE")}", **TIMEOUTS), expire_after: 14.days
 
   routes.append { match "/(:button)", to: "pages#show", via: :all }
 end

@@ -147,6 +147,28 @@ public sealed class SettingsCheckTests
         Assert.Equal((6379, "/run/holdfast/redis.sock", 26379), (redis.ListenPort, redis.Socket, redis.SentinelPort));
     }
 
+    [Theory]
+    [InlineData(
+        "shop on #ab ~shop:* ~cart:?* &* +@all",
+        "shop --ask-password --rights read,write,delete --prefix shop: --prefix cart:"
+    )]
+    [InlineData("a@b on #ab %R~* +@all", "a_b --ask-password --rights read")]
+    [InlineData("shop on nopass -@all (~a$b* +@read)", "shop --ask-password --rights read --prefix a")]
+    [InlineData("retired off #ab ~* +@all", null)]
+    [InlineData("replica on #ab +psync", null)]
+    public void An_ACL_user_with_keys_gets_a_command(string rules, string? command) =>
+        Assert.Equal(
+            command is null ? null : $"holdfast token {command} --add-to f",
+            AclUser.Parse($"user {rules}")?.ToCommand("f")
+        );
+
+    [Fact]
+    public void A_store_that_hides_its_users_is_a_note() =>
+        Assert.Matches(
+            "does not tell its ACL users",
+            Assert.Single(Check("redis://old", "", new() { Clients = new() { Users = null } }).Report.Notes)
+        );
+
     private static (CheckReport Report, string File) Check(string url, string yaml, OldHabits habits, bool canList = false)
     {
         var given = Reading.Load($"move.from: '{url}'\n{yaml}");

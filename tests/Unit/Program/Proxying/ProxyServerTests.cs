@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Cql.Tests.Transport;
 using Holdfast.Proxying;
@@ -182,6 +183,51 @@ public sealed class ProxyServerTests : IDisposable
     [InlineData("redis://store:6379", null)]
     public void An_instance_is_a_host_with_or_without_a_port(string text, string? expected) =>
         Assert.Equal(expected, ProxyOptions.Parse(text) is { } name ? $"{name.Host}:{name.Port}" : null);
+
+    [Fact]
+    public async Task It_closes_idle_clients_but_no_subscriber()
+    {
+        await using var instance = await EmbeddedServer.StartAsync();
+        await using var proxy = await StartAsync(instance, "redis.idle_timeout: 1");
+        await using var subscriber = await SubscribeAsync();
+        await using var idle = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+
+        Assert.True(await idle.IsClosedAsync());
+
+        Assert.Equal("pong here", await subscriber.TellAsync("PING here"));
+
+        async Task<RedisSocket> SubscribeAsync(int attempts = 10)
+        {
+            try
+            {
+                var client = await proxy.Addresses[0].SubscribeAsync("SUBSCRIBE news");
+                await client.TellAsync("PING");
+                return client;
+            }
+            catch (IOException) when (attempts > 1)
+            {
+                return await SubscribeAsync(attempts - 1); // the machine has paused before the first command
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_new_link_logs_in_with_the_name_of_the_user()
+    {
+        var access = _folder.Write("access", AccessList.Format("shop", "shared"u8, "read", [], isPassword: true));
+        await using var instance = await EmbeddedServer.StartAsync(options =>
+            (options.AccessFile, options.Redis.Password) = (access, "shared")
+        );
+        await using var proxy = await StartAsync(instance, "");
+        await using var client = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+        Assert.Equal("+OK", await client.TellAsync("AUTH shop shared"));
+        await using var admin = await instance.ConnectAsync();
+
+        Assert.Equal(["+OK", ":1"], await admin.PipelineAsync("AUTH shared", "CLIENT KILL USER shop"));
+
+        Assert.Equal("$-1", await client.TellAsync("GET k"));
+        Assert.StartsWith("-NOPERM", await client.TellAsync("SET k v"), StringComparison.Ordinal);
+    }
 
     private Task<EmbeddedServer> StartSecureInstanceAsync()
     {
