@@ -24,9 +24,9 @@ internal static partial class RedisDirectives
         ("notify-keyspace-events", "set redis.notify_keyspace_events; Holdfast sends the events del and expired"),
         ("rename-command", "commands keep their names; to turn FLUSHDB and FLUSHALL off, set redis.allow_flush to false"),
         ("maxclients", "set limits.max_connections"),
-        ("databases", "there are always 16"),
         ("tls-port tls-cert-file tls-key-file", "set tls.cert, tls.key and redis.tls_port"),
         ("timeout", "set redis.idle_timeout"),
+        ("databases", "there are 16; for more, set redis.databases"),
         ("tls-ca-cert-file tls-auth-clients", "set tls.client_ca"),
         (
             "replicaof slaveof masterauth",

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Cql;
 using Holdfast.Embedded;
+using Holdfast.Sessions;
 using OpenTelemetry.Exporter;
 using static Holdfast.Configuration.SettingFormat;
 
@@ -207,6 +208,8 @@ internal static class Settings
             "The TTL of a string that a Redis client writes without one. When it is not set: `default_ttl` if that is set, on Cassandra, and on a store that version 0.2 or older has made; otherwise never ([expiry](redis.md#expiry))."),
         Create("redis.storage_wait", Duration(TimeSpan.Zero, TimeSpan.FromMinutes(3)), o => ref o.Redis.StorageWait,
             "How long a Redis command [waits](redis.md#while-the-storage-is-away) while the storage is away. Its first attempt always gets the engine's own timeout."),
+        Create("redis.databases", Integer(Databases.Count, Databases.MaxCount), o => ref o.Redis.DatabaseCount,
+            "The number of [databases](redis.md#more-databases). Give all instances the same."),
         Create("redis.allow_flush", Boolean(), o => ref o.Redis.AllowsFlush,
             "`false` [refuses](security.md#turn-flushes-off) `FLUSHDB` and `FLUSHALL` for every client. `holdfast sessions end-all` still works."),
         Create("redis.notify_keyspace_events",

@@ -18,7 +18,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
     /// <summary>Null before <see cref="Create"/> or <see cref="Load"/>.</summary>
     public Journal? Journal { get; private set; }
 
-    private bool HasOwnLog => folder.Format.Current < FormatFile.WithJournal;
+    private bool HasOwnLog => !FormatFile.HasJournal(folder.Format.Current);
 
     public RocksDatabase Create()
     {
@@ -120,7 +120,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
             Log.ReadFailed(logger, error.SafeMessage);
             return new MergeMark(
                 Journal is { Merged: >= 0 } open ? open.Merged : _files.FindSurelyMerged(),
-                FormatFile.WithSortedSets
+                folder.Format.OfTables
             );
         }
     }
@@ -166,7 +166,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
             Journal!.Restart(database);
         }
 
-        folder.Format.Write(FormatFile.WithJournal);
-        Log.JournalAdded(logger, folder.Path, FormatFile.WithJournal);
+        folder.Format.Write(folder.Format.Journaled);
+        Log.JournalAdded(logger, folder.Path, folder.Format.Journaled);
     }
 }

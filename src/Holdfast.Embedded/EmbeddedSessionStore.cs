@@ -67,11 +67,12 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             KeepsExpired = true,
             IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file
             Listing = listing,
+            HighDatabases = listing,
             SealedExport = listing,
             ExpiredEntries = _expired,
             FreeSpace = new FreeSpace(folder.Path, options.MinFreeBytes),
         };
-        CommitBatch batch = new(_current, recent, cache, renewals, ids);
+        CommitBatch batch = new(_current, recent, cache, renewals, ids, folder.Format);
         _commitThread = new CommitThread(
             folder.Journal, _current, recovery, batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
         {

@@ -66,6 +66,9 @@ internal static partial class Log
         "{Path} has format {Format} from now on, which earlier versions cannot open. To go back, restore a backup with that version")]
     public static partial void JournalAdded(ILogger logger, string path, int format);
 
+    [LoggerMessage(860, LogLevel.Warning, "The store has format {Format} from now on. Version 0.4 can open neither it nor its new backups")]
+    public static partial void FormatExtended(ILogger logger, int format);
+
     [LoggerMessage(231, LogLevel.Information,
         "Sessions are sealed by the slower cipher of .NET: this processor has no AES instructions, or libsodium is not beside the program")]
     public static partial void SlowCipher(ILogger logger);

@@ -15,7 +15,7 @@ internal sealed class KeyListing(
     RenewalTable renewals,
     ReadOnlyMemory<byte> secret,
     TimeProvider time
-) : IKeyListing, ISealedExport
+) : IKeyListing, ISealedExport, IHighDatabases
 {
     private readonly TaskScheduler _oneAtATime = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
@@ -33,6 +33,12 @@ internal sealed class KeyListing(
 
     public ValueTask<SealedPage> ExportAsync(int database, long cursor, CancellationToken cancellationToken) =>
         RunAsync(() => Export(new KeyRange(database), cursor), cancellationToken);
+
+    public ValueTask<(WriteResult Result, IReadOnlyList<int> Databases)> FindHighAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<int> found = [];
+        return RunAsync(() => (Read(snapshot => found = [.. snapshot.FindHighDatabases()]), found), cancellationToken);
+    }
 
     private ValueTask<T> RunAsync<T>(Func<T> walk, CancellationToken cancellationToken) =>
         new(Task.Factory.StartNew(walk, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _oneAtATime));
@@ -99,21 +105,28 @@ internal sealed class KeyListing(
     /// <summary>Visits the live entries from a position on, until the visitor returns false.</summary>
     private WriteResult Walk(KeyRange range, long from, Visit visit)
     {
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        return Read(snapshot => snapshot.Walk(range, Math.Clamp(from, 0, KeyRange.Positions), VisitLive));
+
+        bool VisitLive(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry)
+        {
+            EntryState state = EntryState.Of(entry, renewals);
+            return !state.IsLive(nowMs) || visit(storedKey, entry, state);
+        }
+    }
+
+    private WriteResult Read(Action<StoreSnapshot> read)
+    {
         using RocksDatabase? database = current.TryAcquire();
         if (database is null)
         {
             return WriteResult.Unavailable(CurrentDatabase.Reopening);
         }
 
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         try
         {
             using StoreSnapshot snapshot = recent.TakeSnapshot(database);
-            snapshot.Walk(range, Math.Clamp(from, 0, KeyRange.Positions), (storedKey, entry) =>
-            {
-                EntryState state = EntryState.Of(entry, renewals);
-                return !state.IsLive(nowMs) || visit(storedKey, entry, state);
-            });
+            read(snapshot);
             return WriteResult.Ok;
         }
         catch (RocksDbException error)

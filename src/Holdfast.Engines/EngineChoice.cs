@@ -21,6 +21,7 @@ internal static class EngineChoice
             StorageEngine.Postgres => new PostgresEngine(options.Storage.Postgres, options.ListingKeyFile, time)
             {
                 ReadPassword = options.ReaderOf("postgres.password"),
+                DatabaseCount = options.Redis.DatabaseCount,
                 History = options.History,
             },
             StorageEngine.Cassandra => new CassandraEngine(options, time),

@@ -84,7 +84,7 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
 
         // A Holdfast may answer with counts that are a minute old.
         var databases = server is { IsHoldfast: true, HasOnlyStrings: false }
-            ? Enumerable.Range(0, Databases.Count)
+            ? Enumerable.Range(0, server.HoldfastDatabases)
             : counts.Select(count => count.Database).Prepend(0).Distinct();
         var total = counts.Where(count => intake.FindObstacle(count.Database) is null).Sum(count => count.Keys);
         return new(server.Run, [.. databases.Where(database => intake.FindObstacle(database) is null)], total, [.. refused])
@@ -130,7 +130,8 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
     {
         var beganMs = store.NowMs;
         long? unlisted = 0;
-        foreach (var database in Enumerable.Range(0, Databases.Count).Where(database => intake.FindObstacle(database) is null))
+        var databases = Enumerable.Range(0, (await old.ReadInfoAsync("server")).HoldfastDatabases);
+        foreach (var database in databases.Where(database => intake.FindObstacle(database) is null))
         {
             for (long? cursor = await arrivals.IsClosedAsync(database) ? null : 0; cursor is not null; )
             {

@@ -9,7 +9,10 @@ namespace Holdfast.Move;
 internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported, int MostKeyBytes, int MostValueBytes)
 {
     public static Intake Of(LimitsOptions limits, RedisOptions redis, Func<SessionKey, Need, Limitation?> whyUnsupported) =>
-        new(whyUnsupported, limits.MaxKeyBytes, redis.MaxValueBytes);
+        new(whyUnsupported, limits.MaxKeyBytes, redis.MaxValueBytes) { DatabaseCount = redis.DatabaseCount };
+
+    /// <summary><c>redis.databases</c>.</summary>
+    public int DatabaseCount { get; init; } = Databases.Count;
 
     /// <summary>Whether <c>listing.key_file</c> has an effect on the store. One that lacks messages then gets them too.</summary>
     public bool CanList => WhyUnsupported(Databases.KeyOf(0, default), Need.WholeDatabase) is null;
@@ -17,9 +20,9 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
     /// <summary>Returns why no key of a database can be taken, or null.</summary>
     public string? FindObstacle(int database)
     {
-        if (database >= Databases.Count)
+        if (database >= DatabaseCount)
         {
-            return $"Holdfast has the databases 0 to {Databases.Count - 1}";
+            return database < Databases.MaxCount ? $"Holdfast has the databases 0 to {DatabaseCount - 1}, unless you raise redis.databases" : $"Holdfast can have only the databases 0 to {Databases.MaxCount - 1}";
         }
 
         return database == 0 ? null : Explain(Databases.KeyOf(database, default), Need.Key, "this database");

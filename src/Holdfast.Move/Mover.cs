@@ -253,7 +253,7 @@ internal sealed class Mover : IAsyncDisposable
     private async Task<MoveState> BeginAsync(OldStore old, CancellationToken stopping)
     {
         await old.DescribeAsync();
-        for (var database = 0; database < Databases.Count && _store.Capabilities.Listing is { } listing; database++)
+        for (var database = 0; database < _intake.DatabaseCount && _store.Capabilities.Listing is { } listing; database++)
         {
             var (result, keys, _) = await listing.CountAsync(database, stopping);
             if (StoreFailedException.IsOk(result) && keys > 0)
@@ -346,7 +346,7 @@ internal sealed class Mover : IAsyncDisposable
     /// </summary>
     private async Task EndAsync(MoveState move, bool isAbandoned, CancellationToken cancellationToken)
     {
-        var closes = Enumerable.Range(0, Databases.Count).Select(new Marks(move.Id).Close);
+        var closes = Enumerable.Range(0, _intake.DatabaseCount).Select(new Marks(move.Id).Close);
         StoreFailedException.IsOk(await _store.CommitAsync(closes.ToArray(), cancellationToken));
         await _record.UpdateAsync(
             state =>

@@ -45,6 +45,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
             WhyUnsupported = WhyUnsupportedDuringMove,
             KeepsExpired = false,
             HasOtherWriters = true,
+            HighDatabases = null,
             SlowListing = null,
             Truncation = null,
             ExpiredEntries = null,

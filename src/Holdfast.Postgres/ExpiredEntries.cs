@@ -21,8 +21,8 @@ internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal id
     /// </summary>
     private const string RemoveSql = """
         DELETE FROM holdfast_entries WHERE ends_at_ms BETWEEN 1 AND $1 AND key = ANY (ARRAY(
-          SELECT key FROM unnest($2, $3) AS asked (key, lock)
-          WHERE pg_try_advisory_xact_lock_shared('holdfast_entries'::regclass::integer, get_byte(key, 0))
+          SELECT key FROM unnest($2, $3, $4) AS asked (key, lock, database_lock)
+          WHERE pg_try_advisory_xact_lock_shared('holdfast_entries'::regclass::integer, database_lock)
             AND pg_try_advisory_xact_lock(lock)))
         RETURNING key
         """;
@@ -106,7 +106,7 @@ internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal id
     private static byte[] RowKeyOf(SessionKey key) => RowKeys.Of(Databases.DatabaseOf(key.Utf8.Span), SealedEntry.NameOf(key));
 
     private byte[]? IdOf(byte[] rowKey, byte[] start) =>
-        EntryHeader.TryRead(start, out EntryHeader header) ? ids.Open(rowKey.AsSpan(1), start.AsSpan(header.SealedId)) : null;
+        EntryHeader.TryRead(start, out EntryHeader header) ? ids.Open(RowKeys.NameOf(rowKey), start.AsSpan(header.SealedId)) : null;
 
     private async Task<ExpiredKeys> RemoveAsync(IEnumerable<SessionKey> keys, CancellationToken cancellationToken)
     {
@@ -141,7 +141,8 @@ internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal id
                 RemoveSql,
                 Value(clock.Read().CertainMs),
                 Value(rowKeys),
-                Value(Array.ConvertAll(rowKeys, key => RowKeys.LockOf(key)))
+                Value(Array.ConvertAll(rowKeys, key => RowKeys.LockOf(key))),
+Value(Array.ConvertAll(rowKeys, RowKeys.DatabaseLockOf))
             )
         );
         await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);

@@ -12,7 +12,7 @@ namespace Holdfast.Postgres;
 /// <summary>Counts, lists and exports by walking the primary key, in which the entries of a database lie together.</summary>
 /// <param name="ids">Null if no ids are stored.</param>
 /// <param name="nowMs">The time by which entries end.</param>
-internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs) : IKeyListing, ISealedExport
+internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs) : IKeyListing, ISealedExport, IHighDatabases
 {
     /// <summary>The header has at most 12 bytes and the sealed id, whose length is in the last two of them.</summary>
     public const string HeaderSql = """
@@ -36,6 +36,17 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
     private const string ListSql = $"SELECT key, {HeaderSql} {LiveRows}";
 
     private const string ExportSql = $"SELECT key, ends_at_ms, entry {LiveRows}";
+
+    /// <summary>Jumps from the first key of one high database to that of the next.</summary>
+    private const string HighSql = """
+        WITH RECURSIVE used (code) AS (
+          (SELECT substring(key FOR 3) FROM holdfast_entries WHERE key > $1 ORDER BY key LIMIT 1)
+          UNION ALL
+          SELECT (SELECT substring(key FOR 3) FROM holdfast_entries WHERE key > set_byte(code, 2, get_byte(code, 2) + 1) ORDER BY key LIMIT 1)
+          FROM used WHERE get_byte(code, 2) < 255
+        )
+        SELECT code FROM used WHERE code IS NOT NULL
+        """;
 
     public bool CanList => ids is not null;
 
@@ -82,7 +93,7 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
                 }
                 else if (
                     EntryHeader.TryRead(start, out EntryHeader header)
-                    && ids?.Open(key.AsSpan(1), start.AsSpan(header.SealedId)) is { } id
+                    && ids?.Open(RowKeys.NameOf(key), start.AsSpan(header.SealedId)) is { } id
                 )
                 {
                     keys.Add((new SessionKey(id), header.Kind));
@@ -114,18 +125,38 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
             while (hasRoom && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
             {
                 byte[] key = rows.GetFieldValue<byte[]>(0);
-                hasRoom = page.TryAdd(RowKeys.PositionOf(key), key.AsSpan(1), rows.GetInt64(1), rows.GetFieldValue<byte[]>(2));
+                hasRoom = page.TryAdd(RowKeys.PositionOf(key), RowKeys.NameOf(key), rows.GetInt64(1), rows.GetFieldValue<byte[]>(2));
             }
         }
     }
 
-    private async Task<WriteResult> QueryAsync(
+    public async ValueTask<(WriteResult Result, IReadOnlyList<int> Databases)> FindHighAsync(CancellationToken cancellationToken)
+    {
+        List<int?> found = [];
+        WriteResult result = await QueryAsync(() => Statement(HighSql, Value(RowKeys.StartOf(Databases.Count))), ReadAsync, cancellationToken)
+            .ConfigureAwait(false);
+        return (result, [.. found.OfType<int>()]);
+
+        async Task ReadAsync(NpgsqlDataReader rows)
+        {
+            found.Clear(); // the statement may be repeated
+            while (await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                found.Add(DatabaseCode.Read(rows.GetFieldValue<byte[]>(0)));
+            }
+        }
+    }
+
+    private Task<WriteResult> QueryAsync(
         string sql,
         int database,
         long position,
         int limit,
         Func<NpgsqlDataReader, Task> read,
         CancellationToken cancellationToken
+    ) => QueryAsync(() => Statement(sql, Value(RowKeys.BoundAt(database, Math.Max(position, 0))), Value(DatabaseCode.After(database)), Value(nowMs()), Value(limit)), read, cancellationToken);
+
+    private async Task<WriteResult> QueryAsync(Func<NpgsqlBatchCommand> statement, Func<NpgsqlDataReader, Task> read, CancellationToken cancellationToken
     )
     {
         // A statement may take long, but a primary is awaited only as long as for any request.
@@ -140,13 +171,7 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
         {
             await using NpgsqlBatch transaction = connection.Transaction(
                 primary.Guard(),
-                Statement(
-                    sql,
-                    Value(RowKeys.BoundAt(database, Math.Max(position, 0))),
-                    Value(RowKeys.StartOf(database + 1)),
-                    Value(nowMs()),
-                    Value(limit)
-                )
+statement()
             );
             await using NpgsqlDataReader rows = await transaction
                 .ExecuteReaderAsync(CancellationToken.None)

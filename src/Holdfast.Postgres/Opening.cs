@@ -21,6 +21,9 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
     private volatile bool _isDone;
     private volatile string? _problem;
 
+    /// <inheritdoc cref="PostgresStoreOptions.HasHighDatabases"/>
+    public bool HasHighDatabases { get; init; }
+
     public bool IsDone => _isDone;
 
     public async Task RunAsync()
@@ -34,7 +37,7 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
                     CancellationToken.None
                 )
                 .ConfigureAwait(false);
-            if (result.Status == StoreStatus.Ok && tables.Format == Schema.Format && CanUseFunctions(tables))
+            if (result.Status == StoreStatus.Ok && tables.Format == Schema.Format && FindLack(tables) is null)
             {
                 if (tables.OtherRoles is { } roles)
                 {
@@ -51,7 +54,7 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
                 return;
             }
 
-            string? problem = Explain(result, tables.Format);
+            string? problem = Explain(result, tables);
             if (problem is not null && problem != _problem)
             {
                 logger.TablesUnusable(problem);
@@ -90,19 +93,27 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
         return obstacle ?? (apart.Duration() > s_clocksApartMax ? "the time of PostgreSQL was not known yet" : null);
     }
 
-    private bool CanUseFunctions(SchemaState tables) =>
-        tables.Revision >= Schema.RevisionWithoutTimelines || hosts.PrimaryAnswer is not { Timeline: HostAnswer.NoTimeline };
-
-    private string? Explain(WriteResult result, int? format)
-    {
-        if (result.Status == StoreStatus.Ok && format == Schema.Format)
+    /// <summary>Returns why the functions are too old to serve, or null.</summary>
+    private string? FindLack(SchemaState tables) =>
+        tables.Revision switch
         {
-            return $"the functions are those of Holdfast 0.3, which fail on a server without timelines. {Remedy}";
+            < Schema.RevisionWithoutTimelines when hosts.PrimaryAnswer is { Timeline: HostAnswer.NoTimeline } =>
+                $"the functions are those of Holdfast 0.3, which fail on a server without timelines. {Remedy}",
+            < Schema.RevisionWithHighDatabases when HasHighDatabases =>
+                $"the functions are too old for redis.databases above {Databases.Count}. {Remedy}",
+            _ => null,
+        };
+
+    private string? Explain(WriteResult result, SchemaState tables)
+    {
+        if (result.Status == StoreStatus.Ok && tables.Format == Schema.Format)
+        {
+            return FindLack(tables);
         }
 
         if (result.Status == StoreStatus.Ok)
         {
-            return $"the tables have format {format ?? 0}, and this Holdfast knows format {Schema.Format}. "
+            return $"the tables have format {tables.Format ?? 0}, and this Holdfast knows format {Schema.Format}. "
                 + "Use the version that made them, or a newer one";
         }
 

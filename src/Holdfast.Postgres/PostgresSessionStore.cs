@@ -71,7 +71,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
         _standbys = new StandbyCounter(new PrimaryLink(Hosts, metrics, time), Hosts, options.Timeout, time);
-        _opening = new Opening(Hosts, _chores, options.Timeout, time, logger);
+        _opening = new Opening(Hosts, _chores, options.Timeout, time, logger) { HasHighDatabases = options.HasHighDatabases };
         KeyListing listing = new(_opening, _chores, _ids, () => NowMs);
         RemovalClock removals = new(() => NowMs, expiryClock ?? time);
         Capabilities = new()
@@ -82,6 +82,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             MessageSecret = _ids is null ? null : Messages.DeriveSecret(options.ListingSecret.Span),
             KeepsExpired = true,
             Listing = listing,
+            HighDatabases = listing,
             SealedExport = listing,
             SealedImport = this,
             Replicas = _standbys,

@@ -29,4 +29,7 @@ public sealed class PostgresStoreOptions
 
     /// <summary>For so long, an expired entry stays, so that a read can tell that it has expired.</summary>
     internal TimeSpan History { get; set; }
+
+    /// <summary>True if clients may use databases above 15.</summary>
+    internal bool HasHighDatabases { get; set; }
 }

@@ -40,6 +40,8 @@ internal record Capabilities
     // The optional operations. Each is null if the store lacks it.
     public IKeyListing? Listing { get; init; }
 
+    public IHighDatabases? HighDatabases { get; init; }
+
     public ISlowListing? SlowListing { get; init; }
 
     public ITableScan? TableScan { get; init; }
@@ -59,6 +61,15 @@ internal record Capabilities
     public IFreeSpace? FreeSpace { get; init; }
 
     public IReplicas? Replicas { get; init; }
+
+    /// <summary>The databases that may have entries: the first 16, and the high ones in use.</summary>
+    public async Task<(WriteResult Result, int[] Databases)> FindDatabasesAsync(CancellationToken cancellationToken)
+    {
+        (WriteResult result, IReadOnlyList<int> high) = HighDatabases is null
+            ? (WriteResult.Ok, Array.Empty<int>())
+            : await HighDatabases.FindHighAsync(cancellationToken).ConfigureAwait(false);
+        return (result, [.. Enumerable.Range(0, Databases.Count), .. high]);
+    }
 
     /// <summary>The adapter behind the public <see cref="IEntryStore.GetFeature"/>. A slow listing is found only by its own type.</summary>
     public TFeature? FindPublic<TFeature>()

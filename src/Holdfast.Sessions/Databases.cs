@@ -9,8 +9,11 @@ namespace Holdfast.Sessions;
 /// </remarks>
 public static class Databases
 {
-    /// <summary>Databases have the numbers from 0 to one less than this.</summary>
+    /// <summary>Every server has the databases from 0 to one less than this. The setting <c>redis.databases</c> adds more.</summary>
     public const int Count = 16;
+
+    /// <summary>The limit of <c>redis.databases</c>.</summary>
+    internal const int MaxCount = 1024;
 
     private const byte Marker = 0xFF;
 
@@ -20,12 +23,12 @@ public static class Databases
 
     /// <summary>The key may borrow the name's bytes.</summary>
     public static SessionKey KeyOf(int database, ReadOnlyMemory<byte> name) =>
-        new(database == 0 && IsPlainName(name.Span) ? name : (byte[])[Marker, (byte)database, .. name.Span]);
+        new(database == 0 && IsPlainName(name.Span) ? name : (byte[])[Marker, .. DatabaseCode.Of(database), .. name.Span]);
 
     /// <summary>The database of a key; null for the service's own keys, which are in none.</summary>
     public static int? DatabaseOf(ReadOnlySpan<byte> key)
     {
-        if (key is [Marker, < Count and var database, ..])
+        if (key is [Marker, .. var rest] && DatabaseCode.Read(rest) is { } database)
         {
             return database;
         }
@@ -35,5 +38,5 @@ public static class Databases
 
     /// <summary>The name that a client gave.</summary>
     public static ReadOnlyMemory<byte> NameOf(SessionKey key) =>
-        key.Utf8.Span is [Marker, < Count, ..] ? key.Utf8[2..] : key.Utf8;
+        key.Utf8.Span is [Marker, .. var rest] && DatabaseCode.Read(rest) is { } database ? key.Utf8[(1 + DatabaseCode.Of(database).Length)..] : key.Utf8;
 }

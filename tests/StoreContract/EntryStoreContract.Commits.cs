@@ -123,12 +123,12 @@ public abstract partial class EntryStoreContract
     {
         SkipWithout(Need.AllDatabases);
         string[] names = ["", "\0", "\0holdfast-backup", "a", "\u00ff\u0001a"];
-        foreach (var database in new[] { 0, 1, 15 })
+        foreach (var database in new[] { 0, 1, 15, 16, 17, 256, 1023 })
         {
             await Store.Commit([.. names.Select(name => Put(EntryCalls.Key(name, database), $"{database}{name}"))]);
         }
 
-        foreach (var database in new[] { 0, 1, 15 })
+        foreach (var database in new[] { 0, 1, 15, 16, 17, 256, 1023 })
         {
             Assert.Equal(
                 names.Select(name => $"{database}{name}"),
@@ -147,6 +147,11 @@ public abstract partial class EntryStoreContract
     [InlineData(0, 1)]
     [InlineData(1, 0)]
     [InlineData(15, 14)]
+    [InlineData(15, 16)]
+    [InlineData(16, 17)]
+    [InlineData(127, 128)]
+    [InlineData(256, 0)]
+    [InlineData(1023, 1022)]
     public async Task A_flush_takes_one_database_and_none_of_the_services_own_entries(int flushed, int other)
     {
         SkipWithout(Need.AllDatabases);
@@ -165,6 +170,28 @@ public abstract partial class EntryStoreContract
         if (Store.GetFeature<IKeyListing>() is not null)
         {
             Assert.Equal((1, 1), (await Store.Count(flushed), await Store.Count(other)));
+        }
+    }
+
+    [Fact]
+    public async Task High_databases_keep_their_entries_apart_and_are_found()
+    {
+        int[] databases = [16, 127, 128, 272, 1023];
+        Assert.SkipUnless(Store.Supports(Key("a", 1), Need.Key), "The store has only database 0.");
+        foreach (var database in databases)
+        {
+            Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(Key("a", database), $"{database}")));
+        }
+
+        foreach (var database in databases)
+        {
+            Assert.Equal($"{database}", await Store.Text(Key("a", database)));
+        }
+
+        Assert.Null(await Store.Text(Key("a")));
+        if (Store.Capabilities.HighDatabases is { } high)
+        {
+            Assert.Equal(databases, (await high.FindHighAsync(default)).Databases);
         }
     }
 

@@ -44,6 +44,8 @@ internal sealed class RedisOptions
 
     public TimeSpan StorageWait = TimeSpan.FromSeconds(30);
 
+    public int DatabaseCount = Databases.Count;
+
     public bool AllowsFlush = true;
 
     /// <summary>The letters of <c>notify-keyspace-events</c>; null for none.</summary>

@@ -16,24 +16,34 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
     private static readonly TimeSpan s_shortestReuse = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_longestReuse = TimeSpan.FromMinutes(1);
 
-    private readonly Task<KeyCount>?[] _latest = new Task<KeyCount>?[Databases.Count];
+    /// <summary>The latest count of each of the first 16 databases, and then one for all high databases together.</summary>
+    private readonly Task<Counted>?[] _latest = new Task<Counted>?[Databases.Count + 1];
 
-    /// <summary>For each database, the timestamp from which its latest count is too old.</summary>
-    private readonly long[] _staleFrom = new long[Databases.Count];
+    /// <summary>For each of those counts, the timestamp from which it is too old.</summary>
+    private readonly long[] _staleFrom = new long[Databases.Count + 1];
 
-    /// <summary>Callers that come during a count share it.</summary>
-    public Task<KeyCount> ReadAsync(int database)
+    /// <summary><c>redis.databases</c>.</summary>
+    public int DatabaseCount { get; init; } = Databases.Count;
+
+    /// <summary>As <see cref="Capabilities.HighDatabases"/>, which changes with a move.</summary>
+    public Func<IHighDatabases?> High { get; init; } = () => null;
+
+    /// <summary>Returns the databases that have keys, or else the first failure.</summary>
+    /// <param name="withHidden">True to look for keys beyond <c>redis.databases</c> too.</param>
+    public async Task<(WriteResult Result, List<(int Database, KeyCount Count)> Counts)> ReadAllAsync(bool withHidden)
     {
-        lock (_latest)
+        List<(int Database, KeyCount Count)> counts = [];
+        var parts = withHidden || DatabaseCount > Databases.Count ? _latest.Length : Databases.Count;
+        for (var part = 0; part < parts; part++)
         {
-            var latest = _latest[database];
-            if (latest is null || (latest.IsCompleted && time.GetTimestamp() >= _staleFrom[database]))
+            counts.AddRange((await ReadAsync(part)).Counts);
+            if (counts[^1].Count.Result is { Status: not StoreStatus.Ok } failure)
             {
-                _latest[database] = latest = CountAsync(database);
+                return (failure, []);
             }
-
-            return latest;
         }
+
+        return (WriteResult.Ok, counts.FindAll(one => one.Count.Keys > 0 && (withHidden || one.Database < DatabaseCount)));
     }
 
     /// <summary>The next caller gets a new count, whatever it costs.</summary>
@@ -45,17 +55,50 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
         }
     }
 
-    private static TimeSpan ReuseFor(KeyCount count, TimeSpan took) =>
-        count.Result.Status == StoreStatus.Ok && (count.Keys >= CostlyKeys || took >= s_costlyTime)
+    private static TimeSpan ReuseFor(List<(int Database, KeyCount Count)> counts, TimeSpan took) =>
+        counts is [.., { Count.Result.Status: StoreStatus.Ok }] && (counts.Sum(one => one.Count.Keys) >= CostlyKeys || took >= s_costlyTime)
             ? TimeSpan.FromTicks(Math.Clamp(took.Ticks * RestFactor, s_shortestReuse.Ticks, s_longestReuse.Ticks))
             : TimeSpan.Zero;
 
-    private async Task<KeyCount> CountAsync(int database)
+    /// <summary>Callers that come during a count share it.</summary>
+    /// <param name="part">One of the first 16 databases, or 16 for all others.</param>
+    internal Task<Counted> ReadAsync(int part)
+    {
+        lock (_latest)
+        {
+            var latest = _latest[part];
+            if (latest is null || (latest.IsCompleted && time.GetTimestamp() >= _staleFrom[part]))
+            {
+                _latest[part] = latest = CountAsync(part);
+            }
+
+            return latest;
+        }
+    }
+
+    private async Task<Counted> CountAsync(int part)
     {
         var started = time.GetTimestamp();
-        var count = await listing.CountAsync(database, CancellationToken.None);
-        var reuse = ReuseFor(count, time.GetElapsedTime(started));
-        _staleFrom[database] = time.GetTimestamp() + (long)(reuse.TotalSeconds * time.TimestampFrequency);
-        return count;
+        var counts = part < Databases.Count ? [(part, await listing.CountAsync(part, CancellationToken.None))] : await CountHighAsync();
+        var reuse = ReuseFor(counts, time.GetElapsedTime(started));
+        _staleFrom[part] = time.GetTimestamp() + (long)(reuse.TotalSeconds * time.TimestampFrequency);
+        return new(counts);
     }
+
+    private async Task<List<(int Database, KeyCount Count)>> CountHighAsync()
+    {
+        var (found, databases) = High() is { } high
+            ? await high.FindHighAsync(CancellationToken.None)
+            : (WriteResult.Ok, Enumerable.Range(Databases.Count, DatabaseCount - Databases.Count).ToList());
+        List<(int Database, KeyCount Count)> counts = found.Status == StoreStatus.Ok ? [] : [(Databases.Count, new(found))];
+        foreach (var database in databases.TakeWhile(_ => counts is [] or [.., { Count.Result.Status: StoreStatus.Ok }]))
+        {
+            counts.Add((database, await listing.CountAsync(database, CancellationToken.None)));
+        }
+
+        return counts;
+    }
+
+    /// <param name="Counts">A failure is the last of them.</param>
+    internal sealed record Counted(List<(int Database, KeyCount Count)> Counts);
 }

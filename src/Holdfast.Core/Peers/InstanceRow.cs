@@ -19,6 +19,8 @@ internal sealed record InstanceRow(
     IReadOnlyDictionary<string, string> Settings
 )
 {
+    public const string DatabasesSetting = "redis.databases";
+
     /// <summary>When the instance last renewed the row, by the store's clock.</summary>
     public long NotedMs { get; init; }
 
@@ -30,6 +32,12 @@ internal sealed record InstanceRow(
     [JsonIgnore]
     public bool KeepsHistory => Settings.ContainsKey("sessions.history");
 
+    /// <summary>An instance of another version may not tell all settings. Version 0.4 always has 16 databases.</summary>
+    public bool AgreesWith(InstanceRow other, string setting) =>
+        DigestOf(setting) is not { } own || other.DigestOf(setting) is not { } others || own == others;
+
     public static string Digest(ReadOnlySpan<byte> bytes) =>
         Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-peers\0"u8, .. bytes]).AsSpan(0, 8));
+
+    private string? DigestOf(string setting) => Settings.GetValueOrDefault(setting) ?? (setting == DatabasesSetting ? Digest("16"u8) : null);
 }

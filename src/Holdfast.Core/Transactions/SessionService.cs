@@ -51,6 +51,9 @@ internal sealed class SessionService(
     /// <summary><c>redis.idle_timeout</c>, for clients that ask for it.</summary>
     public TimeSpan IdleTimeout { get; } = options.Redis.IdleTimeout;
 
+    /// <summary>Clients can use the databases from 0 to one less than this.</summary>
+    public int DatabaseCount { get; } = options.Redis.DatabaseCount;
+
     public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
 
     /// <summary>The client of all HTTP requests.</summary>
@@ -71,11 +74,11 @@ internal sealed class SessionService(
     public OnceAMinute UnlistedWarning { get; } = new(time);
 
     /// <summary>Null for a store that cannot count its keys.</summary>
-    public KeyspaceCounts? Keyspace { get; } = store.Capabilities.Listing is { } listing ? new(listing, time) : null;
+    public KeyspaceCounts? Keyspace { get; } = store.Capabilities.Listing is { } listing ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases } : null;
 
     public Tombstones Tombstones { get; } = new(options, store, meters, time, logger);
 
-    public UserWatch Users { get; } = new(store, options.History, meters, time, logger);
+    public UserWatch Users { get; } = new(store, options.History, meters, time, logger, options.Redis.DatabaseCount);
 
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
     public IKeyListing? Listing => store.Capabilities.Listing ?? store.Capabilities.SlowListing;

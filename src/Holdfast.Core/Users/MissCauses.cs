@@ -9,7 +9,7 @@ namespace Holdfast.Users;
 internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
 {
     private readonly int _sampleSize = history.LookupsPerSecond;
-    private readonly FlushBudget?[] _budgets = new FlushBudget?[Databases.Count];
+    private readonly FlushBudget?[] _budgets = new FlushBudget?[Databases.MaxCount];
     private readonly Lock _lock = new();
     private List<(SessionKey Key, long AtMs)> _sample = [];
 

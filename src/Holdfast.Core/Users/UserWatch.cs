@@ -29,16 +29,20 @@ internal sealed class UserWatch
     private bool _isEstimate;
 
     /// <param name="retention"><c>sessions.history</c>.</param>
-    public UserWatch(IEntryStore store, TimeSpan retention, IMeterFactory meters, TimeProvider time, ILogger logger)
+    public UserWatch(IEntryStore store, TimeSpan retention, IMeterFactory meters, TimeProvider time, ILogger logger, int databaseCount = Databases.Count)
     {
         (_store, _time, _logger, _alarm) = (store, time, logger, new(logger));
         History = new(store, retention, time, logger);
-        Flushes = new(History, store, logger);
+        Flushes = new(History, store, logger, databaseCount);
+        DatabaseCount = databaseCount;
         _misses = new(History, Flushes);
         _inquiry = new(store, History, Flushes);
         Sample.RestoredAtMs = store.Capabilities.IsJustRestored ? store.NowMs : null;
         UserMetrics.Register(meters, this);
     }
+
+    /// <summary><c>redis.databases</c>.</summary>
+    public int DatabaseCount { get; }
 
     public KeyHistory History { get; }
 

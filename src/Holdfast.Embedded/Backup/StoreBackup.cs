@@ -123,10 +123,14 @@ public static class StoreBackup
 
     /// <summary>Says which earlier versions cannot restore a backup; null if version 0.3 can.</summary>
     /// <exception cref="IOException">The folder is no backup.</exception>
-    internal static string? FindVersionLimit(string directory) => BackupManifest.Read(directory).Format < FormatFile.WithSortedSets
-        ? null
-        : "Holdfast 0.3 and earlier cannot restore this backup, because the store has held sorted sets, or collections of 16 KiB or more. "
-            + "Restore it with 0.4 or later.";
+    internal static string? FindVersionLimit(string directory) => BackupManifest.Read(directory).Format switch
+    {
+        < FormatFile.WithSortedSets => null,
+        FormatFile.WithSortedSets =>
+            "Holdfast 0.3 and earlier cannot restore this backup, because the store has held sorted sets, or collections of 16 KiB or more. "
+            + "Restore it with 0.4 or later.",
+        _ => "Holdfast 0.4 and earlier cannot restore this backup, because the store has held keys in a database above 15.",
+    };
 
     /// <summary>A restore undoes logouts, so the operator chooses the backup.</summary>
     private static void RefuseSeries(string directory)
@@ -267,7 +271,7 @@ internal sealed class BackupManifest
         }
 
         string[] lines = File.ReadAllLines(path);
-        int format = lines.Length == 0 ? 0 : Enumerable.Range(1, FormatFile.WithSortedSets).FirstOrDefault(known => lines[0] == FirstLine + known);
+        int format = lines.Length == 0 ? 0 : Enumerable.Range(1, FormatFile.Newest).FirstOrDefault(known => !FormatFile.HasJournal(known) && lines[0] == FirstLine + known);
         if (format == 0)
         {
             throw new IOException($"{path}: is not the list of a backup that this version can read.");

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
@@ -13,7 +14,8 @@ namespace Holdfast.Embedded.Commit;
 /// uses this class, so nothing changes the database between the decision and the commit.
 /// </summary>
 /// <param name="seal">Null to store no ids.</param>
-internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent, ValueCache cache, RenewalTable renewals, IdSeal? seal)
+internal sealed class CommitBatch(
+    CurrentDatabase databases, RecentWrites recent, ValueCache cache, RenewalTable renewals, IdSeal? seal, FormatFile format)
 {
     /// <summary>Each key that this batch has read or changed.</summary>
     private readonly Dictionary<SessionKey, Known> _entries = [];
@@ -28,6 +30,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
 
     /// <summary>No tombstone expires later. So a write reads the tombstone of its key only if some logout has overtaken the write.</summary>
     private long? _lastTombstoneEndMs;
+    private bool _needsExtendedFormat;
 
     /// <summary>The batch for the journal, in the memory of its active generation.</summary>
     public List<JournalRecord> Records { get; } = [];
@@ -60,6 +63,8 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         {
             switch (change.Kind)
             {
+                case ChangeKind.Delete or ChangeKind.Flush when IsBeyondFormat(change.Key):
+                    break;
                 case ChangeKind.Renew when staysInMemory:
                     _entries[change.Key].State.Renewal!.Apply(change);
                     break;
@@ -101,6 +106,19 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         _replaced.Add(renewal);
     }
 
+    /// <summary>Call this before the journal gets the records, so that an older version refuses the store. True if the format has changed.</summary>
+    /// <exception cref="IOException">The format cannot be written.</exception>
+    public bool ExtendFormatIfNeeded()
+    {
+        if (!_needsExtendedFormat || format.IsExtended)
+        {
+            return false;
+        }
+
+        format.Write(FormatFile.ExtendedWithJournal);
+        return true;
+    }
+
     /// <summary>Ends the batch, before any of its requests is answered.</summary>
     /// <param name="isWritten">True if the journal has its records. Readers see them from now on.</param>
     public void Finish(bool isWritten)
@@ -127,6 +145,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
         _flushed.Clear();
         _frozen.Clear();
         _replaced.Clear();
+        _needsExtendedFormat = false;
         Bytes = 0;
     }
 
@@ -249,6 +268,7 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     {
         EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds };
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+        _needsExtendedFormat |= FormatFile.NeededBy(KeyRange.Of(key.Stored), header) == FormatFile.Extended;
         JournalRecord? record = null;
         if (CollectionEdits.Suits(kind, value.Length))
         {
@@ -292,6 +312,10 @@ internal sealed class CommitBatch(CurrentDatabase databases, RecentWrites recent
     private bool IsNowhere(in Change delete) =>
         delete.Condition == Condition.Absent && _entries.TryGetValue(delete.Key, out Known found)
         && found.State == EntryState.Absent;
+
+    /// <summary>True for a database that cannot have entries yet. An older version would not understand the record of its delete.</summary>
+    private bool IsBeyondFormat(SessionKey id) =>
+        !format.IsExtended && !_needsExtendedFormat && new KeyRange(Databases.DatabaseOf(id.Utf8.Span)).IsHigh;
 
     private void Delete(SessionKey id)
     {

@@ -207,6 +207,11 @@ internal sealed class CommitThread(
         pace.BeginWrite();
         try
         {
+            if (batch.ExtendFormatIfNeeded())
+            {
+                Log.FormatExtended(logger, FormatFile.ExtendedWithJournal);
+            }
+
             if (batch.Records.Count > 0)
             {
                 // A merge drops the files of a flush. If a power cut then undid the flush, it could uncover older entries below them.

@@ -27,7 +27,9 @@ internal sealed class ExpiredEntries(
     /// <summary>A commit does not tell whether it has removed an expired entry. So only one caller at a time looks and removes.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
-    private (int Database, long Position) _search;
+
+    /// <summary>Where the running search has yet to begin or to go on, the next place on top.</summary>
+    private Stack<(int Database, long Position)> _search = [];
 
     public bool IsClockConfirmed => clock.IsConfirmed;
 
@@ -127,21 +129,26 @@ internal sealed class ExpiredEntries(
 
     private ExpiredKeys Search(RocksDatabase database)
     {
-        (KeyRange range, long from, long certainMs) = (new(_search.Database), _search.Position, clock.CertainMs());
+        using StoreSnapshot snapshot = recent.TakeSnapshot(database);
+        if (_search.Count == 0)
+        {
+            IEnumerable<int> databases = Enumerable.Range(0, Databases.Count).Concat(snapshot.FindHighDatabases());
+            _search = new(databases.Reverse().Select(number => (number, 0L)));
+        }
+
+        // Taken first, so that a damaged entry does not hold up the other databases for ever.
+        (int searched, long from) = _search.Pop();
+        (KeyRange range, long certainMs) = (new(searched), clock.CertainMs());
         List<SessionKey> keys = [];
         int visited = 0;
-
-        // Set first, so that a damaged entry does not hold up the other databases for ever.
-        _search = ((_search.Database + 1) % Databases.Count, 0);
-        using StoreSnapshot snapshot = recent.TakeSnapshot(database);
         snapshot.Walk(range, from, Visit);
-        return new(WriteResult.Ok, keys, HasMore: _search != default);
+        return new(WriteResult.Ok, keys, HasMore: _search.Count > 0);
 
         bool Visit(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry)
         {
             if (++visited > EntriesPerStep || keys.Count == KeysPerStep)
             {
-                _search = (range.Database!.Value, range.PositionOf(storedKey));
+                _search.Push((searched, range.PositionOf(storedKey)));
                 return false;
             }
 

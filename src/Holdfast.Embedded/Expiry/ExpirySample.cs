@@ -67,7 +67,7 @@ internal sealed record ExpirySample(
         double deleted = 0;
         double variance = 0;
         using Generations journal = recent.Acquire();
-        foreach (KeyRange range in KeyRange.All)
+        foreach (KeyRange range in KeyRange.Usual.Concat(database.FindHighRanges()))
         {
             database.ReadRange(range, (long)(from * KeyRange.Positions), (long)((from + share) * KeyRange.Positions), Add);
         }

@@ -22,7 +22,13 @@ internal sealed class FormatFile(string folder)
     /// <summary>The journal takes the place of RocksDB's log. Each start gives a store this format. A backup never has it.</summary>
     public const int WithJournal = 5;
 
-    public const int Newest = WithJournal;
+    /// <summary>As <see cref="WithSortedSets"/>, with entries that version 0.4 cannot read. <see cref="NeededBy"/> knows which.</summary>
+    public const int Extended = 6;
+
+    /// <summary>The same with the journal. A store gets this format just before its first such entry.</summary>
+    public const int ExtendedWithJournal = 7;
+
+    public const int Newest = ExtendedWithJournal;
 
     private const string Prefix = "holdfast embedded store, format ";
 
@@ -31,9 +37,19 @@ internal sealed class FormatFile(string folder)
     /// <summary>The number that was read or written last.</summary>
     public int Current { get; private set; }
 
+    public bool IsExtended => Current >= Extended;
+
+    /// <summary>The format that this store has, or will have, with a journal.</summary>
+    public int Journaled => IsExtended ? ExtendedWithJournal : WithJournal;
+
+    /// <summary>The newest format that the table files of this store can have.</summary>
+    public int OfTables => IsExtended ? Extended : WithSortedSets;
+
+    public static bool HasJournal(int format) => format is WithJournal or ExtendedWithJournal;
+
     /// <summary>The oldest format whose table files can hold an entry.</summary>
     public static int NeededBy(KeyRange range, EntryHeader header) =>
-        header.Kind switch
+        range.IsHigh ? Extended : header.Kind switch
         {
             EntryKind.Bytes when !header.NeedsVersion2 && range.Database is null or 0 => Encrypted,
             EntryKind.Bytes or EntryKind.Hash or EntryKind.Set or EntryKind.List => header.IsEdit

@@ -14,10 +14,10 @@ internal sealed class Generation(long number) : SharedResource
 
     // Pinned, so that the garbage collector never copies it.
     private readonly JournalRecord?[] _buckets = GC.AllocateArray<JournalRecord?>(1 << BucketBits, pinned: true);
-    private readonly JournalRecord?[] _flushes = new JournalRecord?[Databases.Count + 1];
+    private readonly JournalRecord?[] _flushes = new JournalRecord?[Databases.MaxCount + 1];
+    private readonly bool[] _usedRanges = new bool[Databases.MaxCount + 1];
     private readonly RecordArena _arena = new();
     private volatile int _count;
-    private volatile int _usedRanges; // a bit for each
 
     public long Number => number;
 
@@ -30,6 +30,12 @@ internal sealed class Generation(long number) : SharedResource
     /// <inheritdoc cref="RecordArena.CostBytes"/>
     public long CostBytes => _arena.CostBytes;
 
+    /// <summary>The high databases that have records, in order.</summary>
+    public IEnumerable<KeyRange> HighRanges =>
+        from database in Enumerable.Range(Databases.Count, Databases.MaxCount - Databases.Count)
+        where _usedRanges[database]
+        select new KeyRange(database);
+
     /// <summary>Returns a record whose bytes the caller fills. It is valid until the last user has left.</summary>
     public JournalRecord Allocate(int bytes) => _arena.Allocate(bytes);
 
@@ -41,7 +47,7 @@ internal sealed class Generation(long number) : SharedResource
         {
             KeyRange range = KeyRange.Of(record.Key);
             record.Sequence = count++;
-            _usedRanges |= 1 << range.Number;
+            _usedRanges[range.Number] = true; // the count publishes it
             if (record.Kind == RecordKind.Flush)
             {
                 record.Older = _flushes[range.Number];
@@ -79,7 +85,7 @@ internal sealed class Generation(long number) : SharedResource
     public IEnumerable<JournalRecord> Walk(KeyRange range, long fromPosition, int count)
     {
         int flushedAt = FindFlush(range, count)?.Sequence ?? -1;
-        int buckets = (_usedRanges & (1 << range.Number)) == 0 ? 0 : _buckets.Length;
+        int buckets = _usedRanges[range.Number] ? _buckets.Length : 0;
         for (int bucket = BucketOf(fromPosition); bucket < buckets; bucket++)
         {
             for (JournalRecord? last = Volatile.Read(ref _buckets[bucket]); last is not null; last = last.Next)
@@ -95,6 +101,25 @@ internal sealed class Generation(long number) : SharedResource
                 }
             }
         }
+    }
+
+    /// <summary>What <see cref="Walk"/> returns for each high database, in one pass, because there can be a thousand of them.</summary>
+    /// <remarks>Only for a generation that has ended.</remarks>
+    public ILookup<KeyRange, JournalRecord> GroupHighRecords()
+    {
+        List<JournalRecord> records = [];
+        foreach (JournalRecord? first in HighRanges.Any() ? _buckets : [])
+        {
+            for (JournalRecord? last = first; last is not null; last = last.Next)
+            {
+                if (KeyRange.Of(last.Key) is { IsHigh: true } range && last.Sequence > (_flushes[range.Number]?.Sequence ?? -1))
+                {
+                    records.Add(last);
+                }
+            }
+        }
+
+        return records.ToLookup(record => KeyRange.Of(record.Key));
     }
 
     protected override void Release() => _arena.Dispose();

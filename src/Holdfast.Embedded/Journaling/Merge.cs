@@ -14,7 +14,8 @@ internal static class Merge
     {
         using WriteBatch batch = new();
         (int format, long batchBytes) = (before.TablesFormat, 0);
-        foreach (KeyRange range in KeyRange.All)
+        ILookup<KeyRange, JournalRecord> high = generation.GroupHighRecords();
+        foreach (KeyRange range in KeyRange.Usual.Concat(generation.HighRanges))
         {
             if (generation.FindFlush(range, generation.Count) is not null)
             {
@@ -23,7 +24,7 @@ internal static class Merge
                 database.DropFiles(range);
             }
 
-            foreach (JournalRecord record in generation.Walk(range, fromPosition: 0, generation.Count))
+            foreach (JournalRecord record in range.IsHigh ? high[range] : generation.Walk(range, fromPosition: 0, generation.Count))
             {
                 ReadOnlySpan<byte> entry = record.Entry;
                 if (record.Kind == RecordKind.Delete)

@@ -55,6 +55,15 @@ internal sealed class StoreSnapshot(Generations generations, int count, RocksDat
         }
     }
 
+    /// <summary>The high databases that may have entries, in order.</summary>
+    public IEnumerable<int> FindHighDatabases() =>
+        database
+            .FindHighRanges(merged)
+            .Union(generations.Previous.HighRanges)
+            .Union(generations.Active.HighRanges)
+            .Select(range => range.Number)
+            .Order();
+
     public void Dispose()
     {
         merged.Dispose();

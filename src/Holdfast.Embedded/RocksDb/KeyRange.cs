@@ -6,30 +6,32 @@ namespace Holdfast.Embedded.RocksDb;
 
 /// <summary>The keys of one database in RocksDB. They lie together, so a flush is one record, and a count reads no other database.</summary>
 /// <remarks>
-/// In database 0, a key is the hash alone. All other keys have a prefix that sorts behind every hash: sixteen bytes 0xFF, and the number of
-/// the database. The service's own entries have the number after the last database.
+/// In database 0, a key is the hash alone. All other keys have a prefix that sorts behind every hash: sixteen bytes 0xFF, and the
+/// <see cref="DatabaseCode"/>.
 /// </remarks>
 /// <param name="Database">Null for the service's own entries.</param>
 internal readonly record struct KeyRange(int? Database)
 {
-    public const int PrefixBytesMax = 17;
+    public const int PrefixBytesMax = FillBytes + DatabaseCode.MaxLength;
 
     /// <summary>Hashes are spread evenly over the positions from 0 to this. A position is the start of a hash.</summary>
     public const long Positions = 1L << 48;
 
-    public static IEnumerable<KeyRange> All =>
+    private const int FillBytes = 16;
+
+    /// <summary>The ranges that every store has: all but the high databases.</summary>
+    public static IEnumerable<KeyRange> Usual =>
         Enumerable.Range(0, Databases.Count).Select(number => new KeyRange(number)).Append(new(null));
 
-    public int PrefixBytes => Database == 0 ? 0 : PrefixBytesMax;
+    public bool IsHigh => Database >= Databases.Count;
 
-    /// <summary>From 0 to <see cref="Databases.Count"/>.</summary>
-    public int Number => Database ?? Databases.Count;
+    public int PrefixBytes => Database == 0 ? 0 : FillBytes + DatabaseCode.Of(Database).Length;
 
-    public static KeyRange Of(ReadOnlySpan<byte> storedKey)
-    {
-        int number = storedKey.Length == EntrySeal.NameBytes ? 0 : storedKey[PrefixBytesMax - 1];
-        return new(number == Databases.Count ? null : number);
-    }
+    /// <summary>From 0 to <see cref="Databases.MaxCount"/>. It is not stored.</summary>
+    public int Number => Database ?? Databases.MaxCount;
+
+    public static KeyRange Of(ReadOnlySpan<byte> storedKey) =>
+        new(storedKey.Length == EntrySeal.NameBytes ? 0 : DatabaseCode.Read(storedKey[FillBytes..]));
 
     /// <summary>The stored key whose hash is all zeros.</summary>
     public byte[] FirstKey()
@@ -43,8 +45,8 @@ internal readonly record struct KeyRange(int? Database)
     {
         if (Database != 0)
         {
-            prefix[..PrefixBytesMax].Fill(0xFF);
-            prefix[PrefixBytesMax - 1] = (byte)Number;
+            prefix[..FillBytes].Fill(0xFF);
+            DatabaseCode.Of(Database).CopyTo(prefix[FillBytes..]);
         }
     }
 
@@ -53,7 +55,7 @@ internal readonly record struct KeyRange(int? Database)
     {
         if (position >= Positions)
         {
-            return [.. Enumerable.Repeat((byte)0xFF, PrefixBytesMax - 1), (byte)(Number + 1)];
+            return [.. Enumerable.Repeat((byte)0xFF, FillBytes), .. DatabaseCode.After(Database)];
         }
 
         byte[] bound = new byte[PrefixBytes + sizeof(long)];

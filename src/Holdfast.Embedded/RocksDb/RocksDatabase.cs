@@ -86,10 +86,29 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
 
     /// <summary>Calls <paramref name="read"/> with the keys between two positions and their entries, until it returns false.</summary>
     /// <param name="snapshot">Null for the present state.</param>
-    public void ReadRange(KeyRange range, long fromPosition, long toPosition, EntryVisitor read, RocksSnapshot? snapshot = null)
+    public void ReadRange(KeyRange range, long fromPosition, long toPosition, EntryVisitor read, RocksSnapshot? snapshot = null) =>
+        ReadBetween(range.BoundAt(fromPosition), range.BoundAt(toPosition), read, snapshot);
+
+    /// <summary>The high databases that have entries, in order. Each costs one seek.</summary>
+    public IEnumerable<KeyRange> FindHighRanges(RocksSnapshot? snapshot = null)
     {
-        byte[] from = range.BoundAt(fromPosition);
-        byte[] to = range.BoundAt(toPosition);
+        byte[] end = new KeyRange(Databases.MaxCount - 1).BoundAt(KeyRange.Positions);
+        for (int from = Databases.Count; from < Databases.MaxCount; from++)
+        {
+            int? found = null;
+            ReadBetween(new KeyRange(from).BoundAt(0), end, (key, _) => (found = KeyRange.Of(key).Database) is null, snapshot);
+            if (found is null)
+            {
+                yield break;
+            }
+
+            yield return new(found);
+            from = found.Value;
+        }
+    }
+
+    private void ReadBetween(byte[] from, byte[] to, EntryVisitor read, RocksSnapshot? snapshot)
+    {
         nint options = rocksdb_readoptions_create();
         try
         {

@@ -19,6 +19,9 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     /// <summary>Null unless the password comes from a file.</summary>
     public Func<string>? ReadPassword { get; init; }
 
+    /// <summary><c>redis.databases</c>.</summary>
+    public int DatabaseCount { get; init; }
+
     public string Name => "PostgreSQL";
 
     public EngineCapabilities Capabilities =>
@@ -48,6 +51,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     {
         options.CompletesInline = true;
         options.History = History;
+        options.HasHighDatabases = DatabaseCount > Databases.Count;
         options.EndOfRound = static async () => await SocketRound.Current;
         options.ReadPassword = ReadPassword;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Sessions;
 
 namespace Holdfast.Move.Old;
 
@@ -18,6 +19,9 @@ internal sealed class OldInfo(string text)
 
     /// <summary>Whether its clients can publish and subscribe.</summary>
     public bool HasMessages => !IsHoldfast || this["holdfast_messages"] == "1";
+
+    /// <summary>The number of databases, if it is a Holdfast. Version 0.4 lacks the field.</summary>
+    public int HoldfastDatabases => (int)Math.Min(NumberIn(this["holdfast_databases"]) ?? Databases.Count, Databases.MaxCount);
 
     /// <summary>Such as "Redis 7.0.15".</summary>
     public string Product

@@ -8,6 +8,9 @@ internal sealed record OldSetup
     /// <summary>The key events that the store sends; null if it does not tell.</summary>
     public KeyEventClasses? KeyEvents { get; init; }
 
+    /// <summary>0 if it does not tell.</summary>
+    public int DatabaseCount { get; init; }
+
     public bool HasSocket { get; init; }
 
     public bool HasPort { get; init; }
@@ -32,6 +35,7 @@ internal sealed record OldSetup
                     ? KeyEventClasses.Parse(letters)
                     : null,
                 HasSocket = await link.ReadSettingAsync("unixsocket", late) is not (null or ""),
+                DatabaseCount = int.TryParse(await link.ReadSettingAsync("databases", late), out var count) ? count : 0,
                 HasPort = await link.ReadSettingAsync("port", late) is not (null or "0"),
             };
 

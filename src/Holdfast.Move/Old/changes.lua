@@ -84,7 +84,17 @@ local function replace_in_place(change)
   return true
 end
 
+-- FLUSHALL flushes each database of Holdfast, which can have more than this server.
+local function lacks(database)
+  local reply = redis.pcall('SELECT', database)
+  selected = nil
+  return reply.err and string.find(reply.err, 'out of range', 1, true)
+end
+
 local function apply(change)
+  if change.kind == 'Flush' and change.database ~= '0' and lacks(change.database) then
+    return
+  end
   use(change.database)
   local expiries = surviving_expiries(change)
   if change.kind == 'Flush' then

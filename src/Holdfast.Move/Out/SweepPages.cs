@@ -26,7 +26,9 @@ internal sealed class SweepPages(
         }
 
         List<(int, long)> counts = [];
-        for (var database = 0; database < Databases.Count; database++)
+        var (found, databases) = await store.Capabilities.FindDatabasesAsync(cancellationToken);
+        StoreFailedException.IsOk(found);
+        foreach (var database in databases)
         {
             var (result, keys, _) = await listing.CountAsync(database, cancellationToken);
             counts.AddRange(StoreFailedException.IsOk(result) && keys > 0 ? [(database, keys)] : []);

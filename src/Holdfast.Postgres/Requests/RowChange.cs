@@ -32,7 +32,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
 
     /// <summary>True if a user could be logged in again, were this change lost. A new value can be that of an emptied session.</summary>
     public bool MayLogOut =>
-        Key[0] < Databases.Count
+        Key[0] != DatabaseCode.Own
         && Kind switch
         {
             ChangeKind.Check => false,

@@ -230,7 +230,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
             Value(batch.Number),
             Value(primary.Answer.Timeline!.Value),
             Value(nowMs()),
-            Value(locked.Select(change => (int)change.Key[0]).Distinct().Order().ToArray()),
+            Value(locked.Select(change => RowKeys.DatabaseLockOf(change.Key)).Distinct().Order().ToArray()),
             Value(locksDatabases),
             Value(locksDatabases ? [] : locked.Select(change => RowKeys.LockOf(change.Key)).Order().ToArray()),
             Value(lastChanges),

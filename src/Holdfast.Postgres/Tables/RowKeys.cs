@@ -4,10 +4,10 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Postgres.Tables;
 
-/// <summary>The key of a row: one byte for the database, and the public half of the id's hash.</summary>
-/// <remarks>The service's own entries have the number after the last database.</remarks>
+/// <summary>The key of a row: the <see cref="DatabaseCode"/>, and the public half of the id's hash.</summary>
 internal static class RowKeys
 {
+    /// <summary>The usual length. A high database has two more bytes.</summary>
     public const int Length = 1 + EntrySeal.NameBytes;
 
     /// <summary>Hashes are spread evenly over the positions from 0 to this. A position is the start of a hash.</summary>
@@ -15,7 +15,7 @@ internal static class RowKeys
 
     public static byte[] Of(SessionKey key, EntrySeal seal) => Of(Databases.DatabaseOf(key.Utf8.Span), seal.Name);
 
-    public static byte[] Of(int? database, ReadOnlySpan<byte> name) => [(byte)(database ?? Databases.Count), .. name];
+    public static byte[] Of(int? database, ReadOnlySpan<byte> name) => [.. DatabaseCode.Of(database), .. name];
 
     /// <summary>Sorts before all keys of a database.</summary>
     public static byte[] StartOf(int? database) => Of(database, []);
@@ -25,7 +25,7 @@ internal static class RowKeys
     {
         if (position >= Positions)
         {
-            return StartOf(database + 1);
+            return DatabaseCode.After(database);
         }
 
         Span<byte> start = stackalloc byte[sizeof(long)];
@@ -36,5 +36,11 @@ internal static class RowKeys
     public static long PositionOf(ReadOnlySpan<byte> key) => LockOf(key) >>> 16;
 
     /// <summary>The number of the advisory lock for a key.</summary>
-    public static long LockOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key[1..]);
+    public static long LockOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(NameOf(key));
+
+    /// <summary>The number of the advisory lock for the database of a key. Up to 16, version 0.4 takes the same.</summary>
+    public static int DatabaseLockOf(byte[] key) => key[0] == DatabaseCode.High ? DatabaseCode.Read(key)!.Value + 1 : key[0];
+
+    /// <summary>The key without its database.</summary>
+    public static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> key) => key[(key[0] == DatabaseCode.High ? DatabaseCode.MaxLength : 1)..];
 }

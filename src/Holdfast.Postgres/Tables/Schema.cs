@@ -11,7 +11,10 @@ internal static partial class Schema
     public const int Format = 1;
 
     /// <summary>The revision of the functions in schema.sql. With older ones, a write after a delete of its key is slower.</summary>
-    public const int Revision = 3;
+    public const int Revision = 4;
+
+    /// <summary>Older functions delete nothing when they flush a database above 15.</summary>
+    public const int RevisionWithHighDatabases = 4;
 
     /// <summary>Older functions fail on a server without timelines.</summary>
     public const int RevisionWithoutTimelines = 2;

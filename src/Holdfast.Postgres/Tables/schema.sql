@@ -57,6 +57,7 @@ DECLARE
   first_change integer := 1;
   live record;
   own_keys constant bytea := decode('10', 'hex');
+  high_keys constant bytea := decode('ff', 'hex');  -- the databases from 16 on
   own_end_ms bigint;  -- no fence or tombstone of this batch ends later; null if that is unknown
 BEGIN
   IF timeline <> 0 THEN
@@ -87,7 +88,7 @@ BEGIN
   -- Nearly every write checks that a fence or a tombstone is absent. One query usually answers that for the whole batch.
   IF 1 = ANY (conditions) THEN
       SELECT CASE WHEN min(ends_at_ms) = 0 THEN NULL ELSE coalesce(max(ends_at_ms), 0) END INTO own_end_ms
-      FROM holdfast_entries WHERE key = ANY (keys) AND key > own_keys;
+      FROM holdfast_entries WHERE key = ANY (keys) AND key > own_keys AND key < high_keys;
   END IF;
 
   FOR c IN 1..cardinality(last_changes) LOOP
@@ -96,7 +97,7 @@ BEGIN
 
     FOR i IN first_change..last_changes[c] LOOP
       CONTINUE WHEN outcome <> 0 OR conditions[i] = 0
-          OR (conditions[i] = 1 AND keys[i] > own_keys AND own_end_ms <= greatest(now_ms, -basis_ends[i]));
+          OR (conditions[i] = 1 AND keys[i] BETWEEN own_keys AND high_keys AND own_end_ms <= greatest(now_ms, -basis_ends[i]));
       SELECT version, ends_at_ms INTO live FROM holdfast_entries
         WHERE key = keys[i] AND (ends_at_ms = 0 OR ends_at_ms > greatest(now_ms, -basis_ends[i]));
       IF NOT FOUND THEN
@@ -110,7 +111,7 @@ BEGIN
 
     FOR i IN first_change..last_changes[c] LOOP
       CONTINUE WHEN outcome <> 0 OR kinds[i] = 0;
-      IF keys[i] > own_keys AND own_end_ms IS NOT NULL THEN
+      IF keys[i] BETWEEN own_keys AND high_keys AND own_end_ms IS NOT NULL THEN
           own_end_ms := CASE WHEN ends[i] <> 0 THEN greatest(own_end_ms, ends[i]) END;
       END IF;
       IF kinds[i] = 1 THEN
@@ -123,7 +124,8 @@ BEGIN
         UPDATE holdfast_entries SET ends_at_ms = ends[i], due_at_ms = least(due_at_ms, nullif(ends[i], 0))
           WHERE key = keys[i];
       ELSIF kinds[i] = 4 THEN
-        DELETE FROM holdfast_entries WHERE key > keys[i] AND key < set_byte(keys[i], 0, get_byte(keys[i], 0) + 1);
+        DELETE FROM holdfast_entries WHERE key > keys[i]
+          AND key < set_byte(keys[i], length(keys[i]) - 1, get_byte(keys[i], length(keys[i]) - 1) + 1);
       END IF;
     END LOOP;
 
@@ -136,7 +138,7 @@ BEGIN
   RETURN results;
 END $$;
 
-COMMENT ON FUNCTION holdfast_commit IS 'revision 3';
+COMMENT ON FUNCTION holdfast_commit IS 'revision 4';
 
 -- Default privileges can have given the new tables to other roles, as to "anon" on Supabase.
 DO $$

@@ -70,7 +70,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
         {
             "MULTI" or "UNWATCH" => Client.Queued is null,
             "DISCARD" => Client.Queued is not null,
-            "SELECT" => Client.Queued is null && Integers.Parse(request.Arguments[1].Span) is >= 0 and < Databases.Count,
+            "SELECT" => Client.Queued is null && Integers.Parse(request.Arguments[1].Span) is >= 0 and < Databases.MaxCount,
             _ => false,
         };
         if (request.IsOfProxy)

@@ -25,7 +25,7 @@ internal static class ConfigCommands
         Dictionary<string, string> settings = new()
         {
             ["cluster-enabled"] = "no",
-            ["databases"] = Text(sessions.Store.Supports(Databases.KeyOf(1, default), Need.Key) ? Databases.Count : 1),
+            ["databases"] = Text(sessions.Store.Supports(Databases.KeyOf(1, default), Need.Key) ? sessions.DatabaseCount : 1),
             ["latency-monitor-threshold"] = "0",
             ["latency-tracking"] = "no",
             ["maxclients"] = Text(limits.Connections.Most),

@@ -23,25 +23,25 @@ internal static class DatabaseCommands
         new("SCAN", -2, Keys.None, Operation.List, ScanAsync, Traits.WholeDatabase),
         new("KEYS", 2, Keys.None, Operation.List, ListAllAsync, Traits.WholeDatabase),
         new("FLUSHDB", -1, Keys.None, Operation.Flush, call => FlushAsync(call, [call.Client.Database]), Traits.WholeDatabase),
-        new("FLUSHALL", -1, Keys.None, Operation.Flush, call => FlushAsync(call, Enumerable.Range(0, Databases.Count))),
+        new("FLUSHALL", -1, Keys.None, Operation.Flush, call => FlushAsync(call, Enumerable.Range(0, call.Server.Sessions.DatabaseCount))),
     ];
 
     public static int DatabaseAt(Call call, int index) =>
         call.IntegerAt(index) switch
         {
-            >= 0 and < Databases.Count and var database => (int)database,
+            >= 0 and var database when database < call.Server.Sessions.DatabaseCount => (int)database,
             >= int.MinValue and <= int.MaxValue => throw new CommandException(
                 "ERR DB index is out of range",
-                refusal: s_noSuchDatabase
+                refusal: NoSuchDatabase(call)
             ),
-            _ => throw new CommandException(Errors.OutOfRange(int.MinValue, int.MaxValue), refusal: s_noSuchDatabase),
+            _ => throw new CommandException(Errors.OutOfRange(int.MinValue, int.MaxValue), refusal: NoSuchDatabase(call)),
         };
 
     /// <summary>Redis has this error too, but phpredis hides it.</summary>
-    private static readonly Refusal s_noSuchDatabase = new(
+    private static Refusal NoSuchDatabase(Call call) => new(
         RefusalKind.Limit,
-        $"it names a database outside 0 to {Databases.Count - 1}",
-        "Give the application one of these."
+        $"it names a database outside 0 to {call.Server.Sessions.DatabaseCount - 1}",
+        "Give the application one of these, or raise redis.databases."
     );
 
     private static Reply Select(Call call)

@@ -57,6 +57,7 @@ internal static class ServerInfo
             $"holdfast_version:{ReleaseInfo.Version}",
             $"holdfast_plain_store:{(server.Sessions.Store.Supports(Need.MultiKeyCommits) ? 0 : 1)}",
             $"holdfast_messages:{(server.Sessions.Store.Supports(Need.Messages) ? 1 : 0)}",
+            Invariant($"holdfast_databases:{server.Sessions.DatabaseCount}"),
             "redis_mode:standalone",
             Invariant($"arch_bits:{nint.Size * 8}"),
             Invariant($"process_id:{Environment.ProcessId}"),
@@ -142,23 +143,14 @@ internal static class ServerInfo
     /// <summary>Some clients connect only if INFO succeeds. So a count that fails is a line, and not an error or an empty database.</summary>
     private static async Task<List<string>> KeyspaceAsync(RedisServer server, KeyspaceCounts keyspace)
     {
-        List<string> lines = [];
-        for (var database = 0; database < Databases.Count; database++)
+        var (result, counts) = await keyspace.ReadAllAsync(withHidden: false);
+        if (result.Status != StoreStatus.Ok)
         {
-            var (result, keys, expiring) = await keyspace.ReadAsync(database);
-            if (result.Status != StoreStatus.Ok)
-            {
-                server.Sessions.Failures.Judge(StoreOperation.Read, result, default);
-                return ["holdfast_keyspace_unavailable:1"];
-            }
-
-            if (keys > 0)
-            {
-                lines.Add(Invariant($"db{database}:keys={keys},expires={expiring}"));
-            }
+            server.Sessions.Failures.Judge(StoreOperation.Read, result, default);
+            return ["holdfast_keyspace_unavailable:1"];
         }
 
-        return lines;
+        return counts.ConvertAll(one => Invariant($"db{one.Database}:keys={one.Count.Keys},expires={one.Count.Expiring}"));
     }
 
     /// <param name="IsDefault">Whether INFO without arguments has it.</param>

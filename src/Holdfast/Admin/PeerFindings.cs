@@ -47,11 +47,10 @@ internal static class PeerFindings
         };
     }
 
-    /// <summary>A peer of another version may not tell all settings.</summary>
     private static IEnumerable<string> WarnOfSettings(IReadOnlyList<Peer> instances) =>
         from own in instances.Take(1).SelectMany(instance => instance.Row.Settings)
         let others = instances
-            .Where(peer => peer.State != PeerState.Gone && peer.Row.Settings.GetValueOrDefault(own.Key, own.Value) != own.Value)
+            .Where(peer => peer.State != PeerState.Gone && !peer.Row.AgreesWith(instances[0].Row, own.Key))
             .Select(NameOf)
             .ToList()
         where others.Count > 0

@@ -88,21 +88,9 @@ internal sealed class SessionCounter(SessionService service)
                 : SessionCount.Unknown("this storage cannot count its sessions.");
         }
 
-        List<DatabaseCount> databases = [];
-        for (var database = 0; database < Databases.Count; database++)
-        {
-            var count = await keyspace.ReadAsync(database);
-            if (count.Result.Status != StoreStatus.Ok)
-            {
-                return SessionCount.Unknown($"the storage failed ({count.Result.Reason}).");
-            }
-
-            if (count.Keys > 0)
-            {
-                databases.Add(new(database, count.Keys, count.Bytes, count.IsEstimate));
-            }
-        }
-
-        return SessionCount.Of(databases);
+        var (result, counts) = await keyspace.ReadAllAsync(withHidden: true);
+        return result.Status == StoreStatus.Ok
+            ? SessionCount.Of(counts.ConvertAll(one => new DatabaseCount(one.Database, one.Count.Keys, one.Count.Bytes, one.Count.IsEstimate)))
+            : SessionCount.Unknown($"the storage failed ({result.Reason}).");
     }
 }

@@ -24,13 +24,14 @@ internal static partial class SessionsEndpoints
     /// <summary>Returns null after a success. A client that disconnects does not cancel it.</summary>
     internal static async Task<AdminError?> EndAllAsync(SessionService service, EndAllRequest request)
     {
-        if (request.Database is < 0 or >= Databases.Count)
+        var databases = await ListDatabasesAsync(service);
+        if (request.Database is { } one && !databases.Contains(one))
         {
-            return AdminError.BadRequest($"The database must be a number from 0 to {Databases.Count - 1}.");
+            return AdminError.BadRequest($"The database must be a number from 0 to {service.DatabaseCount - 1}.");
         }
 
         var failure = await (
-            service.Store.Supports(Need.AllDatabases) ? FlushAsync(service, request) : TruncateAsync(service, request)
+            service.Store.Supports(Need.AllDatabases) ? FlushAsync(service, request.Database is { } only ? [only] : databases) : TruncateAsync(service, request)
         );
         service.Keyspace?.Forget();
         if (failure is null)
@@ -74,10 +75,23 @@ internal static partial class SessionsEndpoints
         );
     }
 
-    private static async Task<AdminError?> FlushAsync(SessionService service, EndAllRequest request)
+    /// <summary>Includes those that a lowered <c>redis.databases</c> hides, or their sessions would come back with a higher one.</summary>
+    private static async Task<int[]> ListDatabasesAsync(SessionService service)
     {
-        var databases = request.Database is { } one ? [one] : Enumerable.Range(0, Databases.Count);
-        var outcome = await service.FlushAsync([.. databases]);
+        var served = Enumerable.Range(0, service.DatabaseCount);
+        if (service.Store.Capabilities.HighDatabases is not { } high)
+        {
+            return [.. served];
+        }
+
+        // A flush is a remedy for damage, so it must work without the search.
+        var (result, found) = await high.FindHighAsync(CancellationToken.None);
+        return [.. result.Status == StoreStatus.Ok ? served.Union(found) : Enumerable.Range(0, Databases.MaxCount)];
+    }
+
+    private static async Task<AdminError?> FlushAsync(SessionService service, int[] databases)
+    {
+        var outcome = await service.FlushAsync(databases);
         if (outcome == Outcome.Done)
         {
             return null;
@@ -92,7 +106,7 @@ internal static partial class SessionsEndpoints
         if (request.Database > 0)
         {
             return AdminError.BadRequest(
-                "This storage cannot end a single database with this command. For 1 to 15, send FLUSHDB there. No session was ended."
+                "This storage cannot end a single database with this command. For a database above 0, send FLUSHDB there. No session was ended."
             );
         }
 

@@ -42,6 +42,7 @@ internal sealed class StatusReader(
             [
                 .. StorageFindings.Of(storage, canaries(), instance.LeftPool),
                 .. StorageFindings.OfMove(move, mover.Health),
+                .. StorageFindings.OfHiddenDatabases(count, service.DatabaseCount),
                 .. ClientFindings.OfUsers(users),
                 .. FindRefusedClients(),
                 .. PeerFindings.Of(instances),

@@ -59,6 +59,19 @@ internal static class StorageFindings
         }
     }
 
+    /// <param name="databaseCount"><c>redis.databases</c>.</param>
+    public static IEnumerable<Finding> OfHiddenDatabases(SessionCount sessions, int databaseCount)
+    {
+        if (sessions.Databases?.Where(one => one.Database >= databaseCount).ToList() is [.., var last] hidden)
+        {
+            yield return new(
+                Impact.Warning,
+                $"redis.databases is {databaseCount}, so clients cannot reach {SessionCount.Of(hidden).Summary}. "
+                    + $"Set it to {last.Database + 1} or more, or end them, as with 'holdfast sessions end-all --database {last.Database}'."
+            );
+        }
+    }
+
     /// <summary>What the background checks have last seen. Proxies ask too often for a question to the engine.</summary>
     /// <param name="problem">As <see cref="ServiceHealth.WriteProblem"/>.</param>
     public static IEnumerable<Finding> OfLastChecks(string? problem, CanaryReport canaries) =>

@@ -20,7 +20,7 @@ internal static class WhyEndpoint
             return;
         }
 
-        if (request.FindMistake() is { } mistake)
+        if (request.FindMistake(service.DatabaseCount) is { } mistake)
         {
             await AdminHttp.RefuseAsync(context, AdminError.BadRequest(mistake));
             return;
@@ -46,10 +46,10 @@ internal sealed record WhyRequest(string? Key, string? Prefix, int? Database)
 {
     public const int MaxLength = 8_192;
 
-    public string? FindMistake() =>
+    public string? FindMistake(int databaseCount = Databases.MaxCount) =>
         string.IsNullOrWhiteSpace(Key) ? "Give a key or a cookie, on standard input or as the argument."
         : Key.Length + (Prefix?.Length ?? 0) > MaxLength ? $"A key or a cookie can have at most {MaxLength} characters."
-        : Database is < 0 or >= Databases.Count ? $"The database must be a number from 0 to {Databases.Count - 1}."
+        : Database < 0 || Database >= databaseCount ? $"The database must be a number from 0 to {databaseCount - 1}."
         : null;
 
     public override string ToString() => "(session key)";

@@ -141,13 +141,13 @@ internal static class SessionsCommand
                 var text = result.Tokens[0].Value;
                 if (
                     int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                    && number < Databases.Count
+                    && number < Databases.MaxCount
                 )
                 {
                     return number;
                 }
 
-                result.AddError($"--database needs a number from 0 to {Databases.Count - 1}");
+                result.AddError($"--database needs a number from 0 to {Databases.MaxCount - 1}");
                 return null;
             },
         };

@@ -11,7 +11,7 @@ internal static class WhyCommand
 
     /// <summary>Stands for the errors of the parser, which would quote the key.</summary>
     public const string Usage =
-        "sessions why takes one key or cookie, in quotes or on standard input, and a --database from 0 to 15. "
+        "sessions why takes one key or cookie, in quotes or on standard input, and a number after --database. "
         + "See 'holdfast sessions why --help'.";
 
     public static Command Create(Terminal terminal)

@@ -23,6 +23,7 @@ internal static class OwnRow
         "default_ttl",
         "redis.default_ttl",
         "redis.allow_flush",
+        InstanceRow.DatabasesSetting,
         "limits.max_key_bytes",
         "limits.max_value_bytes",
         "limits.max_ttl",

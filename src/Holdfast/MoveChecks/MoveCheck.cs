@@ -90,6 +90,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
             {
                 Eviction = await ReadEvictionAsync(hasEvicted),
                 KeysWithoutTtl = counts.Sum(count => count.Keys - count.Expiring),
+                LastDatabase = counts.LastOrDefault().Database,
                 NeedsListing = commandCheck.NeedsListing,
                 HasSubscribers = commands.Any(command => command.Name is "SUBSCRIBE" or "PSUBSCRIBE"),
                 HasFlushes = commands.Any(command => OldFlushes.Commands.Contains(command.Name)),

@@ -27,4 +27,7 @@ internal sealed record OldHabits
     public OldClientRules Clients { get; init; } = new();
 
     public OldSetup Setup { get; init; } = new();
+
+    /// <summary>The highest database that has keys.</summary>
+    public int LastDatabase { get; init; }
 }

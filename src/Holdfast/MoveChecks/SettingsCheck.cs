@@ -7,6 +7,7 @@ using Holdfast.Configuration;
 using Holdfast.Messaging;
 using Holdfast.Move;
 using Holdfast.Move.Old;
+using Holdfast.Sessions;
 using static System.FormattableString;
 
 namespace Holdfast.MoveChecks;
@@ -35,6 +36,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
         CheckKeyEvents(habits);
         CheckListing(habits);
         CheckFlushes(habits);
+        CheckDatabases(habits);
     }
 
     private void Propose(string path, string value, string comment) => report.Settings[path] = new(value, comment);
@@ -252,6 +254,16 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
             report.Notes.Add(
                 "Of all key events, Holdfast sends only 'del' and 'expired'. Check that no subscriber needs others."
             );
+        }
+    }
+
+    /// <summary>An application may use a database that is empty just now. Those with keys are problems of the report already.</summary>
+    private void CheckDatabases(OldHabits habits)
+    {
+        var needed = Math.Min(Math.Max(habits.Setup.DatabaseCount, habits.LastDatabase + 1), Databases.MaxCount);
+        if (needed > options.Redis.DatabaseCount)
+        {
+            Propose("redis.databases", Invariant($"{needed}"), "for the databases of the old store");
         }
     }
 

@@ -219,7 +219,7 @@ public sealed class RestorationTests : IDisposable
                 var redis = proxy.Connect();
                 await redis.ExpectAsync("AUTH web-token -> +OK");
                 site.Instances[0].Kill();
-                await redis.ExpectAsync("SELECT 99 -> -LOADING");
+                await redis.ExpectAsync("SELECT 1024 -> -LOADING");
 
                 site.Instances[0].Start();
 

@@ -221,4 +221,21 @@ public sealed class MoverTests : IAsyncLifetime
         await instance.CopyUntilAsync(move => move.Phase == MovePhase.Done);
         Assert.Equal("old", await instance.ReadAsync("used"));
     }
+
+    [Fact]
+    public async Task High_databases_move_in_from_a_store_with_fewer_of_them()
+    {
+        await using var old = await EmbeddedServer.StartAsync(options => options.Redis.DatabaseCount = 20);
+        await using var client = await old.ConnectAsync();
+        await client.AskAsync("SELECT", "19");
+        await client.AskAsync("SET", "high", "old");
+        await using var instance = await StartAsync(_store, old, databases: 32);
+        Assert.Equal("old", await instance.ReadAsync("high", 19));
+        await instance.CommitAsync(new(ChangeKind.Flush, KeyOf("", 31)));
+
+        await instance.Mover.FinishAsync(default);
+        await instance.CopyUntilAsync(move => move.Phase == MovePhase.Done);
+
+        Assert.Equal("old", await instance.ReadAsync("high", 19));
+    }
 }

@@ -15,9 +15,10 @@ internal sealed class MovingInstance : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<Task> _loops = [];
 
-    private MovingInstance(IEntryStore store, EmbeddedServer? old)
+    private MovingInstance(IEntryStore store, EmbeddedServer? old, int databases)
     {
         HoldfastOptions options = new();
+        options.Redis.DatabaseCount = databases;
         options.Move.From = old is null ? null : $"redis://{old.Server.RedisAddress!.Authority}";
         options.Move.Timeout = TimeSpan.FromMinutes(5);
         Mover = new(
@@ -33,9 +34,9 @@ internal sealed class MovingInstance : IAsyncDisposable
     public Mover Mover { get; }
 
     /// <param name="old">Null for an instance without <c>move.from</c>.</param>
-    public static async Task<MovingInstance> StartAsync(IEntryStore store, EmbeddedServer? old)
+    public static async Task<MovingInstance> StartAsync(IEntryStore store, EmbeddedServer? old, int databases = Databases.Count)
     {
-        MovingInstance instance = new(store, old);
+        MovingInstance instance = new(store, old, databases);
         (await instance.Mover.Store.ReadAsync(KeyOf("first"), default)).Entry?.Value.Dispose();
         return instance;
     }

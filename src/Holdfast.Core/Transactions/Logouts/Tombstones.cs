@@ -53,7 +53,8 @@ internal sealed class Tombstones
     /// <summary>0.4.0 takes any entry under this key for a final tombstone. So other tombstones have keys of their own.</summary>
     public static SessionKey FinalKeyOf(in SessionKey key) => new((byte[])[.. "\0holdfast-logout/"u8, .. HashOf(key)]);
 
-    public static SessionKey KeyOfFlush(int database) => new((byte[])[.. Tombstone.KeyPrefix, 0, (byte)database]);
+    /// <summary>Without the first byte of a high database's code, because Kask's table takes only UTF-8.</summary>
+    public static SessionKey KeyOfFlush(int database) => new((byte[])[.. Tombstone.KeyPrefix, 0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
 
     /// <summary>Kask's table stores keys as text, so it gets a hash. The other stores hash every key themselves.</summary>
     public SessionKey KeyOf(in SessionKey key) =>

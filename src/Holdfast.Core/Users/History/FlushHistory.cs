@@ -3,12 +3,12 @@ using Holdfast.Sessions;
 namespace Holdfast.Users.History;
 
 /// <summary>Knows the last flush of each database through any instance, and logs those through this one. Thread-safe.</summary>
-internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogger logger)
+internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogger logger, int databaseCount)
 {
-    /// <summary>Each flush replaces this record too, so that the instances poll one entry and not sixteen.</summary>
+    /// <summary>Each flush replaces this record too, so that the instances poll one entry for all databases.</summary>
     private static readonly SessionKey s_anyDatabase = new("any"u8.ToArray());
 
-    private readonly KeyRecord?[] _last = new KeyRecord?[Databases.Count];
+    private readonly KeyRecord?[] _last = new KeyRecord?[Databases.MaxCount];
     private volatile KeyRecord? _polled;
     private long _count;
 
@@ -21,7 +21,7 @@ internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogge
 
     public List<FlushReport> Report() =>
         [
-            .. from database in Enumerable.Range(0, Databases.Count)
+            .. from database in Enumerable.Range(0, databaseCount)
             let flush = LastOf(database)
             where flush is not null
             orderby flush.AtMs descending
@@ -52,7 +52,7 @@ internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogge
         // The operator's command has a log line of its own.
         if (flushes.Values.First().By is var by and not Origins.Operator)
         {
-            var isAll = flushes.Count == Databases.Count;
+            var isAll = flushes.Count == databaseCount;
             var keys = Wording.Keys(flushes.Values.Aggregate((long?)0, (sum, flush) => sum + flush.Keys));
             var databases = isAll ? "all databases" : $"database {string.Join(" and ", flushes.Keys)}";
             Interlocked.Increment(ref _count);
@@ -65,7 +65,7 @@ internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogge
     {
         KeyRecord truncation = new(RecordKind.Flushed, store.NowMs) { By = Origins.Operator };
         var flushes = Enumerable
-            .Range(0, Databases.Count)
+            .Range(0, databaseCount)
             .Where(database => database == 0 || store.Supports(KeyOf(database), Need.Key))
             .ToDictionary(database => database, _ => truncation);
         PutsOf(flushes).ForEach(history.Add);
@@ -84,7 +84,7 @@ internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogge
             return;
         }
 
-        var keys = Enumerable.Range(0, Databases.Count).Select(KeyOf);
+        var keys = Enumerable.Range(0, databaseCount).Select(KeyOf);
         foreach (var (database, flush) in (await history.ReadAsync(keys, RecordKind.Flushed, cancellationToken)).Index())
         {
             Remember(database, flush);

@@ -13,7 +13,7 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
     public async Task<SessionStory> ReadAsync(string text, string? prefix, int? database, CancellationToken cancellationToken)
     {
         var named = (
-            from number in Enumerable.Range(0, Databases.Count)
+            from number in Enumerable.Range(0, users.DatabaseCount)
             from name in Cookies.KeysOf(text, prefix)
             select Databases.KeyOf(number, Encoding.UTF8.GetBytes(name))
         ).ToList();

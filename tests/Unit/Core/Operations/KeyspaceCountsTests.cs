@@ -25,7 +25,7 @@ public sealed class KeyspaceCountsTests
         if (reusedMs > 0)
         {
             time.Advance(TimeSpan.FromMilliseconds(reusedMs - 1));
-            Assert.Equal((keys, 1), ((await counts.ReadAsync(0)).Keys, listing.Calls));
+            Assert.Equal((keys, 1), ((await counts.ReadAsync(0)).Counts[0].Count.Keys, listing.Calls));
             time.Advance(TimeSpan.FromMilliseconds(1));
         }
 

@@ -109,9 +109,9 @@ public sealed class OpeningTests : IDisposable
     public async Task A_newer_format_is_refused()
     {
         await Fill(1);
-        File.WriteAllText(Path.Combine(_folder.Data, "FORMAT"), "holdfast embedded store, format 6\n");
+        File.WriteAllText(Path.Combine(_folder.Data, "FORMAT"), "holdfast embedded store, format 8\n");
 
-        RefusesAndChangesNothing(Path.Combine(_folder.Data, "FORMAT"), "format 6");
+        RefusesAndChangesNothing(Path.Combine(_folder.Data, "FORMAT"), "format 8");
     }
 
     [Theory]

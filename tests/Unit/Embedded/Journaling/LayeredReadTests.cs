@@ -8,7 +8,7 @@ namespace Holdfast.Embedded.Tests.Journaling;
 /// <summary>An entry can be in two generations of the journal and in RocksDB. Readers see one store.</summary>
 public sealed class LayeredReadTests : IDisposable
 {
-    private static readonly int[] s_databases = [0, 1, 15];
+    private static readonly int[] s_databases = [0, 1, 15, 16, 1023];
 
     private readonly DataFolder _folder = new();
 

@@ -169,6 +169,18 @@ public sealed class SettingsCheckTests
             Assert.Single(Check("redis://old", "", new() { Clients = new() { Users = null } }).Report.Notes)
         );
 
+    [Theory]
+    [InlineData(16, 15, 16)]
+    [InlineData(256, 3, 256)]
+    [InlineData(0, 40, 41)]
+    [InlineData(5000, 0, 1024)]
+    public void The_configuration_has_the_databases_of_the_old_store(int told, int lastWithKeys, int proposed)
+    {
+        var (_, file) = Check("redis://old", "", new() { LastDatabase = lastWithKeys, Setup = new() { DatabaseCount = told } });
+
+        Assert.Equal(proposed, Reading.Load(file).Options.Redis.DatabaseCount);
+    }
+
     private static (CheckReport Report, string File) Check(string url, string yaml, OldHabits habits, bool canList = false)
     {
         var given = Reading.Load($"move.from: '{url}'\n{yaml}");
