@@ -121,6 +121,11 @@ internal static class ConfigurationWarnings
             unused.Add(("redis.notify_keyspace_events", "key events on PostgreSQL need listing.key_file: set that"));
         }
 
+        if (options.ListingKeyFile is null)
+        {
+            unused.Add(("listing.previous_key_file", "listing.key_file is not set: set it to the new secret"));
+        }
+
         if (options.Backup.Path is null)
         {
             unused.Add(("backup", "backup.path is not set: set it to get backups on a schedule"));

@@ -38,6 +38,9 @@ internal sealed class HoldfastOptions
     /// <summary>Null to store no keys.</summary>
     public string? ListingKeyFile;
 
+    /// <summary>The secret that <see cref="ListingKeyFile"/> replaces; null for none.</summary>
+    public string? PreviousListingKeyFile;
+
     /// <summary>Null without a section <c>cassandra</c>.</summary>
     public CassandraOptions? Cassandra;
 

@@ -45,9 +45,10 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         RenewalTable renewals = new(options.RenewalBytes);
         RecentWrites recent = folder.Journal.Recent;
         DiskPace pace = new(TimeProvider.System); // the disk takes real time, even if a test controls the clock for expiry
-        _reader = new EntryReader(_current, recent, cache, renewals, pace, time, logger);
+        IdSeal? ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret, options.PreviousListingSecret);
+        _reader = new EntryReader(_current, recent, cache, renewals, pace, time, logger) { Ids = ids };
         _snapshots = new SnapshotReader(_reader, recent, cache, renewals, logger);
-        KeyListing listing = new(_current, recent, renewals, options.ListingSecret, time);
+        KeyListing listing = new(_current, recent, renewals, ids, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
         _space = new DiskSpaceMonitor(options.MinFreeBytes);
         _minFreeBytes = options.MinFreeBytes;
@@ -59,7 +60,6 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         }
 
         bool sync = options.Durability == Durability.Sync;
-        IdSeal? ids = listing.CanList ? new IdSeal(options.ListingSecret) : null;
         _expired = new ExpiredEntries(this, _current, recent, renewals, folder.Clock, ids);
         Capabilities = new()
         {
@@ -68,6 +68,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file
             Listing = listing,
             HighDatabases = listing,
+            KeyNames = new NameRewriter(_current, recent, ids, Enqueue),
             SealedExport = listing,
             ExpiredEntries = _expired,
             FreeSpace = new FreeSpace(folder.Path, options.MinFreeBytes),

@@ -47,6 +47,9 @@ public sealed class EmbeddedStoreOptions
 
     /// <summary>For so long, an expired entry stays, so that a read can tell that it has expired.</summary>
     internal TimeSpan History { get; set; }
+
+    /// <summary>The secret that <see cref="ListingSecret"/> replaces; empty for none.</summary>
+    internal ReadOnlyMemory<byte> PreviousListingSecret { get; set; }
 }
 
 /// <summary>The store's folder cannot be used. The message contains the path, the cause and the remedy.</summary>

@@ -3,6 +3,7 @@ using Holdfast.Embedded.Commit;
 using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
 
@@ -34,6 +35,9 @@ internal sealed class EntryReader(
     private static readonly SessionKey ReadinessKey = new((byte[])[0xFE]);
 
     private readonly MemoryOdds _memoryOdds = new();
+
+    /// <summary>Null if no ids are stored.</summary>
+    public IdSeal? Ids { get; init; }
 
     public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -149,6 +153,10 @@ internal sealed class EntryReader(
         return true;
     }
 
+    /// <inheritdoc cref="IdSeal.NoteRead"/>
+    public bool NoteRead(EntryKey key, SessionKey id, ReadOnlySpan<byte> entry, in EntryState state) =>
+        Ids is not null && Ids.NoteRead(id, key.Stored[^EntrySeal.NameBytes..], entry[state.Header.SealedId]);
+
     /// <summary>Decrypts an entry, and offers it to the cache.</summary>
     /// <exception cref="RocksDbException">The entry is damaged.</exception>
     public EntryResult Open(
@@ -165,7 +173,9 @@ internal sealed class EntryReader(
         byte[] value = isPooled ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
         key.Decrypt(entry, value.AsSpan(0, length));
         EntryResult result = StoredSessionValue.ResultOf(state, value, length, isPooled, nowMs);
-        if (result.Status == StoreStatus.Ok && !isPooled && cache.IsReadAgain(id))
+
+        // An unlisted entry stays out of the cache, so that a read from the cache need not look for its name.
+        if (result.Status == StoreStatus.Ok && !NoteRead(key, id, entry, state) && !isPooled && cache.IsReadAgain(id))
         {
             cache.ShardOf(id).AddIfUnchanged(new CacheEntry(new SessionKey(id.Utf8.ToArray()), value, state), cacheVersion);
         }

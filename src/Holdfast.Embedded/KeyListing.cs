@@ -8,22 +8,20 @@ using Holdfast.Sessions;
 namespace Holdfast.Embedded;
 
 /// <summary>Counts, lists and exports by walking over the headers of a database. One walk runs at a time, so that walks cannot crowd out reads.</summary>
-/// <param name="secret">Empty if no ids are stored.</param>
+/// <param name="ids">Null if no ids are stored.</param>
 internal sealed class KeyListing(
     CurrentDatabase current,
     RecentWrites recent,
     RenewalTable renewals,
-    ReadOnlyMemory<byte> secret,
+    IdSeal? ids,
     TimeProvider time
 ) : IKeyListing, ISealedExport, IHighDatabases
 {
     private readonly TaskScheduler _oneAtATime = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
-    private readonly IdSeal _seal = new(secret);
-
     private delegate bool Visit(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry, EntryState state);
 
-    public bool CanList { get; } = !secret.IsEmpty;
+    public bool CanList => ids is not null;
 
     public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) =>
         RunAsync(() => Count(new KeyRange(database)), cancellationToken);
@@ -63,33 +61,12 @@ internal sealed class KeyListing(
 
     private KeyPage List(KeyRange range, long cursor, int count)
     {
-        List<(SessionKey Key, EntryKind Kind)> keys = [];
-        int unlisted = 0;
-        long last = 0;
-        long next = 0;
-        WriteResult result = Walk(range, cursor, (storedKey, entry, state) =>
-        {
-            // A page ends between two positions, because the next one starts at a position.
-            long position = range.PositionOf(storedKey);
-            if (keys.Count + unlisted >= count && position > last)
-            {
-                next = position;
-                return false;
-            }
-
-            last = position;
-            if (_seal.Open(storedKey[range.PrefixBytes..], entry[state.Header.SealedId]) is { } id)
-            {
-                keys.Add((new SessionKey(id), state.Kind));
-            }
-            else
-            {
-                unlisted++;
-            }
-
-            return true;
-        });
-        return new KeyPage(result, keys, next, unlisted);
+        KeyPageBuilder page = new(ids, count);
+        return page.ToPage(
+            Walk(range, cursor, (storedKey, entry, state) =>
+                page.TryAdd(range.PositionOf(storedKey), storedKey, state.EndsAtMs, entry)
+            )
+        );
     }
 
     private SealedPage Export(KeyRange range, long cursor)

@@ -120,15 +120,18 @@ internal sealed class SnapshotReader(
 
             long writeId = EntryKey.WriteIdOf(pinned.Bytes);
             EntryState state = new(EntryKey.HeaderOf(pinned.Bytes), writeId, pinnedRenewals.Find(writeId));
-            if (state.IsLive(nowMs))
+            if (!state.IsLive(nowMs))
             {
-                result.Entries[index] = wantsValue(index, EntryKey.ValueLength(pinned.Bytes))
-                    ? reader.Open(key, keys[index], pinned.Bytes, state, cacheVersions[index], nowMs).Entry
-                    : new Entry(state.Kind, BytesValue.Omitted, state.EndsAtMs, state.Version);
+                result.Expired![index] = state.ToExpired();
+            }
+            else if (wantsValue(index, EntryKey.ValueLength(pinned.Bytes)))
+            {
+                result.Entries[index] = reader.Open(key, keys[index], pinned.Bytes, state, cacheVersions[index], nowMs).Entry;
             }
             else
             {
-                result.Expired![index] = state.ToExpired();
+                reader.NoteRead(key, keys[index], pinned.Bytes, state);
+                result.Entries[index] = new Entry(state.Kind, BytesValue.Omitted, state.EndsAtMs, state.Version);
             }
         }
     }

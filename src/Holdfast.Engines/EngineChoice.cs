@@ -17,12 +17,14 @@ internal static class EngineChoice
             {
                 Schedule = options.Backup,
                 History = options.History,
+                PreviousListingKeyFile = options.PreviousListingKeyFile,
             },
             StorageEngine.Postgres => new PostgresEngine(options.Storage.Postgres, options.ListingKeyFile, time)
             {
                 ReadPassword = options.ReaderOf("postgres.password"),
                 DatabaseCount = options.Redis.DatabaseCount,
                 History = options.History,
+                PreviousListingKeyFile = options.PreviousListingKeyFile,
             },
             StorageEngine.Cassandra => new CassandraEngine(options, time),
             _ => throw new UnreachableException($"The engine {options.Storage.Engine} has no class."),

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Configuration;
+using Holdfast.Peers;
 using Holdfast.Systems;
 
 namespace Holdfast.Engines;
@@ -8,7 +9,8 @@ namespace Holdfast.Engines;
 /// <summary>Creates and reads <c>listing.key_file</c>.</summary>
 internal static class ListingSecret
 {
-    public const string Setting = "listing.key_file";
+    public const string Setting = InstanceRow.SecretSetting;
+    public const string PreviousSetting = InstanceRow.PreviousSecretSetting;
 
     private const int LeastBytes = 32;
     private const int MostBytes = 1024 * 1024;
@@ -24,7 +26,7 @@ internal static class ListingSecret
     /// <summary>Returns no bytes without a file.</summary>
     /// <param name="dataFolder">The file must lie outside, or a stolen disk or backup would have it too.</param>
     /// <exception cref="IOException">The file cannot be used. The message says why.</exception>
-    public static byte[] Read(string? path, string? dataFolder)
+    public static byte[] Read(string? path, string? dataFolder, string setting = Setting)
     {
         if (path is null)
         {
@@ -40,13 +42,13 @@ internal static class ListingSecret
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new IOException($"{Setting}: the file cannot be read: {failure.Message}", failure);
+            throw new IOException($"{setting}: the file cannot be read: {failure.Message}", failure);
         }
 
         if (length is < LeastBytes or > MostBytes)
         {
             throw new IOException(
-                $"{Setting}: {path} must have from {LeastBytes} bytes to 1 MiB. 'holdfast listing-key FILE' makes such a file."
+                $"{setting}: {path} must have from {LeastBytes} bytes to 1 MiB. 'holdfast listing-key FILE' makes such a file."
             );
         }
 
@@ -54,24 +56,33 @@ internal static class ListingSecret
         if (Directory.Exists(dataFolder) && system.IsWithin(system.RealPath(path), system.RealPath(dataFolder)))
         {
             throw new IOException(
-                $"{Setting}: {path} lies in the data folder, so whoever has the data could list the keys. Move it elsewhere."
+                $"{setting}: {path} lies in the data folder, so whoever has the data could list the keys. Move it elsewhere."
             );
         }
 
         return bytes[..length];
     }
 
-    /// <summary>Returns the error, if there is one, as <c>FILE:LINE: message</c>.</summary>
-    public static IEnumerable<string> Check(LoadedConfiguration configuration, string? dataFolder)
+    /// <inheritdoc cref="Read"/>
+    public static byte[] ReadPrevious(string? path, string? dataFolder) => Read(path, dataFolder, PreviousSetting);
+
+    /// <summary>Returns each error as <c>FILE:LINE: message</c>.</summary>
+    public static IEnumerable<string> Check(LoadedConfiguration configuration, string? dataFolder) =>
+        [
+            .. Check(configuration, Setting, configuration.Options.ListingKeyFile, dataFolder),
+            .. Check(configuration, PreviousSetting, configuration.Options.PreviousListingKeyFile, dataFolder),
+        ];
+
+    private static IEnumerable<string> Check(LoadedConfiguration configuration, string setting, string? path, string? dataFolder)
     {
         try
         {
-            Read(configuration.OutOfReach.Contains(Setting) ? null : configuration.Options.ListingKeyFile, dataFolder);
+            Read(configuration.OutOfReach.Contains(setting) ? null : path, dataFolder, setting);
             return [];
         }
         catch (IOException unusable)
         {
-            return [$"{configuration.SourceOf(Setting).Place}: {unusable.Message}"];
+            return [$"{configuration.SourceOf(setting).Place}: {unusable.Message}"];
         }
     }
 }

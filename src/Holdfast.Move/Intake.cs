@@ -22,7 +22,9 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
     {
         if (database >= DatabaseCount)
         {
-            return database < Databases.MaxCount ? $"Holdfast has the databases 0 to {DatabaseCount - 1}, unless you raise redis.databases" : $"Holdfast can have only the databases 0 to {Databases.MaxCount - 1}";
+            return database < Databases.MaxCount
+                ? $"Holdfast has the databases 0 to {DatabaseCount - 1}, unless you raise redis.databases"
+                : $"Holdfast can have only the databases 0 to {Databases.MaxCount - 1}";
         }
 
         return database == 0 ? null : Explain(Databases.KeyOf(database, default), Need.Key, "this database");

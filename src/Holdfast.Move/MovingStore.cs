@@ -46,6 +46,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
             KeepsExpired = false,
             HasOtherWriters = true,
             HighDatabases = null,
+            KeyNames = null,
             SlowListing = null,
             Truncation = null,
             ExpiredEntries = null,

@@ -106,7 +106,9 @@ internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal id
     private static byte[] RowKeyOf(SessionKey key) => RowKeys.Of(Databases.DatabaseOf(key.Utf8.Span), SealedEntry.NameOf(key));
 
     private byte[]? IdOf(byte[] rowKey, byte[] start) =>
-        EntryHeader.TryRead(start, out EntryHeader header) ? ids.Open(RowKeys.NameOf(rowKey), start.AsSpan(header.SealedId)) : null;
+        EntryHeader.TryRead(start, out EntryHeader header)
+            ? ids.Open(RowKeys.NameOf(rowKey), start.AsSpan(header.SealedId))
+            : null;
 
     private async Task<ExpiredKeys> RemoveAsync(IEnumerable<SessionKey> keys, CancellationToken cancellationToken)
     {
@@ -142,7 +144,7 @@ internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal id
                 Value(clock.Read().CertainMs),
                 Value(rowKeys),
                 Value(Array.ConvertAll(rowKeys, key => RowKeys.LockOf(key))),
-Value(Array.ConvertAll(rowKeys, RowKeys.DatabaseLockOf))
+                Value(Array.ConvertAll(rowKeys, RowKeys.DatabaseLockOf))
             )
         );
         await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);

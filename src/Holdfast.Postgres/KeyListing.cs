@@ -12,7 +12,10 @@ namespace Holdfast.Postgres;
 /// <summary>Counts, lists and exports by walking the primary key, in which the entries of a database lie together.</summary>
 /// <param name="ids">Null if no ids are stored.</param>
 /// <param name="nowMs">The time by which entries end.</param>
-internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs) : IKeyListing, ISealedExport, IHighDatabases
+internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs)
+    : IKeyListing,
+        ISealedExport,
+        IHighDatabases
 {
     /// <summary>The header has at most 12 bytes and the sealed id, whose length is in the last two of them.</summary>
     public const string HeaderSql = """
@@ -33,7 +36,7 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
         FROM (SELECT key, ends_at_ms, octet_length(key) + octet_length(entry) AS bytes {LiveRows}) live
         """;
 
-    private const string ListSql = $"SELECT key, {HeaderSql} {LiveRows}";
+    private const string ListSql = $"SELECT key, ends_at_ms, {HeaderSql} {LiveRows}";
 
     private const string ExportSql = $"SELECT key, ends_at_ms, entry {LiveRows}";
 
@@ -73,40 +76,20 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
 
     public async ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken)
     {
-        KeyPage page = new(WriteResult.Ok, []);
+        KeyPageBuilder page = new(ids, count);
         WriteResult result = await QueryAsync(ListSql, database, cursor, count + SpareRows, ReadAsync, cancellationToken)
             .ConfigureAwait(false);
-        return page with { Result = result };
+        return page.ToPage(result);
 
         async Task ReadAsync(NpgsqlDataReader rows)
         {
-            List<(SessionKey Key, EntryKind Kind)> keys = [];
-            (int unlisted, long last, long next) = (0, 0, 0);
-            while (next == 0 && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
+            page = new(ids, count); // the statement may be repeated
+            bool hasRoom = true;
+            while (hasRoom && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
             {
-                // A page ends between two positions, because the next one starts at a position.
-                (byte[] key, byte[] start) = (rows.GetFieldValue<byte[]>(0), rows.GetFieldValue<byte[]>(1));
-                long position = RowKeys.PositionOf(key);
-                if (keys.Count + unlisted >= count && position > last)
-                {
-                    next = position;
-                }
-                else if (
-                    EntryHeader.TryRead(start, out EntryHeader header)
-                    && ids?.Open(RowKeys.NameOf(key), start.AsSpan(header.SealedId)) is { } id
-                )
-                {
-                    keys.Add((new SessionKey(id), header.Kind));
-                }
-                else
-                {
-                    unlisted++;
-                }
-
-                last = position;
+                byte[] key = rows.GetFieldValue<byte[]>(0);
+                hasRoom = page.TryAdd(RowKeys.PositionOf(key), key, rows.GetInt64(1), rows.GetFieldValue<byte[]>(2));
             }
-
-            page = new KeyPage(WriteResult.Ok, keys, next, unlisted);
         }
     }
 
@@ -125,7 +108,12 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
             while (hasRoom && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
             {
                 byte[] key = rows.GetFieldValue<byte[]>(0);
-                hasRoom = page.TryAdd(RowKeys.PositionOf(key), RowKeys.NameOf(key), rows.GetInt64(1), rows.GetFieldValue<byte[]>(2));
+                hasRoom = page.TryAdd(
+                    RowKeys.PositionOf(key),
+                    RowKeys.NameOf(key),
+                    rows.GetInt64(1),
+                    rows.GetFieldValue<byte[]>(2)
+                );
             }
         }
     }
@@ -133,7 +121,11 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
     public async ValueTask<(WriteResult Result, IReadOnlyList<int> Databases)> FindHighAsync(CancellationToken cancellationToken)
     {
         List<int?> found = [];
-        WriteResult result = await QueryAsync(() => Statement(HighSql, Value(RowKeys.StartOf(Databases.Count))), ReadAsync, cancellationToken)
+        WriteResult result = await QueryAsync(
+                () => Statement(HighSql, Value(RowKeys.StartOf(Databases.Count))),
+                ReadAsync,
+                cancellationToken
+            )
             .ConfigureAwait(false);
         return (result, [.. found.OfType<int>()]);
 
@@ -154,9 +146,24 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
         int limit,
         Func<NpgsqlDataReader, Task> read,
         CancellationToken cancellationToken
-    ) => QueryAsync(() => Statement(sql, Value(RowKeys.BoundAt(database, Math.Max(position, 0))), Value(DatabaseCode.After(database)), Value(nowMs()), Value(limit)), read, cancellationToken);
+    ) =>
+        QueryAsync(
+            () =>
+                Statement(
+                    sql,
+                    Value(RowKeys.BoundAt(database, Math.Max(position, 0))),
+                    Value(DatabaseCode.After(database)),
+                    Value(nowMs()),
+                    Value(limit)
+                ),
+            read,
+            cancellationToken
+        );
 
-    private async Task<WriteResult> QueryAsync(Func<NpgsqlBatchCommand> statement, Func<NpgsqlDataReader, Task> read, CancellationToken cancellationToken
+    private async Task<WriteResult> QueryAsync(
+        Func<NpgsqlBatchCommand> statement,
+        Func<NpgsqlDataReader, Task> read,
+        CancellationToken cancellationToken
     )
     {
         // A statement may take long, but a primary is awaited only as long as for any request.
@@ -169,10 +176,7 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
 
         async Task RunAsync(NpgsqlConnection connection, Primary primary)
         {
-            await using NpgsqlBatch transaction = connection.Transaction(
-                primary.Guard(),
-statement()
-            );
+            await using NpgsqlBatch transaction = connection.Transaction(primary.Guard(), statement());
             await using NpgsqlDataReader rows = await transaction
                 .ExecuteReaderAsync(CancellationToken.None)
                 .ConfigureAwait(false);

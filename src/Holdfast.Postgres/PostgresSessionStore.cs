@@ -53,7 +53,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     )
     {
         (_options, _time, _expiryClock) = (options, time, expiryClock);
-        _ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret);
+        _ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret, options.PreviousListingSecret);
         Destination destination = Destination.Parse(options.Url ?? "");
         Hosts = new HostWatch(
             destination.Hosts.Select(host => new Server(
@@ -80,9 +80,13 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             MayReadUnconfirmed = true,
             ClockErrorMs = () => Hosts.Clock.ErrorMs,
             MessageSecret = _ids is null ? null : Messages.DeriveSecret(options.ListingSecret.Span),
+            PreviousMessageSecret = options.PreviousListingSecret.IsEmpty
+                ? null
+                : Messages.DeriveSecret(options.PreviousListingSecret.Span),
             KeepsExpired = true,
             Listing = listing,
             HighDatabases = listing,
+            KeyNames = new NameRewriter(_chores, _ids, time),
             SealedExport = listing,
             SealedImport = this,
             Replicas = _standbys,
@@ -135,13 +139,13 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
 
     /// <inheritdoc/>
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        SendAsync(new Read([key], static (_, _) => true, WaitingFor(_options.Timeout)), SingleEntry, cancellationToken);
+        SendAsync(new Read([key], static (_, _) => true, WaitingFor(_options.Timeout), _ids), SingleEntry, cancellationToken);
 
     ValueTask<Snapshot> IEntryStore.ReadManyAsync(
         IReadOnlyList<SessionKey> keys,
         WantsValue wantsValue,
         CancellationToken cancellationToken
-    ) => SendAsync(new Read(keys, wantsValue, WaitingFor(_options.Timeout)), static read => read, cancellationToken);
+    ) => SendAsync(new Read(keys, wantsValue, WaitingFor(_options.Timeout), _ids), static read => read, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)

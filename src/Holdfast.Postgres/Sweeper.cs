@@ -37,7 +37,9 @@ internal sealed class Sweeper(
     private static readonly string s_entriesSql = $"""
         WITH due AS (
           SELECT key, ends_at_ms BETWEEN 1 AND $1 AS has_ended, ends_at_ms = {StubEndMs} AS is_stub,
-            ends_at_ms > $1 - $3 AND get_byte(key, 0) <> {DatabaseCode.Own} AND length(entry) >= {EntrySeal.EntryBytes(0)} AS stays
+            ends_at_ms > $1 - $3 AND get_byte(key, 0) <> {DatabaseCode.Own} AND length(entry) >= {EntrySeal.EntryBytes(
+            0
+        )} AS stays
           FROM holdfast_entries WHERE due_at_ms <= $1 ORDER BY due_at_ms LIMIT $2 FOR UPDATE SKIP LOCKED
         ), removed AS (
           DELETE FROM holdfast_entries WHERE key = ANY (ARRAY(SELECT key FROM due WHERE has_ended AND NOT stays))

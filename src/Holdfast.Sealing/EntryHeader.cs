@@ -7,6 +7,7 @@ namespace Holdfast.Sealing;
 /// <remarks>
 /// Version 1 is a byte for the version and eight for the expiry. It is written whenever it is enough. Version 2 adds a byte for the kind, two
 /// for the length of the sealed id, and that id. Version 3 has the same, and begins an <see cref="EditedEntry"/>.
+/// Each can have an <see cref="AddedExpiry"/>.
 /// </remarks>
 /// <param name="ExpiresAtMs">Milliseconds since the Unix epoch; 0 for never.</param>
 /// <param name="SealedIdBytes">0 if the id is not stored.</param>
@@ -51,14 +52,15 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
         }
 
         header = new EntryHeader(BinaryPrimitives.ReadInt64LittleEndian(entry[1..]));
-        if (entry[0] is not (2 or 3) || entry.Length < SealedIdAt)
+        int version = header.ExpiresAtMs == 0 ? entry[0] : entry[0] & ~AddedExpiry.Flag;
+        if (version is not (2 or 3) || entry.Length < SealedIdAt)
         {
-            return entry[0] == 1;
+            return version == 1;
         }
 
         header = header with
         {
-            IsEdit = entry[0] == 3,
+            IsEdit = version == 3,
             Kind = (EntryKind)entry[Length],
             SealedIdBytes = BinaryPrimitives.ReadUInt16LittleEndian(entry[(Length + 1)..]),
         };

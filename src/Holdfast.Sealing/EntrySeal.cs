@@ -91,7 +91,9 @@ internal readonly ref struct EntrySeal
     /// <param name="value">Gets the value. Exactly <see cref="ValueLength"/> long.</param>
     public bool TryDecrypt(ReadOnlySpan<byte> entry, Span<byte> value)
     {
-        if (EntryHeader.TryRead(entry, out EntryHeader header) && header.IsEdit)
+        bool hasHeader = EntryHeader.TryRead(entry, out EntryHeader header);
+        entry = hasHeader ? AddedExpiry.RemoveFrom(entry) : entry;
+        if (hasHeader && header.IsEdit)
         {
             return EditedEntry.TryDecrypt(this, Secret, entry, value);
         }
@@ -106,6 +108,38 @@ internal readonly ref struct EntrySeal
             entry[^TagBytes..],
             value
         );
+    }
+
+    /// <summary>Returns the same entry with its id sealed as a write would do it now. Null if it has that already, or is damaged.</summary>
+    /// <param name="keepsWriteId">True for a store whose versions are write ids. The nonce then differs in the byte after the write id.</param>
+    public byte[]? WithSealedId(ReadOnlySpan<byte> entry, IdSeal ids, bool keepsWriteId)
+    {
+        int length = ValueLength(entry);
+        if (length < 0 || !EntryHeader.TryRead(entry, out EntryHeader old) || ids.IsUpToDate(_digest, entry[old.SealedId]))
+        {
+            return null;
+        }
+
+        EntryHeader header = new(old.ExpiresAtMs, old.Kind, IdSeal.SealedBytes(_id.Length))
+        {
+            TtlSeconds = old.TtlSecondsIn(entry),
+        };
+        byte[] named = new byte[EntryBytes(length, header)];
+        Span<byte> text = named.AsSpan(header.Bytes + NonceBytes, length);
+        if (!TryDecrypt(entry, text))
+        {
+            return null;
+        }
+
+        Span<byte> nonce = WriteStart(header, named, ids);
+        if (keepsWriteId)
+        {
+            entry.Slice(old.Bytes, NonceBytes).CopyTo(nonce);
+            nonce[sizeof(long)] = unchecked((byte)(nonce[sizeof(long)] + 1));
+        }
+
+        Cipher.Fastest.Encrypt(Secret, nonce, named.AsSpan(0, header.Bytes), text, named.AsSpan(^TagBytes));
+        return named;
     }
 
     /// <summary>Writes the header and a new nonce. Returns the nonce.</summary>

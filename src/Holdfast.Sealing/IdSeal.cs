@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Sessions;
 
 namespace Holdfast.Sealing;
 
@@ -8,20 +9,18 @@ namespace Holdfast.Sealing;
 /// The nonce is the start of the id's hash. So a nonce comes again only with the same id, however often entries are written.
 /// </remarks>
 /// <param name="secret">At least 32 secret bytes.</param>
-internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
+/// <param name="previous">The secret that it replaces; empty for none.</param>
+internal sealed class IdSeal(ReadOnlyMemory<byte> secret, ReadOnlyMemory<byte> previous = default)
 {
     private const int NonceBytes = Cipher.NonceBytes;
     private const int TagBytes = Cipher.TagBytes;
 
-    /// <summary>The first key seals. The other keys open ids from a time when the file had other line ends.</summary>
-    private readonly byte[][] _keys =
-    [
-        .. Spellings(Encoding.Latin1.GetString(secret.Span))
-            .Distinct(StringComparer.Ordinal)
-            .Select(text =>
-                HKDF.DeriveKey(HashAlgorithmName.SHA256, Encoding.Latin1.GetBytes(text), 32, info: "holdfast listing"u8.ToArray())
-            ),
-    ];
+    private readonly byte[][] _keys = KeysOf(secret.Span);
+    private readonly byte[][] _previousKeys = previous.IsEmpty ? [] : KeysOf(previous.Span);
+
+    public NamingRules Rules { get; } = new(hasPrevious: !previous.IsEmpty);
+
+    private byte[][] SealingKeys => Rules.SealsWithPrevious ? _previousKeys : _keys;
 
     /// <summary>Another secret from the same file, whatever its line ends are.</summary>
     public static byte[] Derive(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> purpose) =>
@@ -39,11 +38,59 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
     public void Seal(ReadOnlySpan<byte> hash, ReadOnlySpan<byte> id, Span<byte> sealedId)
     {
         id.CopyTo(sealedId);
-        Cipher.Fastest.Encrypt(_keys[0], hash[..NonceBytes], [], sealedId[..^TagBytes], sealedId[^TagBytes..]);
+        Cipher.Fastest.Encrypt(SealingKeys[0], hash[..NonceBytes], [], sealedId[..^TagBytes], sealedId[^TagBytes..]);
     }
 
-    /// <summary>Returns null if there is no id, or if it was sealed with another secret.</summary>
-    public byte[]? Open(ReadOnlySpan<byte> hash, ReadOnlySpan<byte> sealedId)
+    /// <summary>Returns null if there is no id, or if it was sealed with an unknown secret.</summary>
+    public byte[]? Open(ReadOnlySpan<byte> hash, ReadOnlySpan<byte> sealedId) => Open(hash, sealedId, out _);
+
+    /// <inheritdoc cref="Open(ReadOnlySpan{byte}, ReadOnlySpan{byte})"/>
+    public byte[]? Open(ReadOnlySpan<byte> hash, ReadOnlySpan<byte> sealedId, out bool isOfPrevious)
+    {
+        byte[]? id = OpenWith(_keys, hash, sealedId);
+        isOfPrevious = id is null && (id = OpenWith(_previousKeys, hash, sealedId)) is not null;
+        return id;
+    }
+
+    /// <summary>Whether a write would seal the id with the same secret.</summary>
+    public bool IsUpToDate(ReadOnlySpan<byte> hash, ReadOnlySpan<byte> sealedId) =>
+        OpenWith(SealingKeys, hash, sealedId) is not null;
+
+    /// <summary>Call this for each live entry that a read finds. Returns true if it has reported the key as unlisted.</summary>
+    public bool NoteRead(in SessionKey key, ReadOnlySpan<byte> hash, ReadOnlySpan<byte> sealedId)
+    {
+        if (Rules.NoteUnlisted is not { } note)
+        {
+            return false;
+        }
+
+        bool isUnlisted = sealedId.IsEmpty
+            ? EntryHeader.For(key, EntryKind.Bytes, 0, this).SealedIdBytes > 0
+            : Rules.ExpectsUnknownSecrets && Open(hash, sealedId) is null;
+        if (isUnlisted)
+        {
+            note(key);
+        }
+
+        return isUnlisted;
+    }
+
+    /// <summary>The first key seals. The other keys open ids from a time when the file had other line ends.</summary>
+    private static byte[][] KeysOf(ReadOnlySpan<byte> secret) =>
+        [
+            .. Spellings(Encoding.Latin1.GetString(secret))
+                .Distinct(StringComparer.Ordinal)
+                .Select(text =>
+                    HKDF.DeriveKey(
+                        HashAlgorithmName.SHA256,
+                        Encoding.Latin1.GetBytes(text),
+                        32,
+                        info: "holdfast listing"u8.ToArray()
+                    )
+                ),
+        ];
+
+    private static byte[]? OpenWith(byte[][] keys, ReadOnlySpan<byte> hash, ReadOnlySpan<byte> sealedId)
     {
         if (sealedId.Length <= TagBytes)
         {
@@ -51,7 +98,7 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret)
         }
 
         byte[] id = new byte[sealedId.Length - TagBytes];
-        foreach (byte[] key in _keys)
+        foreach (byte[] key in keys)
         {
             if (Cipher.Fastest.TryDecrypt(key, hash[..NonceBytes], [], sealedId[..^TagBytes], sealedId[^TagBytes..], id))
             {

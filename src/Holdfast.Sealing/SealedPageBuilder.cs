@@ -23,7 +23,7 @@ internal sealed class SealedPageBuilder
             return false;
         }
 
-        _entries.Add(new SealedEntry(name.ToArray(), endsAtMs, entry.ToArray()));
+        _entries.Add(new SealedEntry(name.ToArray(), endsAtMs, AddedExpiry.RemoveFrom(entry).ToArray()));
         _bytes += entry.Length;
         _last = position;
         return true;

@@ -37,8 +37,13 @@ internal record Capabilities
     /// <remarks>The instances pass their messages in entries. The key of an entry encrypts its value, so these keys contain the secret.</remarks>
     internal string? MessageSecret { get; init; } // internal, so that the record's ToString leaves it out
 
+    /// <summary>The same for the instances that still have the previous secret; null if no secret is being replaced.</summary>
+    internal string? PreviousMessageSecret { get; init; }
+
     // The optional operations. Each is null if the store lacks it.
     public IKeyListing? Listing { get; init; }
+
+    public IKeyNames? KeyNames { get; init; }
 
     public IHighDatabases? HighDatabases { get; init; }
 

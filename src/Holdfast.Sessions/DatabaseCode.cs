@@ -21,7 +21,10 @@ internal static class DatabaseCode
     [
         .. Enumerable
             .Range(0, Databases.MaxCount)
-            .Select(byte[] (number) => number < Databases.Count ? [(byte)number] : [High, (byte)(number / Base), (byte)(number % Base)]),
+            .Select(
+                byte[] (number) =>
+                    number < Databases.Count ? [(byte)number] : [High, (byte)(number / Base), (byte)(number % Base)]
+            ),
     ];
 
     /// <param name="database">Null for the service's own entries.</param>

@@ -38,5 +38,7 @@ public static class Databases
 
     /// <summary>The name that a client gave.</summary>
     public static ReadOnlyMemory<byte> NameOf(SessionKey key) =>
-        key.Utf8.Span is [Marker, .. var rest] && DatabaseCode.Read(rest) is { } database ? key.Utf8[(1 + DatabaseCode.Of(database).Length)..] : key.Utf8;
+        key.Utf8.Span is [Marker, .. var rest] && DatabaseCode.Read(rest) is { } database
+            ? key.Utf8[(1 + DatabaseCode.Of(database).Length)..]
+            : key.Utf8;
 }

@@ -46,4 +46,11 @@ public readonly record struct KeyPage(
     IReadOnlyList<(SessionKey Key, EntryKind Kind)> Keys,
     long Cursor = 0,
     int Unlisted = 0
-);
+)
+{
+    /// <summary>The unlisted entries that never expire; null for none.</summary>
+    internal IReadOnlyList<UnlistedEntry>? UnlistedWithoutTtl { get; init; }
+
+    /// <summary>The keys that only the previous secret lists; null for none.</summary>
+    internal IReadOnlyList<SessionKey>? OfPreviousSecret { get; init; }
+}

@@ -21,6 +21,10 @@ settings: {}
 #   tls: {cert: holdfast-tls/tls.crt, key: holdfast-tls/tls.key}
 secrets: {}
 
+# true allows SCAN and KEYS, and on PostgreSQL also messages. The chart creates a Secret for it, which 'helm uninstall' keeps.
+# A tool that only renders the chart, such as Argo CD, would get a new one each time: set secrets.listing.key_file instead.
+listing: false
+
 # Further files from Secrets, as NAME: SECRET/KEY. They appear as /etc/holdfast/NAME, for example for sslrootcert in postgres.url.
 files: {}
 

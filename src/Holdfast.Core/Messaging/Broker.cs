@@ -44,7 +44,9 @@ internal sealed class Broker
         OwnEntries entries = new(store, time);
         if (store.Capabilities.MessageSecret is { } secret)
         {
-            _shared = new(Subscriptions, entries, secret, time, logger);
+            string[] secrets =
+                store.Capabilities.PreviousMessageSecret is { } previous && previous != secret ? [previous, secret] : [secret];
+            _shared = new(Subscriptions, entries, secrets, time, logger);
         }
 
         _old = oldBus;

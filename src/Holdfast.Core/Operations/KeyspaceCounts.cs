@@ -56,7 +56,8 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
     }
 
     private static TimeSpan ReuseFor(List<(int Database, KeyCount Count)> counts, TimeSpan took) =>
-        counts is [.., { Count.Result.Status: StoreStatus.Ok }] && (counts.Sum(one => one.Count.Keys) >= CostlyKeys || took >= s_costlyTime)
+        counts is [.., { Count.Result.Status: StoreStatus.Ok }]
+        && (counts.Sum(one => one.Count.Keys) >= CostlyKeys || took >= s_costlyTime)
             ? TimeSpan.FromTicks(Math.Clamp(took.Ticks * RestFactor, s_shortestReuse.Ticks, s_longestReuse.Ticks))
             : TimeSpan.Zero;
 
@@ -79,7 +80,8 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
     private async Task<Counted> CountAsync(int part)
     {
         var started = time.GetTimestamp();
-        var counts = part < Databases.Count ? [(part, await listing.CountAsync(part, CancellationToken.None))] : await CountHighAsync();
+        var counts =
+            part < Databases.Count ? [(part, await listing.CountAsync(part, CancellationToken.None))] : await CountHighAsync();
         var reuse = ReuseFor(counts, time.GetElapsedTime(started));
         _staleFrom[part] = time.GetTimestamp() + (long)(reuse.TotalSeconds * time.TimestampFrequency);
         return new(counts);

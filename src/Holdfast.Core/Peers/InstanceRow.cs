@@ -20,6 +20,8 @@ internal sealed record InstanceRow(
 )
 {
     public const string DatabasesSetting = "redis.databases";
+    public const string SecretSetting = "listing.key_file";
+    public const string PreviousSecretSetting = "listing.previous_key_file";
 
     /// <summary>When the instance last renewed the row, by the store's clock.</summary>
     public long NotedMs { get; init; }
@@ -34,10 +36,26 @@ internal sealed record InstanceRow(
 
     /// <summary>An instance of another version may not tell all settings. Version 0.4 always has 16 databases.</summary>
     public bool AgreesWith(InstanceRow other, string setting) =>
-        DigestOf(setting) is not { } own || other.DigestOf(setting) is not { } others || own == others;
+        setting switch
+        {
+            PreviousSecretSetting => true,
+            SecretSetting when ReplacesSecretOf(other) || other.ReplacesSecretOf(this) => true,
+            _ => DigestOf(setting) is not { } own || other.DigestOf(setting) is not { } others || own == others,
+        };
+
+    /// <summary>Whether the other instance still has the listing key that this one has as its previous one.</summary>
+    public bool ReplacesSecretOf(InstanceRow other) =>
+        DigestOf(PreviousSecretSetting) is { } previous
+        && previous == other.DigestOf(SecretSetting)
+        && previous != DigestOf(SecretSetting);
+
+    /// <summary>Whether the other instance seals names with a secret that is not related to this one's.</summary>
+    public bool HasOtherSecretThan(InstanceRow other) =>
+        !AgreesWith(other, SecretSetting) && other.DigestOf(SecretSetting) != Digest([]);
 
     public static string Digest(ReadOnlySpan<byte> bytes) =>
         Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-peers\0"u8, .. bytes]).AsSpan(0, 8));
 
-    private string? DigestOf(string setting) => Settings.GetValueOrDefault(setting) ?? (setting == DatabasesSetting ? Digest("16"u8) : null);
+    private string? DigestOf(string setting) =>
+        Settings.GetValueOrDefault(setting) ?? (setting == DatabasesSetting ? Digest("16"u8) : null);
 }

@@ -86,6 +86,10 @@ internal sealed class PeerWatch : IDisposable
     public IReadOnlyList<Peer> Read() =>
         [new(_own, ReadOwnState()) { ClientsFail = _clientsFail }, .. _peers.Where(peer => !peer.IsRetired)];
 
+    /// <summary>The rows of <see cref="Read"/> whose instances may still run. Null until the peers are known.</summary>
+    public IReadOnlyList<InstanceRow>? ReadRows() =>
+        _firstRound.Task.IsCompleted ? [.. Read().Where(peer => peer.State != PeerState.Gone).Select(peer => peer.Row)] : null;
+
     /// <summary>Waits briefly until the listed peers have been asked once. Just after the start, a dead one would go unnoticed.</summary>
     public async Task WaitForFirstRoundAsync(CancellationToken cancellation) =>
         await _firstRound

@@ -91,7 +91,7 @@ internal static partial class Log
     [LoggerMessage(1141, LogLevel.Information, "A Redis client wrote a string without a TTL. It expires after {Seconds} s, because {Reason}. With redis.default_ttl: 0 it would stay, as on Redis")]
     public static partial void DefaultLifeGiven(this ILogger logger, int seconds, string reason);
 
-    [LoggerMessage(1142, LogLevel.Warning, "A list of keys leaves out entries that were written without listing.key_file, or with another file. Each is listed from its next write on")]
+    [LoggerMessage(1142, LogLevel.Warning, "A list of keys leaves out entries that were written without listing.key_file, or with another file. Each is listed from its next read or write on")]
     public static partial void KeysUnlisted(this ILogger logger);
 
     [LoggerMessage(1116, LogLevel.Warning, "Serving without an admin listener ({Problem}). If another server has it, set admin.listen_port or admin.socket. The status page needs the port, and commands such as 'holdfast backup' need the socket")]

@@ -74,7 +74,10 @@ internal sealed class SessionService(
     public OnceAMinute UnlistedWarning { get; } = new(time);
 
     /// <summary>Null for a store that cannot count its keys.</summary>
-    public KeyspaceCounts? Keyspace { get; } = store.Capabilities.Listing is { } listing ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases } : null;
+    public KeyspaceCounts? Keyspace { get; } =
+        store.Capabilities.Listing is { } listing
+            ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases }
+            : null;
 
     public Tombstones Tombstones { get; } = new(options, store, meters, time, logger);
 

@@ -29,7 +29,14 @@ internal sealed class UserWatch
     private bool _isEstimate;
 
     /// <param name="retention"><c>sessions.history</c>.</param>
-    public UserWatch(IEntryStore store, TimeSpan retention, IMeterFactory meters, TimeProvider time, ILogger logger, int databaseCount = Databases.Count)
+    public UserWatch(
+        IEntryStore store,
+        TimeSpan retention,
+        IMeterFactory meters,
+        TimeProvider time,
+        ILogger logger,
+        int databaseCount = Databases.Count
+    )
     {
         (_store, _time, _logger, _alarm) = (store, time, logger, new(logger));
         History = new(store, retention, time, logger);

@@ -129,7 +129,8 @@ public static class StoreBackup
         FormatFile.WithSortedSets =>
             "Holdfast 0.3 and earlier cannot restore this backup, because the store has held sorted sets, or collections of 16 KiB or more. "
             + "Restore it with 0.4 or later.",
-        _ => "Holdfast 0.4 and earlier cannot restore this backup, because the store has held keys in a database above 15.",
+        _ => "Holdfast 0.4 and earlier cannot restore this backup, because the store has held keys in a database above 15, "
+            + "or TTLs from 'holdfast sessions expire-unlisted'.",
     };
 
     /// <summary>A restore undoes logouts, so the operator chooses the backup.</summary>

@@ -33,6 +33,7 @@ internal static class CollectionEdits
         if (
             !Suits(cached.State.Kind, cached.Value.Length)
             || last is not { Kind: RecordKind.Put or RecordKind.Edit }
+            || AddedExpiry.IsIn(last.Payload) // the edit would hide it from the format and from an export
             || EntrySeal.WriteIdOf(last.Payload) != cached.State.WriteId
         )
         {

@@ -32,6 +32,9 @@ internal sealed class CommitBatch(
     private long? _lastTombstoneEndMs;
     private bool _needsExtendedFormat;
 
+    /// <summary>The cache knows entries by their names, so it is emptied if one without a name gets an expiry.</summary>
+    private bool _addsExpiry;
+
     /// <summary>The batch for the journal, in the memory of its active generation.</summary>
     public List<JournalRecord> Records { get; } = [];
 
@@ -106,6 +109,29 @@ internal sealed class CommitBatch(
         _replaced.Add(renewal);
     }
 
+    /// <summary>Call this after all changes of the batch, because conditions do not see rewrites.</summary>
+    public WriteResult AddLast(List<EntryRewrite> rewrites)
+    {
+        try
+        {
+            using RocksDatabase database = databases.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
+            foreach (EntryRewrite rewrite in EntryRewrite.FindValid(rewrites, Records, recent, database))
+            {
+                Records.Add(JournalRecord.Create(recent.Active, RecordKind.Put, rewrite.StoredKey, rewrite.After.Length));
+                rewrite.After.CopyTo(Records[^1].Payload);
+                rewrite.IsApplied = true;
+                _addsExpiry |= AddedExpiry.IsIn(rewrite.After);
+            }
+
+            _needsExtendedFormat |= _addsExpiry;
+            return WriteResult.Ok;
+        }
+        catch (RocksDbException error)
+        {
+            return error.ToResult();
+        }
+    }
+
     /// <summary>Call this before the journal gets the records, so that an older version refuses the store. True if the format has changed.</summary>
     /// <exception cref="IOException">The format cannot be written.</exception>
     public bool ExtendFormatIfNeeded()
@@ -145,13 +171,13 @@ internal sealed class CommitBatch(
         _flushed.Clear();
         _frozen.Clear();
         _replaced.Clear();
-        _needsExtendedFormat = false;
+        _needsExtendedFormat = _addsExpiry = false;
         Bytes = 0;
     }
 
     private void Publish()
     {
-        if (HasFlush)
+        if (HasFlush || _addsExpiry)
         {
             cache.BeginFlush();
         }
@@ -268,7 +294,7 @@ internal sealed class CommitBatch(
     {
         EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds };
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
-        _needsExtendedFormat |= FormatFile.NeededBy(KeyRange.Of(key.Stored), header) == FormatFile.Extended;
+        _needsExtendedFormat |= KeyRange.Of(key.Stored).IsHigh;
         JournalRecord? record = null;
         if (CollectionEdits.Suits(kind, value.Length))
         {

@@ -141,6 +141,14 @@ internal sealed class CommitThread(
             Settle(renewals.ExcessBytes, nowMs);
         }
 
+        foreach (WriteRequest request in _decided)
+        {
+            if (request is { Rewrites: { } rewrites, Outcome.Status: StoreStatus.Ok })
+            {
+                request.Outcome = batch.AddLast(rewrites);
+            }
+        }
+
         // Requests that write nothing wait too, because their results may depend on an earlier write of the same batch.
         Acknowledge(WriteBatchToLog());
     }

@@ -30,9 +30,12 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
                 }
             }
 
-            return false;
+            return Rewrites is not null;
         }
     }
+
+    /// <summary>Null for a request with changes.</summary>
+    public List<EntryRewrite>? Rewrites { get; init; }
 
     /// <summary>True to end the active generation of the journal first, so that a merge gives RocksDB all earlier writes.</summary>
     public bool EndsGeneration { get; init; }

@@ -27,7 +27,6 @@ internal sealed class ExpiredEntries(
     /// <summary>A commit does not tell whether it has removed an expired entry. So only one caller at a time looks and removes.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
-
     /// <summary>Where the running search has yet to begin or to go on, the next place on top.</summary>
     private Stack<(int Database, long Position)> _search = [];
 

@@ -40,16 +40,21 @@ internal sealed class FormatFile(string folder)
     public bool IsExtended => Current >= Extended;
 
     /// <summary>The format that this store has, or will have, with a journal.</summary>
-    public int Journaled => IsExtended ? ExtendedWithJournal : WithJournal;
+    public int Journaled => AddJournalTo(Current);
 
     /// <summary>The newest format that the table files of this store can have.</summary>
     public int OfTables => IsExtended ? Extended : WithSortedSets;
 
+    public static int AddJournalTo(int format) => format >= Extended ? ExtendedWithJournal : WithJournal;
+
     public static bool HasJournal(int format) => format is WithJournal or ExtendedWithJournal;
 
     /// <summary>The oldest format whose table files can hold an entry.</summary>
-    public static int NeededBy(KeyRange range, EntryHeader header) =>
-        range.IsHigh ? Extended : header.Kind switch
+    public static int NeededBy(KeyRange range, ReadOnlySpan<byte> entry) =>
+        range.IsHigh || AddedExpiry.IsIn(entry) ? Extended : NeededByHeader(range, EntryKey.HeaderOf(entry));
+
+    private static int NeededByHeader(KeyRange range, EntryHeader header) =>
+        header.Kind switch
         {
             EntryKind.Bytes when !header.NeedsVersion2 && range.Database is null or 0 => Encrypted,
             EntryKind.Bytes or EntryKind.Hash or EntryKind.Set or EntryKind.List => header.IsEdit

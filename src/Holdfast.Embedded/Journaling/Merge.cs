@@ -24,7 +24,9 @@ internal static class Merge
                 database.DropFiles(range);
             }
 
-            foreach (JournalRecord record in range.IsHigh ? high[range] : generation.Walk(range, fromPosition: 0, generation.Count))
+            foreach (
+                JournalRecord record in range.IsHigh ? high[range] : generation.Walk(range, fromPosition: 0, generation.Count)
+            )
             {
                 ReadOnlySpan<byte> entry = record.Entry;
                 if (record.Kind == RecordKind.Delete)
@@ -34,7 +36,7 @@ internal static class Merge
                 else
                 {
                     batch.Put(record.Key, entry);
-                    format = Math.Max(format, FormatFile.NeededBy(range, EntryKey.HeaderOf(entry)));
+                    format = Math.Max(format, FormatFile.NeededBy(range, entry));
                 }
 
                 if ((batchBytes += record.Key.Length + entry.Length) > BatchBytes)

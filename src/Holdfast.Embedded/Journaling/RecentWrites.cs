@@ -41,11 +41,17 @@ internal sealed class RecentWrites(Generations first)
     public PinnedEntry Get(RocksDatabase database, scoped EntryKey key) =>
         TryGet(key, out PinnedEntry entry) ? entry : database.Get(key);
 
+    /// <inheritdoc cref="Get"/>
+    public PinnedEntry GetStored(RocksDatabase database, byte[] storedKey) =>
+        TryGet(storedKey, out PinnedEntry entry) ? entry : database.GetStored(storedKey, snapshot: null);
+
     /// <summary>Returns false if only RocksDB can tell. The entry of a deleted key is empty.</summary>
-    public bool TryGet(scoped EntryKey key, out PinnedEntry entry)
+    public bool TryGet(scoped EntryKey key, out PinnedEntry entry) => TryGet(key.Stored, out entry);
+
+    private bool TryGet(scoped ReadOnlySpan<byte> storedKey, out PinnedEntry entry)
     {
         Generations generations = Acquire();
-        if (generations.Find(key.Stored, generations.Active.Count) is { } record)
+        if (generations.Find(storedKey, generations.Active.Count) is { } record)
         {
             entry = new PinnedEntry(record.Entry, generations);
             return true;

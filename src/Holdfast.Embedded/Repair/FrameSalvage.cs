@@ -66,7 +66,7 @@ internal sealed class FrameSalvage(Generation generation, DateTimeOffset? began)
     /// <summary>Returns the size of the record whose header these bytes begin with; 0 if they do not.</summary>
     private static long SizeOfRecord(ReadOnlySpan<byte> bytes)
     {
-        if (bytes is not [_, EntrySeal.NameBytes or EntrySeal.NameBytes + KeyRange.PrefixBytesMax, _, _, _, _, ..])
+        if (bytes is not [_, var keyBytes, _, _, _, _, ..] || !KeyRange.IsKeyLength(keyBytes))
         {
             return 0;
         }
@@ -82,7 +82,8 @@ internal sealed class FrameSalvage(Generation generation, DateTimeOffset? began)
     {
         ReadOnlySpan<byte> key = record.Slice(JournalRecord.HeaderBytes, record[1]);
         RecordKind kind = (RecordKind)record[0];
-        return key.StartsWith(KeyRange.Of(key).FirstKey().AsSpan(..^(kind == RecordKind.Flush ? 0 : EntrySeal.NameBytes)))
+        return key.Length == KeyRange.Of(key).PrefixBytes + EntrySeal.NameBytes
+ && key.StartsWith(KeyRange.Of(key).FirstKey().AsSpan(..^(kind == RecordKind.Flush ? 0 : EntrySeal.NameBytes)))
             && (
                 kind is RecordKind.Delete or RecordKind.Flush
                 || (

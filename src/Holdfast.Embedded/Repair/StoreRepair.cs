@@ -43,7 +43,7 @@ internal sealed class StoreRepair : IDisposable
             );
         }
 
-        _journal = format >= FormatFile.WithJournal || (format is null && AtomicFile.IsThere(journal)) ? new(journal) : null;
+        _journal = (format is { } known ? FormatFile.HasJournal(known) : AtomicFile.IsThere(journal)) ? new(journal) : null;
         _database = new(_folder.Database, _journal?.SurelyMerged, cancellationToken);
         _journal?.Read(_database);
         List<Damage> findings = format is null ? [new(_folder.Format.Path, "the file is missing or damaged")] : [];
@@ -110,7 +110,7 @@ internal sealed class StoreRepair : IDisposable
             mark.TablesFormat
         );
         journal.Restart(database);
-        new FormatFile(target).Write(Math.Max(FormatFile.WithJournal, Math.Max(mark.TablesFormat, _folder.Format.Current)));
+        new FormatFile(target).Write(FormatFile.AddJournalTo(Math.Max(mark.TablesFormat, _folder.Format.Current)));
     }
 
     /// <summary>Returns the oldest format that can hold the entries.</summary>
@@ -122,9 +122,9 @@ internal sealed class StoreRepair : IDisposable
         {
             cancellationToken.ThrowIfCancellationRequested();
             batch.Put(row.Key.Span, row.Value.Span);
-            if (EntryHeader.TryRead(row.Value.Span, out EntryHeader header))
+            if (EntryHeader.TryRead(row.Value.Span, out _))
             {
-                format = Math.Max(format, FormatFile.NeededBy(KeyRange.Of(row.Key.Span), header));
+                format = Math.Max(format, FormatFile.NeededBy(KeyRange.Of(row.Key.Span), row.Value.Span));
             }
 
             if ((bytes += row.Value.Length) > BatchBytes)

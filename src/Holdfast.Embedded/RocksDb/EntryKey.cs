@@ -59,6 +59,9 @@ internal readonly ref struct EntryKey
     public void EncryptEdit(EntryHeader header, long editedWriteId, ValueEdit edit, ReadOnlySpan<byte> value, Span<byte> part, IdSeal? ids) =>
         _seal.EncryptEdit(header, editedWriteId, edit, value, part, ids);
 
+    /// <inheritdoc cref="EntrySeal.WithSealedId"/>
+    public byte[]? WithSealedId(ReadOnlySpan<byte> entry, IdSeal ids) => _seal.WithSealedId(entry, ids, keepsWriteId: true);
+
     /// <summary>Returns the value of an entry.</summary>
     /// <exception cref="RocksDbException">A bit of the entry has changed.</exception>
     public byte[] Decrypt(ReadOnlySpan<byte> entry)

@@ -30,6 +30,8 @@ internal readonly record struct KeyRange(int? Database)
     /// <summary>From 0 to <see cref="Databases.MaxCount"/>. It is not stored.</summary>
     public int Number => Database ?? Databases.MaxCount;
 
+    public static bool IsKeyLength(int bytes) => bytes - EntrySeal.NameBytes is 0 or FillBytes + 1 or PrefixBytesMax;
+
     public static KeyRange Of(ReadOnlySpan<byte> storedKey) =>
         new(storedKey.Length == EntrySeal.NameBytes ? 0 : DatabaseCode.Read(storedKey[FillBytes..]));
 

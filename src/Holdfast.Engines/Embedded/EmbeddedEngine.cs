@@ -22,6 +22,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public BackupOptions Schedule { get; init; } = new();
 
+    public string? PreviousListingKeyFile { get; init; }
+
     public string Name => "the embedded store";
 
     public EngineCapabilities Capabilities =>
@@ -55,6 +57,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         options.CompletesOnWriter = true;
         options.History = History;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, options.Path);
+        options.PreviousListingSecret = ListingSecret.ReadPrevious(PreviousListingKeyFile, options.Path);
         try
         {
             _store = EmbeddedSessionStore.Open(options, time, loggers.CreateLogger<EmbeddedSessionStore>(), meters);

@@ -22,6 +22,8 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     /// <summary><c>redis.databases</c>.</summary>
     public int DatabaseCount { get; init; }
 
+    public string? PreviousListingKeyFile { get; init; }
+
     public string Name => "PostgreSQL";
 
     public EngineCapabilities Capabilities =>
@@ -55,6 +57,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         options.EndOfRound = static async () => await SocketRound.Current;
         options.ReadPassword = ReadPassword;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);
+        options.PreviousListingSecret = ListingSecret.ReadPrevious(PreviousListingKeyFile, dataFolder: null);
         return _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
     }
 

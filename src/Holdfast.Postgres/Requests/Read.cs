@@ -10,15 +10,20 @@ internal sealed class Read : Request<Snapshot>
     private static readonly WriteResult s_damaged = WriteResult.Damaged("an entry in PostgreSQL is damaged");
 
     private readonly byte[] _digests;
+    private readonly IdSeal? _ids;
+
+    /// <summary>Copies, because a row can arrive while the caller gives up, and reuses its memory. Empty if no ids are stored.</summary>
+    private readonly SessionKey[] _keys;
     private readonly WantsValue _wantsValue;
     private readonly Entry?[] _entries;
     private ExpiredEntry?[]? _expired;
     private int _found;
 
-    public Read(IReadOnlyList<SessionKey> keys, WantsValue wantsValue, Waiting waiting)
+    public Read(IReadOnlyList<SessionKey> keys, WantsValue wantsValue, Waiting waiting, IdSeal? ids = null)
         : base(waiting, keys.Count, bytes: (long)keys.Count * Tables.RowKeys.Length)
     {
         (_digests, _wantsValue, _entries) = (new byte[keys.Count * SHA512.HashSizeInBytes], wantsValue, new Entry?[keys.Count]);
+        (_ids, _keys) = (ids, ids is null ? [] : [.. keys.Select(key => new SessionKey(key.Utf8.ToArray()))]);
         RowKeys = new byte[keys.Count][];
         for (int index = 0; index < keys.Count; index++)
         {
@@ -85,6 +90,7 @@ internal sealed class Read : Request<Snapshot>
             return null;
         }
 
+        _ids?.NoteRead(_keys[index], DigestAt(index), entry[header.SealedId]);
         if (!_wantsValue(index, length))
         {
             return new Entry(header.Kind, BytesValue.Omitted, endsAtMs, version);

@@ -42,5 +42,6 @@ internal static class RowKeys
     public static int DatabaseLockOf(byte[] key) => key[0] == DatabaseCode.High ? DatabaseCode.Read(key)!.Value + 1 : key[0];
 
     /// <summary>The key without its database.</summary>
-    public static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> key) => key[(key[0] == DatabaseCode.High ? DatabaseCode.MaxLength : 1)..];
+    public static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> key) =>
+        key[(key[0] == DatabaseCode.High ? DatabaseCode.MaxLength : 1)..];
 }

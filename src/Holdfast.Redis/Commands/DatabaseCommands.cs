@@ -23,7 +23,9 @@ internal static class DatabaseCommands
         new("SCAN", -2, Keys.None, Operation.List, ScanAsync, Traits.WholeDatabase),
         new("KEYS", 2, Keys.None, Operation.List, ListAllAsync, Traits.WholeDatabase),
         new("FLUSHDB", -1, Keys.None, Operation.Flush, call => FlushAsync(call, [call.Client.Database]), Traits.WholeDatabase),
-        new("FLUSHALL", -1, Keys.None, Operation.Flush, call => FlushAsync(call, Enumerable.Range(0, call.Server.Sessions.DatabaseCount))),
+        new("FLUSHALL", -1, Keys.None, Operation.Flush, call =>
+            FlushAsync(call, Enumerable.Range(0, call.Server.Sessions.DatabaseCount))
+        ),
     ];
 
     public static int DatabaseAt(Call call, int index) =>
@@ -38,11 +40,12 @@ internal static class DatabaseCommands
         };
 
     /// <summary>Redis has this error too, but phpredis hides it.</summary>
-    private static Refusal NoSuchDatabase(Call call) => new(
-        RefusalKind.Limit,
-        $"it names a database outside 0 to {call.Server.Sessions.DatabaseCount - 1}",
-        "Give the application one of these, or raise redis.databases."
-    );
+    private static Refusal NoSuchDatabase(Call call) =>
+        new(
+            RefusalKind.Limit,
+            $"it names a database outside 0 to {call.Server.Sessions.DatabaseCount - 1}",
+            "Give the application one of these, or raise redis.databases."
+        );
 
     private static Reply Select(Call call)
     {
@@ -108,7 +111,7 @@ internal static class DatabaseCommands
         {
             throw Errors.NotOffered(
                 "Holdfast stores no keys, so it cannot list them",
-                "Set listing.key_file. 'holdfast listing-key FILE' creates its file."
+                "Set listing.key_file. 'holdfast listing-key FILE' creates its file. The flag --listing does both."
             );
         }
 

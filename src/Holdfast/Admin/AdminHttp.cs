@@ -65,6 +65,8 @@ internal static class AdminHttp
 [JsonSerializable(typeof(ClusterView))]
 [JsonSerializable(typeof(CoordinatorRequest))]
 [JsonSerializable(typeof(EndAllRequest))]
+[JsonSerializable(typeof(ExpireUnlistedRequest))]
+[JsonSerializable(typeof(ExpireUnlistedAnswer))]
 [JsonSerializable(typeof(HealthModeRequest))]
 [JsonSerializable(typeof(IReadOnlyList<HistoryStep>))]
 [JsonSerializable(typeof(IReadOnlyList<RecentEvent>))]

@@ -90,7 +90,9 @@ internal sealed class SessionCounter(SessionService service)
 
         var (result, counts) = await keyspace.ReadAllAsync(withHidden: true);
         return result.Status == StoreStatus.Ok
-            ? SessionCount.Of(counts.ConvertAll(one => new DatabaseCount(one.Database, one.Count.Keys, one.Count.Bytes, one.Count.IsEstimate)))
+            ? SessionCount.Of(
+                counts.ConvertAll(one => new DatabaseCount(one.Database, one.Count.Keys, one.Count.Bytes, one.Count.IsEstimate))
+            )
             : SessionCount.Unknown($"the storage failed ({result.Reason}).");
     }
 }

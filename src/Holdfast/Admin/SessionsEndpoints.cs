@@ -19,6 +19,7 @@ internal static partial class SessionsEndpoints
             ),
             new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe())),
             WhyEndpoint.Create(service),
+            ExpireUnlistedEndpoint.Create(service),
         ];
 
     /// <summary>Returns null after a success. A client that disconnects does not cancel it.</summary>
@@ -31,7 +32,9 @@ internal static partial class SessionsEndpoints
         }
 
         var failure = await (
-            service.Store.Supports(Need.AllDatabases) ? FlushAsync(service, request.Database is { } only ? [only] : databases) : TruncateAsync(service, request)
+            service.Store.Supports(Need.AllDatabases)
+                ? FlushAsync(service, request.Database is { } only ? [only] : databases)
+                : TruncateAsync(service, request)
         );
         service.Keyspace?.Forget();
         if (failure is null)

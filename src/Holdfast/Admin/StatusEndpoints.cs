@@ -4,6 +4,7 @@ using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Move;
+using Holdfast.Naming;
 using Holdfast.Telemetry;
 using Holdfast.Users;
 
@@ -62,6 +63,9 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 
     /// <summary>A server of an older version sends none.</summary>
     public SessionCount? Sessions { get; init; }
+
+    /// <summary>Null without listing, and until the keys are counted.</summary>
+    public ListingReport? Listing { get; init; }
 
     /// <summary>A server of an older version sends none.</summary>
     public UserReport? Users { get; init; }

@@ -3,6 +3,7 @@ using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Limiting;
 using Holdfast.Move;
+using Holdfast.Naming;
 using Holdfast.Peers;
 using Holdfast.Resp.Proxying;
 using Holdfast.Transactions;
@@ -11,6 +12,7 @@ namespace Holdfast.Admin;
 
 /// <summary>Collects the findings of an instance, for its operator and for its proxies. Thread-safe.</summary>
 /// <param name="peers">Null for an engine that has only one instance.</param>
+/// <param name="names">Null without listing.</param>
 internal sealed class StatusReader(
     IEngine engine,
     SessionService service,
@@ -18,6 +20,7 @@ internal sealed class StatusReader(
     SessionCounter sessions,
     Mover mover,
     PeerWatch? peers,
+    NameUpkeep? names,
     Func<CanaryReport> canaries,
     Func<Lockout?> findLockout
 )
@@ -43,6 +46,7 @@ internal sealed class StatusReader(
                 .. StorageFindings.Of(storage, canaries(), instance.LeftPool),
                 .. StorageFindings.OfMove(move, mover.Health),
                 .. StorageFindings.OfHiddenDatabases(count, service.DatabaseCount),
+                .. ListingFindings.Of(names?.Report),
                 .. ClientFindings.OfUsers(users),
                 .. FindRefusedClients(),
                 .. PeerFindings.Of(instances),
@@ -58,6 +62,7 @@ internal sealed class StatusReader(
             Instances = [.. instances.Select((one, index) => PeerView.Of(one, isThis: index == 0))],
             Embedded = storage.Disk,
             Sessions = count,
+            Listing = names?.Report,
             Users = users,
             Passwords = ReadPasswords(),
             Ports = ReadPorts(),

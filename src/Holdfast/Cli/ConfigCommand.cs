@@ -50,6 +50,7 @@ internal static class ConfigCommand
     public static Command AddServeOptions(Command command)
     {
         AddOptions(command, SettingOption.All).Add(s_container);
+        command.Add(ListingOption.Option);
         return command;
     }
 
@@ -83,8 +84,16 @@ internal static class ConfigCommand
 
     /// <summary>As <see cref="Load"/>, but it prints nothing, and returns a configuration with errors too.</summary>
     public static LoadedConfiguration Read(
-        ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null) =>
-        ConfigurationLoader.Load(FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? []], needsSecrets, parsed.GetValue(s_container));
+        ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null)
+    {
+        var configuration = LoadWith([]);
+        return ListingOption.FindFile(parsed, configuration.Options, parsed.GetValue(s_container)) is { } secret
+            ? LoadWith([(ListingOption.Option.Name, ListingSecret.Setting, secret)])
+            : configuration;
+
+        LoadedConfiguration LoadWith((string, string, string)[] more) => ConfigurationLoader.Load(
+            FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? [], .. more], needsSecrets, parsed.GetValue(s_container));
+    }
 
     /// <summary>As <see cref="Load"/>, and also checks the access file.</summary>
     public static LoadedConfiguration? LoadToServe(Terminal terminal, ParseResult parsed) =>
@@ -146,7 +155,15 @@ internal static class ConfigCommand
             Print(terminal, configuration.OutOfReach.Order(StringComparer.Ordinal).Select(setting =>
                 $"not checked: {configuration.SourceOf(setting).Place}: {setting}: "
                     + "a credential of systemd is available only inside the unit"));
-            var errors = StartFiles.Check(configuration, EngineChoice.For(configuration.Options, TimeProvider.System)).ToList();
+            var (options, errors) = (configuration.Options, new List<string>());
+            var engine = EngineChoice.For(options, TimeProvider.System);
+            if (ListingOption.LacksSecret(parsed, options, engine))
+            {
+                errors = ListingOption.FindObstacle(options.ListingKeyFile, engine) is { } obstacle ? [obstacle] : [];
+                options.ListingKeyFile = null; // the start creates it
+            }
+
+            errors.AddRange(StartFiles.Check(configuration, engine));
             Print(terminal, errors);
             if (!CheckAccessFile(terminal, configuration) || errors.Count > 0)
             {

@@ -20,7 +20,7 @@ internal static class ListingKeyCommand
         if (Path.Exists(path))
         {
             return terminal.Fail(
-                $"{path} exists, and stays as it is. With another key, the sessions that are stored could not be listed.",
+                $"{path} exists, and stays as it is. To replace it, create another file, and keep this one as listing.previous_key_file.",
                 ExitCode.Failure
             );
         }

@@ -41,6 +41,16 @@ internal static class ServeCommand
 
         var clock = TimeProvider.System;
         var engine = EngineChoice.For(options, clock);
+        if (ListingOption.LacksSecret(parsed, options, engine))
+        {
+            if ((ListingOption.FindObstacle(options.ListingKeyFile, engine) ?? ListingOption.CreateSecret(options.ListingKeyFile!)) is { } error)
+            {
+                return terminal.Fail(error, ExitCode.BadConfiguration);
+            }
+
+            terminal.Error.WriteLine($"Created a new secret for listing in {options.ListingKeyFile}", Style.Plain);
+        }
+
         SocketThreading.Choose(options.Redis.HasListener);
 
         // Signals are handled from here on. A SIGTERM while the store is being opened must end the service cleanly.
@@ -106,6 +116,11 @@ internal static class ServeCommand
         if (server.SentinelAddress is { } sentinel)
         {
             console.MarkupLineInterpolated($"  Sentinel       {sentinel} ({options.Redis.SentinelName})");
+        }
+
+        if (ListingOption.Describe(options, engine) is { } listing)
+        {
+            console.MarkupLineInterpolated($"  listing        {listing}");
         }
 
         if (server.MoveSummary is { } move)

@@ -14,6 +14,7 @@ internal static class SessionsCommand
         {
             Count(terminal),
             WhyCommand.Create(terminal),
+            ExpireUnlistedCommand.Create(terminal),
             EndAll(terminal),
         };
 

@@ -9,6 +9,7 @@ using Holdfast.Health;
 using Holdfast.Hosting.Reloading;
 using Holdfast.Http;
 using Holdfast.Move;
+using Holdfast.Naming;
 using Holdfast.Peers;
 using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
@@ -45,6 +46,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private Mover? _mover;
     private Canary? _canary;
     private PeerWatch? _peers;
+    private NameUpkeep? _names;
     private SelfReport? _report;
     private Task _background = Task.CompletedTask;
 
@@ -135,6 +137,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _endpoints.Peers = _peers = _engine.Capabilities.IsShared ? WatchPeers(mover.Store, meters) : null;
         mover.ReadInstances = () =>
             [.. from peer in _peers?.Read() ?? [] select (peer.Row.Id, $"{peer.Row.Machine} ({peer.Row.Address})")];
+        _names = NameUpkeep.For(_store.Capabilities, () => _peers is null ? [] : _peers.ReadRows(), _time, _logger);
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background);
         doors.Sessions.Users.HasOlderPeer = () => _peers?.Read().Any(peer => !peer.Row.KeepsHistory) is true;
@@ -165,6 +168,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             .. doors.Broker.Loops(),
             .. doors.Sessions.Users.Loops(),
             .. _peers?.Loops() ?? [],
+            .. _names?.Loops() ?? [],
             .. StoreChecks(_store, meters),
             .. BackupLoop(),
         ];
@@ -317,7 +321,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private IEnumerable<AdminEndpoint> Actions(StatusHistory history, Doors doors, SessionCounter sessions, Mover mover)
     {
         StatusReader reader = new(
-            _engine, doors.Sessions, _health, sessions, mover, _peers, () => _canary?.Report() ?? CanaryReport.None,
+            _engine, doors.Sessions, _health, sessions, mover, _peers, _names, () => _canary?.Report() ?? CanaryReport.None,
             () => _kestrel.FindLockout(needsLogin: _access is not null))
         {
             ReadPasswords = doors.ReadPasswordUsage,

@@ -56,6 +56,11 @@ internal static class OwnRow
         texts["the use of redis.password or access.file"] = $"{(options.Redis.Password ?? options.AccessFile) is not null}";
         var digests = texts.ToDictionary(text => text.Key, text => InstanceRow.Digest(Encoding.UTF8.GetBytes(text.Value)));
         digests[ListingSecret.Setting] = InstanceRow.Digest(ListingSecret.Read(options.ListingKeyFile, dataFolder: null));
+        if (ListingSecret.ReadPrevious(options.PreviousListingKeyFile, dataFolder: null) is [_, ..] previous)
+        {
+            digests[ListingSecret.PreviousSetting] = InstanceRow.Digest(previous);
+        }
+
         return digests;
     }
 

@@ -86,6 +86,16 @@ public sealed class ChartTests
     }
 
     [Fact]
+    public async Task One_value_turns_listing_on_with_a_secret_outside_the_volume()
+    {
+        var chart = await Chart.RenderAsync("{openToEveryPod: true, listing: true}");
+
+        Assert.Equal("/etc/holdfast/listing.key_file", chart.Variables["HOLDFAST__LISTING__KEY_FILE"]);
+        Assert.Equal(64, Convert.FromBase64String(chart["Secret"].Text("data.key")).Length);
+        Assert.Contains(chart["Secret"].Text("metadata.name"), $"{chart.Pod.Find("volumes")}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_password_is_enough_to_keep_other_pods_out()
     {
         var chart = await Chart.RenderAsync("secrets: {redis.password_file: holdfast/password}");

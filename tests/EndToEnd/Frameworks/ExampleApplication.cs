@@ -16,7 +16,7 @@ internal sealed class ExampleApplication : IDisposable
         foreach (string file in Directory.GetFiles(RepositoryRoot.Combine("examples", name)))
         {
             string text = File.ReadAllText(file);
-            _folder.Write(Path.GetFileName(file), setup?.ApplyTo(text) ?? text.Replace("127.0.0.1:6379", store.Authority, StringComparison.Ordinal));
+            _folder.Write(Path.GetFileName(file), setup?.ApplyTo(text) ?? text.Replace("127.0.0.1:6379", store.Authority + store.AbsolutePath.TrimEnd('/'), StringComparison.Ordinal));
         }
     }
 

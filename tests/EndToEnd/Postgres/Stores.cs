@@ -13,7 +13,8 @@ internal static class Stores
         TimeProvider? clock = null,
         TimeProvider? machine = null,
         TimeSpan? timeout = null,
-        TimeSpan history = default
+        TimeSpan history = default,
+        Action<PostgresStoreOptions>? change = null
     )
     {
         PostgresStoreOptions options = new()
@@ -23,6 +24,7 @@ internal static class Stores
             Timeout = timeout ?? Eventually.Limit,
             ListingSecret = new byte[32],
         };
+        change?.Invoke(options);
         PostgresSessionStore store = new(options, machine ?? TimeProvider.System, NullLogger.Instance, meters: null, clock);
         await Eventually.TrueAsync(async () => (await store.CheckHealthAsync(CancellationToken.None)).IsHealthy, "an open store");
         return store;

@@ -66,5 +66,7 @@ public sealed class MoreDatabasesTests : IDisposable
     private static string FormatOf(DataFolder folder) => File.ReadAllText(Path.Combine(folder.Data, "FORMAT"));
 
     private Task<EmbeddedServer> StartAsync(int databases) =>
-        EmbeddedServer.StartAsync(options => (options.Storage.Embedded.Path, options.Redis.DatabaseCount) = (_folder.Data, databases));
+        EmbeddedServer.StartAsync(options =>
+            (options.Storage.Embedded.Path, options.Redis.DatabaseCount) = (_folder.Data, databases)
+        );
 }

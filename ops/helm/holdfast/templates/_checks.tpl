@@ -17,6 +17,9 @@
 {{- if and (eq $engine "cassandra") (not (get $settings "cassandra.hosts")) -}}
   {{- fail "engine cassandra needs hosts: set settings.cassandra.hosts." -}}
 {{- end -}}
+{{- if and (eq $engine "cassandra") .Values.listing -}}
+  {{- fail "listing has no effect, because engine is cassandra: remove it." -}}
+{{- end -}}
 {{- range $path, $_ := $settings -}}
   {{- $section := splitList "." $path | first -}}
   {{- if and (has $section (list "postgres" "cassandra")) (ne $section $engine) -}}

@@ -81,10 +81,19 @@ labels:
   | toJson -}}
 {{- end -}}
 
+{{/* The settings that come from Secrets, each with its SECRET/KEY, as JSON. A listing key of the user wins over the chart's. */}}
+{{- define "holdfast.secrets" -}}
+{{- $secrets := include "holdfast.flatten" .Values.secrets | fromJson -}}
+{{- if and .Values.listing (not (hasKey (include "holdfast.flatten" .Values.settings | fromJson) "listing.key_file")) -}}
+  {{- $secrets = merge $secrets (dict "listing.key_file" (printf "%s-listing/key" (include "holdfast.name" .))) -}}
+{{- end -}}
+{{- toJson $secrets -}}
+{{- end -}}
+
 {{/* All settings of the pod, as JSON. The probes and Prometheus need the admin port on the address of the pod. */}}
 {{- define "holdfast.settings" -}}
 {{- $settings := include "holdfast.flatten" .Values.settings | fromJson -}}
-{{- range $path, $_ := include "holdfast.flatten" .Values.secrets | fromJson -}}
+{{- range $path, $_ := include "holdfast.secrets" . | fromJson -}}
   {{- $_ := set $settings $path (printf "/etc/holdfast/%s" $path) -}}
 {{- end -}}
 {{- range $tls, $plain := dict "http.tls_port" "listen_port" "redis.tls_port" "redis.listen_port" -}}
@@ -114,7 +123,7 @@ labels:
 
 {{/* The files in /etc/holdfast, each with its SECRET/KEY, as JSON. */}}
 {{- define "holdfast.files" -}}
-{{- merge (include "holdfast.flatten" .Values.secrets | fromJson) (include "holdfast.flatten" .Values.files | fromJson) | toJson -}}
+{{- merge (include "holdfast.secrets" . | fromJson) (include "holdfast.flatten" .Values.files | fromJson) | toJson -}}
 {{- end -}}
 
 {{/* Not empty if clients need no password, token or certificate. */}}

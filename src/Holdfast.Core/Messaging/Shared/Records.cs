@@ -18,10 +18,15 @@ internal static class Records
     }
 
     /// <param name="bytes">Null for a missing entry, which has no records.</param>
-    public static List<T> Read<T>(byte[]? bytes, Func<BinaryReader, T> read)
+    public static List<T> Read<T>(byte[]? bytes, Func<BinaryReader, T> read) => Read(bytes, read, out _);
+
+    /// <param name="rest">What follows the records.</param>
+    public static List<T> Read<T>(byte[]? bytes, Func<BinaryReader, T> read, out ReadOnlyMemory<byte> rest)
     {
-        using BinaryReader reader = new(new MemoryStream(bytes ?? [0]));
-        return [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => read(reader))];
+        using BinaryReader reader = new(new MemoryStream(bytes ??= [0]));
+        List<T> records = [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => read(reader))];
+        rest = bytes.AsMemory((int)reader.BaseStream.Position);
+        return records;
     }
 
     public static void WriteString(this BinaryWriter writer, ReadOnlySpan<byte> bytes)

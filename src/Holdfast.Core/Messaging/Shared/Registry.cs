@@ -9,23 +9,24 @@ namespace Holdfast.Messaging.Shared;
 /// their buckets. Each failure is a <see cref="MessagingException"/>.
 /// </summary>
 /// <param name="secret">Is part of each key, so the storage cannot read the entries.</param>
+/// <param name="fingerprints">Of all secrets that this instance has.</param>
 /// <param name="foundOtherSecret">Is called if an instance with another secret has subscribers.</param>
-internal sealed class Registry(OwnEntries entries, string secret, Action foundOtherSecret)
+internal sealed class Registry(OwnEntries entries, long id, string secret, byte[][] fingerprints, Action foundOtherSecret)
 {
     private const long FingerprintTtlMs = 5 * Member.HeartbeatMs;
 
     /// <summary>The only entry that instances with different secrets have in common.</summary>
     private static readonly SessionKey s_fingerprint = OwnEntries.KeyOf("fingerprint");
 
-    private readonly long _id = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
     private readonly SessionKey _members = OwnEntries.KeyOf($"{secret}/members");
-    private readonly byte[] _fingerprint = SHA256.HashData(Encoding.ASCII.GetBytes(secret));
 
     /// <summary>The result of some recent read. It spares the buckets that have not changed since.</summary>
     private volatile IReadOnlyList<MemberTopics> _known = [];
 
+    public static byte[] FingerprintOf(string secret) => SHA256.HashData(Encoding.ASCII.GetBytes(secret));
+
     /// <summary>Thread-safe.</summary>
-    public async Task<SharedAudience> ReadAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<MemberTopics>> ReadAsync(CancellationToken cancellationToken)
     {
         var members = Member.Parse((await ReadMembersAsync(cancellationToken)).Bytes);
         List<MemberTopics> read = [];
@@ -34,7 +35,7 @@ internal sealed class Registry(OwnEntries entries, string secret, Action foundOt
             read.Add(await ReadBucketsAsync(member, cancellationToken));
         }
 
-        return new(_known = read, entries.NowMs);
+        return _known = read;
     }
 
     /// <summary>Stores the subscriptions of this instance, or removes its row if it has none. One call at a time.</summary>
@@ -49,9 +50,9 @@ internal sealed class Registry(OwnEntries entries, string secret, Action foundOt
             var (members, nowMs) = (Member.Parse(entry.Bytes), entries.NowMs);
 
             // The stored row says what the storage has, also after a failover that has lost writes.
-            var (revisions, changed) = subscriptions.Summarize(members.Find(member => member.Id == _id)?.Revisions);
+            var (revisions, changed) = subscriptions.Summarize(members.Find(member => member.Id == id)?.Revisions);
             changes = [.. changed.Select(bucket => Store(bucket.Key, bucket.Value))];
-            members.RemoveAll(member => member.Id == _id);
+            members.RemoveAll(member => member.Id == id);
             if (members.Find(member => member.IsGone(nowMs)) is { } gone)
             {
                 members.Remove(gone);
@@ -61,8 +62,13 @@ internal sealed class Registry(OwnEntries entries, string secret, Action foundOt
             hasRow = revisions.AsSpan().ContainsAnyExcept(0);
             if (hasRow)
             {
-                members.Add(new(_id, nowMs, revisions));
-                changes.Add(OwnEntries.Put(s_fingerprint, _fingerprint, nowMs + FingerprintTtlMs));
+                members.Add(new(id, nowMs, revisions));
+            }
+
+            // An instance with two secrets reaches the instances of both, so neither needs a warning.
+            if (hasRow && fingerprints is [var only])
+            {
+                changes.Add(OwnEntries.Put(s_fingerprint, only, nowMs + FingerprintTtlMs));
             }
 
             changes.Add(entry.Replace(Member.ToBytes(members), endsAtMs: 0));
@@ -73,13 +79,13 @@ internal sealed class Registry(OwnEntries entries, string secret, Action foundOt
 
     private Change Store(int index, Bucket bucket) =>
         bucket.Subscribers.Count == 0
-            ? new(ChangeKind.Delete, KeyOf(_id, index))
-            : OwnEntries.Put(KeyOf(_id, index), bucket.ToBytes(), endsAtMs: 0);
+            ? new(ChangeKind.Delete, KeyOf(id, index))
+            : OwnEntries.Put(KeyOf(id, index), bucket.ToBytes(), endsAtMs: 0);
 
     private async Task<OwnEntry> ReadMembersAsync(CancellationToken cancellationToken)
     {
         var read = await entries.ReadAsync([_members, s_fingerprint], cancellationToken);
-        if (read[1].Bytes?.SequenceEqual(_fingerprint) is false)
+        if (read[1].Bytes is { } found && !fingerprints.Any(own => own.SequenceEqual(found)))
         {
             foundOtherSecret();
         }

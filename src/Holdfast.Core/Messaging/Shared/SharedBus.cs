@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -7,6 +8,7 @@ namespace Holdfast.Messaging.Shared;
 /// Passes messages between instances through their storage. docs/internals/decisions/messages.md has the reasons. An instance without
 /// subscribers does nothing in the background.
 /// </summary>
+/// <remarks>Each secret has its own registry and log. While a secret is replaced, an instance takes part in those of both.</remarks>
 internal sealed class SharedBus : IMessageBus
 {
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(25);
@@ -17,8 +19,9 @@ internal sealed class SharedBus : IMessageBus
     private static readonly TimeSpan s_signOffTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Subscriptions _subscriptions;
-    private readonly SharedLog _log;
-    private readonly Registry _registry;
+    private readonly SharedLog[] _logs;
+    private readonly Registry[] _registries;
+    private readonly OwnEntries _entries;
     private readonly SharedRun _reading;
     private readonly SharedRun _announcing;
     private readonly TimeProvider _time;
@@ -28,12 +31,16 @@ internal sealed class SharedBus : IMessageBus
     /// <summary>Is complete while this instance has subscribers, or the storage may have its row.</summary>
     private volatile TaskCompletionSource _membership = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public SharedBus(Subscriptions subscriptions, OwnEntries entries, string secret, TimeProvider time, ILogger logger)
+    /// <param name="secrets">The previous one first.</param>
+    public SharedBus(Subscriptions subscriptions, OwnEntries entries, string[] secrets, TimeProvider time, ILogger logger)
     {
         (_subscriptions, _time, _logger) = (subscriptions, time, logger);
         OnceAMinute warning = new(time);
-        _log = new(entries, secret);
-        _registry = new(entries, secret, WarnOfOtherSecret);
+        var id = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+        byte[][] fingerprints = [.. secrets.Select(Registry.FingerprintOf)];
+        _entries = entries;
+        _logs = [.. secrets.Select(secret => new SharedLog(entries, secret, fingerprints))];
+        _registries = [.. secrets.Select(secret => new Registry(entries, id, secret, fingerprints, WarnOfOtherSecret))];
         _reading = new(ReadAsync);
         _announcing = new(WriteAsync);
 
@@ -47,14 +54,14 @@ internal sealed class SharedBus : IMessageBus
     }
 
     public async ValueTask<IAudience> FindAudienceAsync(CancellationToken cancellationToken) =>
-        await _registry.ReadAsync(cancellationToken);
+        await ReadAudienceAsync(cancellationToken);
 
     public async ValueTask SendAsync(IReadOnlyList<Message> messages, CancellationToken cancellationToken)
     {
-        var audience = await _registry.ReadAsync(cancellationToken);
+        var audience = await ReadAudienceAsync(cancellationToken);
         if (messages.Where(message => audience.MayReceive(message.Channel)).ToList() is [_, ..] wanted)
         {
-            await _log.AppendAsync(wanted, cancellationToken);
+            await SharedLog.AppendAsync(_entries, _logs, wanted, cancellationToken);
             if (_subscriptions.HasShared)
             {
                 _ = TryAsync(CatchUpAsync); // the subscribers of this instance need not wait for the next poll
@@ -121,16 +128,30 @@ internal sealed class SharedBus : IMessageBus
         }
     }
 
-    private Task ReadAsync() =>
-        _log.FollowAsync(() => _subscriptions.HasShared, _subscriptions.Deliver, NoteGap, CancellationToken.None);
+    private async Task<SharedAudience> ReadAudienceAsync(CancellationToken cancellationToken)
+    {
+        var members = await Task.WhenAll(_registries.Select(registry => registry.ReadAsync(cancellationToken)));
+        return new([.. members.SelectMany(some => some).DistinctBy(topics => topics.Member.Id)], _entries.NowMs);
+    }
+
+    private async Task ReadAsync()
+    {
+        foreach (var log in _logs)
+        {
+            await log.FollowAsync(() => _subscriptions.HasShared, _subscriptions.Deliver, NoteGap, CancellationToken.None);
+        }
+    }
 
     private async Task WriteAsync()
     {
         using CancellationTokenSource timeout = new(s_writeTimeout, _time);
-        bool hasRow;
+        var hasRow = false;
         try
         {
-            hasRow = await _registry.WriteAsync(_subscriptions, timeout.Token);
+            foreach (var registry in _registries)
+            {
+                hasRow |= await registry.WriteAsync(_subscriptions, timeout.Token);
+            }
         }
         catch (OperationCanceledException)
         {

@@ -8,7 +8,8 @@ namespace Holdfast.Messaging.Shared;
 /// <see cref="MessagingException"/>.
 /// </summary>
 /// <param name="secret">Is part of each key, so the storage cannot read the entries.</param>
-internal sealed class SharedLog(OwnEntries entries, string secret)
+/// <param name="fingerprints">Of all secrets whose logs this instance follows.</param>
+internal sealed class SharedLog(OwnEntries entries, string secret, byte[][] fingerprints)
 {
     /// <summary>An instance that cannot read for longer misses messages.</summary>
     private const long BatchTtlMs = 2 * TimeSpan.MillisecondsPerMinute;
@@ -16,21 +17,31 @@ internal sealed class SharedLog(OwnEntries entries, string secret)
     private const int BatchesPerRead = 16;
 
     private readonly SessionKey _head = OwnEntries.KeyOf($"{secret}/head");
+    private readonly byte[] _fingerprint = Registry.FingerprintOf(secret);
 
     /// <summary>The number of the last batch that was read; null before the first read.</summary>
     private long? _position;
 
-    public async Task AppendAsync(IReadOnlyList<Message> messages, CancellationToken cancellationToken)
+    /// <summary>Appends a batch to the first log, and a copy to the other, in one commit.</summary>
+    /// <remarks>A copy ends with the fingerprint of the first log, whose followers skip it. Version 0.4 ignores those bytes.</remarks>
+    public static async Task AppendAsync(
+        OwnEntries entries,
+        SharedLog[] logs,
+        IReadOnlyList<Message> messages,
+        CancellationToken cancellationToken
+    )
     {
         var batch = Records.Write(messages, Write);
         Change[] changes;
         do
         {
-            var head = (await entries.ReadAsync([_head], cancellationToken))[0];
-            var number = NumberIn(head) + 1;
-            var bytes = new byte[sizeof(long)];
-            BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
-            changes = [head.Replace(bytes, endsAtMs: 0), OwnEntries.Put(KeyOf(number), batch, entries.NowMs + BatchTtlMs)];
+            var heads = await entries.ReadAsync(Array.ConvertAll(logs, log => log._head), cancellationToken);
+            changes =
+            [
+                .. logs.SelectMany(
+                    (log, index) => log.Append(heads[index], index == 0 ? batch : [.. batch, .. logs[0]._fingerprint])
+                ),
+            ];
         } while (!await entries.TryCommitAsync(changes, cancellationToken));
     }
 
@@ -52,7 +63,12 @@ internal sealed class SharedLog(OwnEntries entries, string secret)
         {
             foreach (var batch in batches.TakeWhile(batch => batch.Bytes is not null))
             {
-                deliver(Records.Read(batch.Bytes, Read));
+                var messages = Records.Read(batch.Bytes, Read, out var original);
+                if (!fingerprints.Any(followed => original.Span.SequenceEqual(followed)))
+                {
+                    deliver(messages);
+                }
+
                 _position++;
             }
 
@@ -83,6 +99,14 @@ internal sealed class SharedLog(OwnEntries entries, string secret)
     }
 
     private static Message Read(BinaryReader reader) => new(reader.ReadTopic(), reader.ReadByteString());
+
+    private Change[] Append(OwnEntry head, byte[] batch)
+    {
+        var number = NumberIn(head) + 1;
+        var bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
+        return [head.Replace(bytes, endsAtMs: 0), OwnEntries.Put(KeyOf(number), batch, entries.NowMs + BatchTtlMs)];
+    }
 
     private SessionKey KeyOf(long number) => OwnEntries.KeyOf(FormattableString.Invariant($"{secret}/batch/{number}"));
 }

@@ -54,7 +54,8 @@ internal sealed class Tombstones
     public static SessionKey FinalKeyOf(in SessionKey key) => new((byte[])[.. "\0holdfast-logout/"u8, .. HashOf(key)]);
 
     /// <summary>Without the first byte of a high database's code, because Kask's table takes only UTF-8.</summary>
-    public static SessionKey KeyOfFlush(int database) => new((byte[])[.. Tombstone.KeyPrefix, 0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
+    public static SessionKey KeyOfFlush(int database) =>
+        new((byte[])[.. Tombstone.KeyPrefix, 0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
 
     /// <summary>Kask's table stores keys as text, so it gets a hash. The other stores hash every key themselves.</summary>
     public SessionKey KeyOf(in SessionKey key) =>

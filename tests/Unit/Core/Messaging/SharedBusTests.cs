@@ -160,6 +160,30 @@ public sealed class SharedBusTests : IAsyncDisposable
         Assert.Contains(_log.Lines, line => line.Text.Contains("another listing.key_file", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("old", null)]
+    [InlineData("new", "old")]
+    [InlineData("old", "new")]
+    [InlineData("new", null)]
+    public async Task While_the_secret_is_replaced_each_subscriber_counts_once_and_hears_each_message_once(
+        string secret,
+        string? previous
+    )
+    {
+        Broker[] brokers = [Start("new", "old").Broker, Start(secret, previous).Broker];
+        Subscriber[] subscribers = [await SubscribeAsync(brokers[0], s_news), await SubscribeAsync(brokers[1], s_news)];
+
+        foreach (var publisher in brokers)
+        {
+            Assert.Equal(2, await CountAsync(publisher));
+            await SendAsync(publisher, "1", "2");
+            Assert.Equal(["1", "2"], await HearAsync(brokers[0], subscribers[0]));
+            Assert.Equal(["1", "2"], await HearAsync(brokers[1], subscribers[1]));
+        }
+
+        Assert.DoesNotContain(_log.Lines, line => line.Text.Contains("another listing.key_file", StringComparison.Ordinal));
+    }
+
     private static Topic ChannelOf(string name) => new(TopicKind.Channel, Encoding.ASCII.GetBytes(name));
 
     private static async Task<Subscriber> SubscribeAsync(Broker broker, Topic topic)
@@ -193,10 +217,10 @@ public sealed class SharedBusTests : IAsyncDisposable
         return heard;
     }
 
-    private (Broker Broker, SharedStore Store) Start(string secret = "secret")
+    private (Broker Broker, SharedStore Store) Start(string secret = "secret", string? previous = null)
     {
         HoldfastOptions options = new();
-        SharedStore store = new(_store, secret);
+        SharedStore store = new(_store, secret, previous);
         Broker broker = new(
             options.Redis,
             store,
@@ -209,9 +233,9 @@ public sealed class SharedBusTests : IAsyncDisposable
         return (broker, store);
     }
 
-    private sealed class SharedStore(IEntryStore store, string secret) : IEntryStore
+    private sealed class SharedStore(IEntryStore store, string secret, string? previous) : IEntryStore
     {
-        public Capabilities Capabilities => new() { MessageSecret = secret };
+        public Capabilities Capabilities => new() { MessageSecret = secret, PreviousMessageSecret = previous };
 
         public long NowMs => store.NowMs;
 

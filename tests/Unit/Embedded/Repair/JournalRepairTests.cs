@@ -59,6 +59,25 @@ public sealed class JournalRepairTests : IDisposable
         await AssertLostAsync(0, 4);
     }
 
+    [Theory]
+    [InlineData(1, FormatFile.WithJournal)]
+    [InlineData(300, FormatFile.ExtendedWithJournal)]
+    public async Task The_records_of_other_databases_are_found_behind_the_damage(int database, int format)
+    {
+        await using (var store = _folder.Open())
+        {
+            await store.Commit(Put(Key("out", database), "in"));
+            await store.Commit(Put(Key("lost"), s_value), Put(Key("kept", database), s_value), new(ChangeKind.Delete, Key("out", database)));
+        }
+
+        Spoil(_folder.NewestLog(), 2 * Page);
+        _folder.RepairRefused();
+
+        Assert.Equal(format, new FormatFile(_folder.Data).Read());
+        await using var repaired = _folder.Open();
+        Assert.Equal((s_value, null), (await repaired.Text(Key("kept", database)), await repaired.Text(Key("out", database))));
+    }
+
     [Fact]
     public async Task The_writes_around_the_damage_tell_its_time()
     {

@@ -176,7 +176,15 @@ public sealed class SettingsCheckTests
     [InlineData(5000, 0, 1024)]
     public void The_configuration_has_the_databases_of_the_old_store(int told, int lastWithKeys, int proposed)
     {
-        var (_, file) = Check("redis://old", "", new() { LastDatabase = lastWithKeys, Setup = new() { DatabaseCount = told } });
+        var (_, file) = Check(
+            "redis://old",
+            "",
+            new()
+            {
+                LastDatabase = lastWithKeys,
+                Setup = new() { DatabaseCount = told },
+            }
+        );
 
         Assert.Equal(proposed, Reading.Load(file).Options.Redis.DatabaseCount);
     }

@@ -1,0 +1,98 @@
+using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Journaling;
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
+using Holdfast.Sessions;
+
+namespace Holdfast.Embedded;
+
+/// <summary>Prepares each <see cref="EntryRewrite"/> on the thread pool, so that the commit thread only compares and copies.</summary>
+/// <param name="ids">Null if no ids are stored.</param>
+internal sealed class NameRewriter(
+    CurrentDatabase current,
+    RecentWrites recent,
+    IdSeal? ids,
+    Func<WriteRequest, CancellationToken, ValueTask<WriteResult>> commit
+) : IKeyNames
+{
+    /// <summary>The writes of clients share the commit, so it stays small.</summary>
+    private const int CommitBytes = 256 * 1024;
+
+    public NamingRules? Rules => ids?.Rules;
+
+    public async Task<WriteResult> StoreAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
+    {
+        return (await RewriteAsync(keys, AddName, cancellationToken).ConfigureAwait(false)).Result;
+
+        EntryRewrite? AddName(RocksDatabase database, SessionKey id)
+        {
+            EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+            using PinnedEntry entry = recent.Get(database, key);
+            return key.WithSealedId(entry.Bytes, ids!) is { } named
+                ? new(key.Stored.ToArray(), entry.Bytes.ToArray(), named)
+                : null;
+        }
+    }
+
+    public Task<(WriteResult Result, int Changed)> ExpireAsync(
+        IReadOnlyList<UnlistedEntry> entries,
+        long endsAtMs,
+        CancellationToken cancellationToken
+    )
+    {
+        return RewriteAsync(entries, AddExpiry, cancellationToken);
+
+        EntryRewrite? AddExpiry(RocksDatabase database, UnlistedEntry unlisted)
+        {
+            using PinnedEntry entry = recent.GetStored(database, unlisted.StoredKey);
+            return entry.Bytes.StartsWith(unlisted.Header)
+                ? new(unlisted.StoredKey, entry.Bytes.ToArray(), AddedExpiry.AddTo(entry.Bytes, endsAtMs))
+                : null;
+        }
+    }
+
+    private async Task<(WriteResult Result, int Changed)> RewriteAsync<T>(
+        IReadOnlyList<T> items,
+        Func<RocksDatabase, T, EntryRewrite?> prepare,
+        CancellationToken cancellationToken
+    )
+    {
+        (int next, int changed) = (0, 0);
+        try
+        {
+            while (await Task.Run(PrepareSome, cancellationToken).ConfigureAwait(false) is [_, ..] rewrites)
+            {
+                WriteResult result = await commit(new WriteRequest(default) { Rewrites = rewrites }, cancellationToken)
+                    .ConfigureAwait(false);
+                if (result.Status != StoreStatus.Ok)
+                {
+                    return (result, changed);
+                }
+
+                changed += rewrites.Count(rewrite => rewrite.IsApplied);
+            }
+
+            return (WriteResult.Ok, changed);
+        }
+        catch (RocksDbException error)
+        {
+            return (error.ToResult(), changed);
+        }
+
+        List<EntryRewrite> PrepareSome()
+        {
+            using RocksDatabase database = current.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
+            List<EntryRewrite> some = [];
+            for (long bytes = 0; next < items.Count && bytes < CommitBytes; next++)
+            {
+                if (prepare(database, items[next]) is { } rewrite)
+                {
+                    some.Add(rewrite);
+                    bytes += rewrite.After.Length;
+                }
+            }
+
+            return some;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using Holdfast.Sessions;
+
+namespace Holdfast.Sealing;
+
+/// <summary>Collects one page of a list from live entries, in the order of their positions.</summary>
+/// <param name="ids">Null if no ids are stored.</param>
+/// <param name="count">About how many entries to look at.</param>
+internal sealed class KeyPageBuilder(IdSeal? ids, int count)
+{
+    private readonly List<(SessionKey Key, EntryKind Kind)> _keys = [];
+    private List<SessionKey>? _ofPrevious;
+    private List<UnlistedEntry>? _withoutTtl;
+    private int _unlisted;
+    private long _last;
+    private long _next;
+
+    /// <summary>Returns false if the entry belongs to the next page.</summary>
+    /// <param name="entry">At least its header.</param>
+    public bool TryAdd(long position, ReadOnlySpan<byte> storedKey, long endsAtMs, ReadOnlySpan<byte> entry)
+    {
+        // A page ends between two positions, because the next one starts at a position.
+        if (_keys.Count + _unlisted >= count && position > _last)
+        {
+            _next = position;
+            return false;
+        }
+
+        _last = position;
+        bool isRead = EntryHeader.TryRead(entry, out EntryHeader header);
+        if (
+            isRead
+            && ids is not null
+            && ids.Open(storedKey[^EntrySeal.NameBytes..], entry[header.SealedId], out bool isOfPrevious) is { } id
+        )
+        {
+            _keys.Add((new SessionKey(id), header.Kind));
+            if (isOfPrevious)
+            {
+                (_ofPrevious ??= []).Add(_keys[^1].Key);
+            }
+        }
+        else
+        {
+            _unlisted++;
+            if (isRead && endsAtMs == 0)
+            {
+                (_withoutTtl ??= []).Add(new(storedKey.ToArray(), entry[..header.Bytes].ToArray()));
+            }
+        }
+
+        return true;
+    }
+
+    public KeyPage ToPage(WriteResult result) =>
+        new(result, _keys, _next, _unlisted) { OfPreviousSecret = _ofPrevious, UnlistedWithoutTtl = _withoutTtl };
+}

@@ -1,0 +1,21 @@
+namespace Holdfast.Sessions;
+
+/// <summary>Mends the entries that lists leave out (docs/internals/decisions/encryption.md). No member brings back an entry that has ended.</summary>
+internal interface IKeyNames
+{
+    /// <summary>Null if the store has no secret for names.</summary>
+    NamingRules? Rules { get; }
+
+    /// <summary>Stores the names of these keys. Values, versions and expiries stay as they are, and concurrent writes win.</summary>
+    Task<WriteResult> StoreAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken);
+
+    /// <summary>Gives an expiry to those entries that still have neither one nor a name, and counts them.</summary>
+    Task<(WriteResult Result, int Changed)> ExpireAsync(
+        IReadOnlyList<UnlistedEntry> entries,
+        long endsAtMs,
+        CancellationToken cancellationToken
+    );
+}
+
+/// <summary>An entry whose name is unknown. Only its store understands the bytes.</summary>
+internal sealed record UnlistedEntry(byte[] StoredKey, byte[] Header);
