@@ -83,7 +83,7 @@ internal sealed class FrameSalvage(Generation generation, DateTimeOffset? began)
         ReadOnlySpan<byte> key = record.Slice(JournalRecord.HeaderBytes, record[1]);
         RecordKind kind = (RecordKind)record[0];
         return key.Length == KeyRange.Of(key).PrefixBytes + EntrySeal.NameBytes
- && key.StartsWith(KeyRange.Of(key).FirstKey().AsSpan(..^(kind == RecordKind.Flush ? 0 : EntrySeal.NameBytes)))
+            && key.StartsWith(KeyRange.Of(key).FirstKey().AsSpan(..^(kind == RecordKind.Flush ? 0 : EntrySeal.NameBytes)))
             && (
                 kind is RecordKind.Delete or RecordKind.Flush
                 || (

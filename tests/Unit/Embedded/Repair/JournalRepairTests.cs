@@ -67,7 +67,11 @@ public sealed class JournalRepairTests : IDisposable
         await using (var store = _folder.Open())
         {
             await store.Commit(Put(Key("out", database), "in"));
-            await store.Commit(Put(Key("lost"), s_value), Put(Key("kept", database), s_value), new(ChangeKind.Delete, Key("out", database)));
+            await store.Commit(
+                Put(Key("lost"), s_value),
+                Put(Key("kept", database), s_value),
+                new(ChangeKind.Delete, Key("out", database))
+            );
         }
 
         Spoil(_folder.NewestLog(), 2 * Page);
