@@ -45,7 +45,6 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
             WhyUnsupported = WhyUnsupportedDuringMove,
             KeepsExpired = false,
             HasOtherWriters = true,
-            HighDatabases = null,
             KeyNames = null,
             SlowListing = null,
             Truncation = null,

@@ -111,7 +111,7 @@ internal readonly ref struct EntrySeal
     }
 
     /// <summary>Returns the same entry with its id sealed as a write would do it now. Null if it has that already, or is damaged.</summary>
-    /// <param name="keepsWriteId">True for a store whose versions are write ids. The nonce then differs in the byte after the write id.</param>
+    /// <param name="keepsWriteId">True for a store whose versions are write ids. The rest of the nonce is then random, in place of the TTL.</param>
     public byte[]? WithSealedId(ReadOnlySpan<byte> entry, IdSeal ids, bool keepsWriteId)
     {
         int length = ValueLength(entry);
@@ -135,7 +135,7 @@ internal readonly ref struct EntrySeal
         if (keepsWriteId)
         {
             entry.Slice(old.Bytes, NonceBytes).CopyTo(nonce);
-            nonce[sizeof(long)] = unchecked((byte)(nonce[sizeof(long)] + 1));
+            RandomNumberGenerator.Fill(nonce[sizeof(long)..]);
         }
 
         Cipher.Fastest.Encrypt(Secret, nonce, named.AsSpan(0, header.Bytes), text, named.AsSpan(^TagBytes));

@@ -42,6 +42,7 @@ internal sealed class KeyPageBuilder(IdSeal? ids, int count)
         else
         {
             _unlisted++;
+            ids?.Rules.ExpectsUnknownSecrets = true;
             if (isRead && endsAtMs == 0)
             {
                 (_withoutTtl ??= []).Add(new(storedKey.ToArray(), entry[..header.Bytes].ToArray()));

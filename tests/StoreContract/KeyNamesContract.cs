@@ -49,10 +49,7 @@ public abstract class KeyNamesContract : IAsyncDisposable
         await RestartAsync(1);
         Assert.Equal(["a", "large"], (await _store.List(database)).Names);
         var after = (await _store.Read(key))!.Value;
-        Assert.Equal(
-            (before.EndsAtMs, 60, EntryKind.Hash),
-            (after.EndsAtMs, after.TtlSeconds, (await _store.Read(large))!.Value.Kind)
-        );
+        Assert.Equal((before.EndsAtMs, EntryKind.Hash), (after.EndsAtMs, (await _store.Read(large))!.Value.Kind));
     }
 
     [Theory]

@@ -15,6 +15,7 @@ internal sealed class AccessControl
     private readonly bool _needsCertificate;
     private readonly Passwords? _passwords;
     private readonly Guesses _guesses = new();
+    private readonly Guesses _callerGuesses = new();
     private readonly TimeProvider _time;
     private readonly long _started;
     private volatile AccessList? _list;
@@ -55,6 +56,14 @@ internal sealed class AccessControl
                 : $"restart Holdfast to {(next.Password is null ? "remove the" : "add a")} password";
             logger.PasswordNotReloaded(problem);
             return problem;
+        }
+
+        // Such a text is a password only at the start, because it was one for 0.4.0. Here an operator has removed the last line.
+        if (next.PasswordPath is not null && !PasswordFile.HasLines(next.Password))
+        {
+            const string Problem = "the file has only comments or blank lines: add a password";
+            logger.PasswordNotReloaded(Problem);
+            return Problem;
         }
 
         if (passwords.Change(next.Password, next.PasswordPath is not null))
@@ -101,7 +110,7 @@ internal sealed class AccessControl
         }
 
         var credential = LogInWithPassword(hash, attempt);
-        wait = _guesses.Note(attempt.Client, credential is not null, _time.GetElapsedTime(_started));
+        wait = NoteGuess(attempt.Client, credential);
         return credential;
     }
 
@@ -144,6 +153,14 @@ internal sealed class AccessControl
     /// <summary>The name only decides between those who share a password, because HTTP clients and proxies of 0.4.0 do not send it.</summary>
     private string? LogInWithPassword(string hash, LoginAttempt attempt) =>
         _list?.FindPassword(hash, attempt.User) ?? _passwords?.LogIn(hash, attempt) ?? _list?.FindUnsharedPassword(hash);
+
+    /// <summary>The password of a caller with few rights must not let its address guess <c>redis.password</c> faster.</summary>
+    private TimeSpan NoteGuess(IPAddress? client, string? credential)
+    {
+        var (isRight, now) = (credential is not null, _time.GetElapsedTime(_started));
+        var ofCallers = _callerGuesses.Note(client, isRight, now);
+        return _passwords is null || (isRight && !Passwords.HasIssued(credential)) ? ofCallers : _guesses.Note(client, isRight, now);
+    }
 
     private bool Lacks(string? certificate) => _needsCertificate && certificate is null;
 }

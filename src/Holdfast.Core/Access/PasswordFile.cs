@@ -11,14 +11,10 @@ internal static class PasswordFile
     private const int ShortLength = 8;
 
     /// <summary>The lines that are passwords. Spaces belong to a password, but a blank line or a comment is none unless the file has nothing else.</summary>
-    public static List<(int Number, string Text)> LinesOf(string text)
-    {
-        var lines = text.Split('\n')
-            .Select((line, index) => (Number: index + 1, Text: line.TrimEnd('\r')))
-            .Where(line => !string.IsNullOrWhiteSpace(line.Text) && !IsComment(line.Text))
-            .ToList();
-        return lines.Count > 0 ? lines : [(1, text)];
-    }
+    public static List<(int Number, string Text)> LinesOf(string text) => HasLines(text) ? [.. FindLines(text)] : [(1, text)];
+
+    /// <summary>Whether the text has more than comments and blank lines.</summary>
+    public static bool HasLines(string text) => FindLines(text).Any();
 
     /// <summary>
     /// The first two lines as one text, then the first three, and so on. For 0.4.0 the whole file was one password. That password stays
@@ -68,6 +64,19 @@ internal static class PasswordFile
 
     public static bool HasValidLength(string password) => Encoding.UTF8.GetByteCount(password) is > 0 and <= MaxPasswordBytes;
 
+    private static IEnumerable<(int Number, string Text)> FindLines(string text)
+    {
+        var lines = Array.ConvertAll(text.Split('\n'), line => line.TrimEnd('\r'));
+        return from line in lines.Index()
+            where !string.IsNullOrWhiteSpace(line.Item) && !IsComment(line.Item)
+            where line.Index == 0 || !IsWrappedEnd(line.Item, lines[line.Index - 1])
+            select (line.Index + 1, line.Item);
+    }
+
+    /// <summary>openssl and base64 wrap a long password. Its last line can have a single byte, and must not log in alone.</summary>
+    private static bool IsWrappedEnd(string line, string before) => line.Length == 4 && before.Length is 64 or 76;
+
     /// <summary>A comment needs the space, because a generated password can start with <c>#</c>.</summary>
-    private static bool IsComment(string line) => line.TrimStart() is "#" or ['#', ' ' or '\t', ..];
+    private static bool IsComment(string line) =>
+        line.TrimStart() is ['#', .. var rest] && rest.TrimStart('#') is "" or [' ' or '\t', ..];
 }

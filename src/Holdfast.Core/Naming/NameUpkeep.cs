@@ -36,7 +36,7 @@ internal sealed partial class NameUpkeep
     /// <summary>Null until the first walk has ended.</summary>
     public ListingReport? Report => _report;
 
-    private SecretPhase Phase => SecretPhases.Of(_readInstances());
+    public SecretPhase Phase => SecretPhases.Of(_readInstances());
 
     /// <summary>Call this before the store serves clients. Returns null for a store without names.</summary>
     /// <param name="readInstances">For <see cref="SecretPhases.Of"/>.</param>
@@ -98,7 +98,7 @@ internal sealed partial class NameUpkeep
             var work = await WalkAsync(stopping);
             var rest = _report is { Unlisted: 0, NeedsPreviousKey: null }
                 ? Clamp(work * RestWhenComplete, s_minute, s_hour)
-                : Clamp(work * RestAfterWalk, s_pause, s_minute);
+                : Clamp(work * RestAfterWalk, s_pause, _report is null or { NeedsPreviousKey: true } ? s_minute : s_hour);
             await Task.Delay(rest, _time, stopping);
         }
     }

@@ -23,6 +23,9 @@ internal sealed record InstanceRow(
     public const string SecretSetting = "listing.key_file";
     public const string PreviousSecretSetting = "listing.previous_key_file";
 
+    /// <summary>Ends the name of a secret's second digest, which ignores line ends as its cipher does. Version 0.4 lacks it.</summary>
+    public const string AsText = " as text";
+
     /// <summary>When the instance last renewed the row, by the store's clock.</summary>
     public long NotedMs { get; init; }
 
@@ -39,15 +42,15 @@ internal sealed record InstanceRow(
         setting switch
         {
             PreviousSecretSetting => true,
-            SecretSetting when ReplacesSecretOf(other) || other.ReplacesSecretOf(this) => true,
+            _ when setting.EndsWith(AsText, StringComparison.Ordinal) => true,
+            SecretSetting when IsSecretOf(other, SecretSetting) || ReplacesSecretOf(other) || other.ReplacesSecretOf(this) =>
+                true,
             _ => DigestOf(setting) is not { } own || other.DigestOf(setting) is not { } others || own == others,
         };
 
     /// <summary>Whether the other instance still has the listing key that this one has as its previous one.</summary>
     public bool ReplacesSecretOf(InstanceRow other) =>
-        DigestOf(PreviousSecretSetting) is { } previous
-        && previous == other.DigestOf(SecretSetting)
-        && previous != DigestOf(SecretSetting);
+        IsSecretOf(other, PreviousSecretSetting) && !IsSecretOf(this, PreviousSecretSetting);
 
     /// <summary>Whether the other instance seals names with a secret that is not related to this one's.</summary>
     public bool HasOtherSecretThan(InstanceRow other) =>
@@ -55,6 +58,9 @@ internal sealed record InstanceRow(
 
     public static string Digest(ReadOnlySpan<byte> bytes) =>
         Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-peers\0"u8, .. bytes]).AsSpan(0, 8));
+
+    private bool IsSecretOf(InstanceRow other, string ownSetting) =>
+        Array.Exists(["", AsText], form => DigestOf(ownSetting + form) is { } own && own == other.DigestOf(SecretSetting + form));
 
     private string? DigestOf(string setting) =>
         Settings.GetValueOrDefault(setting) ?? (setting == DatabasesSetting ? Digest("16"u8) : null);

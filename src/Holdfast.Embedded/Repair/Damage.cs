@@ -6,8 +6,12 @@ namespace Holdfast.Embedded.Repair;
 /// <param name="Loss">When the writes were made that may be lost; null if none are.</param>
 internal sealed record Damage(string Path, string What, Period? Loss = null)
 {
+    /// <summary>True for a table file. Its deletes have no time, so they can be older than its oldest value.</summary>
+    public bool MayHaveOlderLogouts { get; init; }
+
     public override string ToString() =>
-        $"{Path}: {What}. {(Loss is { } period ? $"Writes {period} may be lost" : "This alone loses no write")}.";
+        $"{Path}: {What}. {(Loss is { } period ? $"Writes {period} may be lost" : "This alone loses no write")}."
+        + (MayHaveOlderLogouts && Loss is { From: not null } ? " Its logouts can be older." : "");
 }
 
 /// <summary>An estimate. Each end is null if it is unknown.</summary>

@@ -54,6 +54,7 @@ internal sealed class SalvagedTable
             { IsWhole: false } => new(path, "its index or other metadata is damaged"),
             _ => null,
         };
+        Damage = Damage is null ? null : Damage with { MayHaveOlderLogouts = true };
     }
 
     public Damage? Damage { get; }

@@ -47,6 +47,11 @@ internal sealed class StoreRepair : IDisposable
         _database = new(_folder.Database, _journal?.SurelyMerged, cancellationToken);
         _journal?.Read(_database);
         List<Damage> findings = format is null ? [new(_folder.Format.Path, "the file is missing or damaged")] : [];
+        if (_journal is null && format is null && _database.Merged >= 0)
+        {
+            findings.Add(new(journal, "the journal is missing", new(_database.WrittenUpTo, null)));
+        }
+
         return [.. findings, .. _database.Findings, .. _journal?.Findings ?? []];
     }
 

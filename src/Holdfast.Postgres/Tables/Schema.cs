@@ -10,11 +10,14 @@ internal static partial class Schema
     /// <summary>The one in schema.sql. A change that an older release cannot work with needs a new format, and a migration.</summary>
     public const int Format = 1;
 
-    /// <summary>The revision of the functions in schema.sql. With older ones, a write after a delete of its key is slower.</summary>
+    /// <summary>The revision of the functions in schema.sql.</summary>
     public const int Revision = 4;
 
     /// <summary>Older functions delete nothing when they flush a database above 15.</summary>
     public const int RevisionWithHighDatabases = 4;
+
+    /// <summary>With older functions, a write after a delete of its key is slower.</summary>
+    public const int RevisionWithTombstones = 3;
 
     /// <summary>Older functions fail on a server without timelines.</summary>
     public const int RevisionWithoutTimelines = 2;

@@ -16,8 +16,8 @@ namespace Holdfast.Redis.Sentinel;
 /// <param name="canServe">Whether clients should come to this server now.</param>
 internal sealed class SentinelPort(RedisOptions options, int redisPort, Func<ValueTask<bool>> canServe, Refusals refusals)
 {
-    /// <summary>True for a TLS port beside a plain one. It takes only the host from <c>redis.sentinel_announce</c>.</summary>
-    public bool IsSecond { get; init; }
+    /// <summary>True for <c>redis.sentinel_tls_port</c>. It takes only the host from <c>redis.sentinel_announce</c>.</summary>
+    public bool IsOfTlsPort { get; init; }
 
     /// <summary>Serves until the client leaves, or the server stops.</summary>
     public Task ServeAsync(ClientConnection connection)
@@ -38,7 +38,7 @@ internal sealed class SentinelPort(RedisOptions options, int redisPort, Func<Val
         }
 
         var announced = ProxyOptions.Parse(options.SentinelAnnounce)!;
-        return IsSecond ? new(announced.Host, redisPort) : announced;
+        return IsOfTlsPort ? new(announced.Host, redisPort) : announced;
     }
 
     private sealed class Handler(

@@ -11,9 +11,10 @@ internal static partial class ExpireUnlistedEndpoint
 {
     public const string Path = "/admin/sessions/expire-unlisted";
 
-    public static AdminEndpoint Create(SessionService service) => new("POST", Path, context => HandleAsync(context, service));
+    public static AdminEndpoint Create(SessionService service, NameUpkeep? names) =>
+        new("POST", Path, context => HandleAsync(context, service, names));
 
-    private static async Task HandleAsync(HttpContext context, SessionService service)
+    private static async Task HandleAsync(HttpContext context, SessionService service, NameUpkeep? names)
     {
         if (
             await AdminHttp.ReadAsync(context, AdminJson.Default.ExpireUnlistedRequest, """{"seconds": 86400}""")
@@ -24,7 +25,7 @@ internal static partial class ExpireUnlistedEndpoint
         }
 
         var store = service.Store.Capabilities;
-        if (FindObstacle(request, store, service.DatabaseCount) is { } obstacle)
+        if (FindObstacle(request, store, service.DatabaseCount, names?.Phase) is { } obstacle)
         {
             await AdminHttp.RefuseAsync(context, obstacle);
             return;
@@ -60,7 +61,12 @@ internal static partial class ExpireUnlistedEndpoint
         }
     }
 
-    private static AdminError? FindObstacle(ExpireUnlistedRequest request, Capabilities store, int databaseCount) =>
+    private static AdminError? FindObstacle(
+        ExpireUnlistedRequest request,
+        Capabilities store,
+        int databaseCount,
+        SecretPhase? phase
+    ) =>
         request switch
         {
             { Seconds: < 1 or > SessionTtl.MaxSeconds } => AdminError.BadRequest(
@@ -73,6 +79,11 @@ internal static partial class ExpireUnlistedEndpoint
                 "Conflict",
                 StatusCodes.Status409Conflict,
                 "This storage cannot search for unlisted keys now, and none was changed. If a move is under way, finish it first."
+            ),
+            _ when phase == SecretPhase.Disputed => new(
+                "Conflict",
+                StatusCodes.Status409Conflict,
+                "Another instance has another listing key, so all its keys look unlisted here. None was changed. Give all instances the same file."
             ),
             _ => null,
         };

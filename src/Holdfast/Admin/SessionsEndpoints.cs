@@ -19,7 +19,6 @@ internal static partial class SessionsEndpoints
             ),
             new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe())),
             WhyEndpoint.Create(service),
-            ExpireUnlistedEndpoint.Create(service),
         ];
 
     /// <summary>Returns null after a success. A client that disconnects does not cancel it.</summary>

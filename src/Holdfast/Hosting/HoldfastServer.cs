@@ -348,7 +348,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
         InstanceGuard instanceGuard = new(Address, _kestrel.HttpAddress?.Port ?? _options.Service.ListenPort, _engine.Capabilities.DataFolder?.Folder);
-        var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions, mover)).Concat(MoveEndpoints.Create(mover));
+        var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions, mover)).Concat(MoveEndpoints.Create(mover))
+            .Append(ExpireUnlistedEndpoint.Create(doors.Sessions, _names));
         return endpoints.Concat(PageEndpoints.Create(StatusEndpoints.StatusPath, history, _events)).Select(instanceGuard.Protect).Select(guard.Protect);
     }
 

@@ -55,13 +55,20 @@ internal static class OwnRow
         texts["sessions.final_logout_prefixes"] = string.Join('\0', options.FinalLogout.Prefixes.Order(StringComparer.Ordinal));
         texts["the use of redis.password or access.file"] = $"{(options.Redis.Password ?? options.AccessFile) is not null}";
         var digests = texts.ToDictionary(text => text.Key, text => InstanceRow.Digest(Encoding.UTF8.GetBytes(text.Value)));
-        digests[ListingSecret.Setting] = InstanceRow.Digest(ListingSecret.Read(options.ListingKeyFile, dataFolder: null));
+        AddSecret(ListingSecret.Setting, ListingSecret.Read(options.ListingKeyFile, dataFolder: null));
         if (ListingSecret.ReadPrevious(options.PreviousListingKeyFile, dataFolder: null) is [_, ..] previous)
         {
-            digests[ListingSecret.PreviousSetting] = InstanceRow.Digest(previous);
+            AddSecret(ListingSecret.PreviousSetting, previous);
         }
 
         return digests;
+
+        void AddSecret(string setting, byte[] secret)
+        {
+            var text = Encoding.Latin1.GetString(secret).TrimEnd('\r', '\n').Replace("\r\n", "\n", StringComparison.Ordinal);
+            digests[setting] = InstanceRow.Digest(secret);
+            digests[setting + InstanceRow.AsText] = InstanceRow.Digest(Encoding.Latin1.GetBytes(text));
+        }
     }
 
     private static IEnumerable<Uri> UrlsOf(string scheme, IPEndPoint? listener) =>

@@ -85,7 +85,10 @@ internal sealed class RedisListeners
         foreach (var sentinel in _sentinels)
         {
             sentinel.Opened.SetResult(
-                new(_options, sentinel.Primary.Number, canServe, refusals) { IsSecond = sentinel != _sentinels[0] }
+                new(_options, sentinel.Primary.Number, canServe, refusals)
+                {
+                    IsOfTlsPort = _options.TlsPort is not null && sentinel.Primary == _ports[^1],
+                }
             );
             logger.SentinelServing(_options.SentinelName, sentinel.Port.EndPoints[0]);
         }

@@ -32,6 +32,19 @@ public sealed class CallerPasswordTests : IDisposable
     }
 
     [Fact]
+    public void A_caller_cannot_guess_the_main_password_faster()
+    {
+        var access = Create("main", Line("shop", "own"));
+
+        access.LogIn("own"u8, null, default, out _);
+        access.LogIn("guess"u8, null, default, out _);
+        access.LogIn("main"u8, null, default, out var main);
+        access.LogIn("own"u8, null, default, out var own);
+
+        Assert.Equal((Guesses.Step, TimeSpan.Zero), (main, own));
+    }
+
+    [Fact]
     public void Guesses_are_slow_and_the_right_password_waits_behind_them()
     {
         var access = Create(null, Line("shop", "own"));

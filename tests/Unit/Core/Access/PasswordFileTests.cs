@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Tests.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -21,6 +22,8 @@ public sealed class PasswordFileTests : IDisposable
     [InlineData(" one \n", " one ", "one")]
     [InlineData(" \n", " ", "  ")]
     [InlineData("# one\n", "# one", "one")]
+    [InlineData("####\n## prod\none", "one", "####|## prod")]
+    [InlineData("Ab3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3d\nQw==\nnext", "next", "Qw==")]
     [InlineData("one\rtwo", "one\rtwo", "one")]
     [InlineData("\none", "one|\none", "\n")]
     [InlineData("one\r\ntwö\r\n", "one|twö", "one\r")]
@@ -45,6 +48,15 @@ public sealed class PasswordFileTests : IDisposable
             );
             Assert.All(wrong.Split('|').Append(""), password => Assert.False(access.Accepts(HashOf(password), null)));
         }
+    }
+
+    [Fact]
+    public void Removing_the_last_password_does_not_make_a_comment_one()
+    {
+        var access = AccessControl.Create(Load("# site\nold").Options.Access, _time)!;
+
+        Assert.NotNull(AccessControl.ReloadPassword(access, Load("# site\n").Options.Access, [], NullLogger.Instance));
+        Assert.Equal((true, false), (access.Accepts(HashOf("old"), null), access.Accepts(HashOf("# site"), null)));
     }
 
     [Fact]
