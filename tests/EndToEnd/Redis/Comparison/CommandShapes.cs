@@ -27,7 +27,8 @@ internal static class CommandShapes
     [
         .. CommandTable
             .All.Select(command => command.Name)
-            .Except(["EXPORTKEYS", "EXPORTSEALED", "PROXY", .. MessageCommands.Rows.Select(row => row.Name)]),
+            .Except(["EXPORTKEYS", "EXPORTSEALED", "PROXY", .. MessageCommands.Rows.Select(row => row.Name)])
+            .Except(["BGSAVE", "LASTSAVE", "WAIT"]), // their replies depend on backups and replicas, and have their own tests
     ];
 
     public static IReadOnlyDictionary<string, string> ByName { get; } =
