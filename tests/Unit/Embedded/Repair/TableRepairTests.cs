@@ -14,7 +14,10 @@ public sealed class TableRepairTests : IDisposable
 
     private readonly DataFolder _folder = new();
 
-    private string Largest => Directory.GetFiles(_folder.Database, "*.sst").MaxBy(file => new FileInfo(file).Length)!;
+    /// <summary>The mark of a new store, the logouts, and the sessions. RocksDB may rewrite a file, so their numbers have no order.</summary>
+    private string[] Tables => [.. Directory.GetFiles(_folder.Database, "*.sst").OrderBy(file => new FileInfo(file).Length)];
+
+    private string Largest => Tables[^1];
 
     private string Manifest => Directory.GetFiles(_folder.Database, "MANIFEST-*").Single();
 
@@ -88,7 +91,7 @@ public sealed class TableRepairTests : IDisposable
     public async Task The_journal_replaces_the_logouts_of_the_newest_table()
     {
         await FillAsync();
-        File.Delete(Directory.GetFiles(_folder.Database, "*.sst").Max()!);
+        File.Delete(Tables[^2]);
 
         _folder.RepairRefused();
 
@@ -177,7 +180,7 @@ public sealed class TableRepairTests : IDisposable
     public async Task The_loss_of_the_mark_of_a_new_store_names_the_setting_that_replaces_it()
     {
         await FillAsync();
-        Spoil(Directory.GetFiles(_folder.Database, "*.sst").Min()!, 20);
+        Spoil(Tables[0], 20);
 
         Assert.Contains("redis.default_ttl", _folder.Repair()[^1].What);
     }
