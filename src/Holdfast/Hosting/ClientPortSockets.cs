@@ -4,9 +4,12 @@ using Microsoft.AspNetCore.Connections;
 namespace Holdfast.Hosting;
 
 /// <summary>Lets each <see cref="ClientPort"/> bind its own addresses.</summary>
-internal sealed class ClientPortSockets(IConnectionListenerFactory sockets, IEnumerable<ClientPort> ports, ILoggerFactory loggers)
-    : IConnectionListenerFactory
+internal sealed class ClientPortSockets(LimitedSockets sockets, IEnumerable<ClientPort> ports, ILoggerFactory loggers)
+    : IConnectionListenerFactory,
+        IConnectionListenerFactorySelector
 {
+    public bool CanBind(EndPoint endpoint) => sockets.CanBind(endpoint);
+
     public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         ports.FirstOrDefault(one => one.Includes(endpoint)) is { } port
             ? await port.TryBindAsync((IPEndPoint)endpoint, sockets, loggers.CreateLogger("Holdfast"), cancellationToken)
