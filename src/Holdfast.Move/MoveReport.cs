@@ -18,7 +18,7 @@ internal static class MoveReport
         if (move is not { HasSource: true })
         {
             var summary = from is null
-                ? "No move has begun. 'holdfast serve --from URL' begins one."
+                ? "No move has begun. 'holdfast serve --from URL' begins one, and 'holdfast move out URL' leaves."
                 : $"The move from {from} has not begun.";
             return new(null, summary)
             {

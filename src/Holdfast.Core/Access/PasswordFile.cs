@@ -51,11 +51,11 @@ internal static class PasswordFile
             {
                 _ when IsComment(line.Text) || (lines.Count > 1 && line.Text.TrimStart()[0] == '#') =>
                     $"looks like a comment, {IsPassword}",
-                _ when lines.Count > 1 && line.Text.Length < ShortLength => $"is easy to guess, {IsPassword}",
                 [.., var last] when char.IsWhiteSpace(last) => $"ends with a space or a tab, {IsPart}",
                 [var first, ..] when char.IsWhiteSpace(first) => $"begins with a space or a tab, {IsPart}",
                 _ when line.Text.AsSpan().ContainsAny("\0\r\uFEFF\uFFFD") =>
                     "has an invisible or invalid character: if the login fails, save the file as UTF-8 with line feeds",
+                _ when lines.Count > 1 && line.Text.Length < ShortLength => $"is easy to guess, {IsPassword}",
                 _ => null,
             }
             where warning is not null

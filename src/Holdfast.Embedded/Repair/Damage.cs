@@ -9,6 +9,10 @@ internal sealed record Damage(string Path, string What, Period? Loss = null)
     /// <summary>True for a table file. Its deletes have no time, so they can be older than its oldest value.</summary>
     public bool MayHaveOlderLogouts { get; init; }
 
+    /// <summary>An estimate from expiries can reach into the future.</summary>
+    public Damage NoLaterThan(DateTimeOffset now) =>
+        Loss?.Until > now ? this with { Loss = Loss.Value with { Until = now } } : this;
+
     public override string ToString() =>
         $"{Path}: {What}. {(Loss is { } period ? $"Writes {period} may be lost" : "This alone loses no write")}."
         + (MayHaveOlderLogouts && Loss is { From: not null } ? " Its logouts can be older." : "");

@@ -15,7 +15,9 @@ internal sealed class EmbeddedRepair(string path, TimeProvider time) : IRepair
         try
         {
             using StoreRepair repair = new(path);
-            var findings = repair.Examine(cancellationToken).ConvertAll(damage => (damage.ToString(), damage.Loss is not null));
+            var findings = repair
+                .Examine(cancellationToken)
+                .ConvertAll(damage => (damage.NoLaterThan(time.GetUtcNow()).ToString(), damage.Loss is not null));
             return findings.Count > 0 && decide(findings) ? repair.Apply(time.GetUtcNow(), cancellationToken) : null;
         }
         catch (StoreOpenException refusal)

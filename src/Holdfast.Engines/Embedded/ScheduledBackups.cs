@@ -141,8 +141,11 @@ internal sealed class ScheduledBackups(
         var (now, activity) = (time.GetUtcNow(), Activity);
         if (activity.RunningSince is null)
         {
+            // After a quick success, the disk needs no rest that would miss the chosen time of day.
+            var isRested = schedule.At is not null && !activity.HasFailed && activity.LastDuration < schedule.Pause;
+
             // A requested backup that has failed is repeated like a scheduled one.
-            return schedule.Wait(activity.HasFailed ? null : _state.Newest, _state.LastAttempt, now);
+            return schedule.Wait(activity.HasFailed ? null : _state.Newest, isRested ? null : _state.LastAttempt, now);
         }
 
         // Each backup needs a second of its own: for its name, and so that a script sees LASTSAVE change.

@@ -55,7 +55,7 @@ internal static class DepartureReport
         {
             DeparturePhase.Done =>
                 $"The move to {target} {(state.IsCutShort ? "was ended early, without the sessions that were not copied" : "is done")}. "
-                    + "Holdfast forwards all requests there. Point your servers at Redis one by one, and then stop Holdfast.",
+                    + "Holdfast forwards all requests there, so its backups are outdated. Point your servers at Redis one by one, and then stop Holdfast.",
             DeparturePhase.Leftover => $"Holdfast forwards all requests to {target}. {DescribeLeft(last!, now)} "
                 + "A server that uses Redis directly does not find them, so wait with the switch. 'holdfast move abandon' ends the move without them.",
             DeparturePhase.HandingOver or DeparturePhase.Closing =>

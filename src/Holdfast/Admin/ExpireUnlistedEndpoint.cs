@@ -11,10 +11,11 @@ internal static partial class ExpireUnlistedEndpoint
 {
     public const string Path = "/admin/sessions/expire-unlisted";
 
-    public static AdminEndpoint Create(SessionService service, NameUpkeep? names) =>
-        new("POST", Path, context => HandleAsync(context, service, names));
+    /// <param name="readStore">During a move out, the store that is being left. Its keys without a TTL hold the move up.</param>
+    public static AdminEndpoint Create(SessionService service, Func<Capabilities> readStore, NameUpkeep? names) =>
+        new("POST", Path, context => HandleAsync(context, service, readStore(), names));
 
-    private static async Task HandleAsync(HttpContext context, SessionService service, NameUpkeep? names)
+    private static async Task HandleAsync(HttpContext context, SessionService service, Capabilities store, NameUpkeep? names)
     {
         if (
             await AdminHttp.ReadAsync(context, AdminJson.Default.ExpireUnlistedRequest, """{"seconds": 86400}""")
@@ -24,7 +25,6 @@ internal static partial class ExpireUnlistedEndpoint
             return;
         }
 
-        var store = service.Store.Capabilities;
         if (FindObstacle(request, store, service.DatabaseCount, names?.Phase) is { } obstacle)
         {
             await AdminHttp.RefuseAsync(context, obstacle);

@@ -22,7 +22,8 @@ internal static class ListingFindings
             report.UnlistedWithoutTtl == 0
                 ? "All of them have a TTL."
                 : $"{Keys(report.UnlistedWithoutTtl)} among them would never expire: 'holdfast sessions expire-unlisted 30d' gives such keys a TTL.";
-        return $"SCAN and KEYS leave out {Keys(report.Unlisted)}. Each becomes listable at its next read or write. {end}";
+        return $"SCAN and KEYS leave out {Keys(report.Unlisted)}. Each becomes listable at its next read or write. {end} "
+            + "If you have replaced listing.key_file, name the old file in listing.previous_key_file instead.";
     }
 
     private static string? OfPreviousKey(ListingReport? report) =>

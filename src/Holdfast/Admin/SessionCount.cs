@@ -39,7 +39,7 @@ internal sealed record SessionCount(string Summary)
     public static string Describe(long count, long bytes, bool isEstimate)
     {
         var sessions = count == 1 ? "1 session" : Invariant($"{count:N0} sessions");
-        var figures = count > 0 && bytes == 0 ? $"{sessions} in the old store" : $"{sessions} in {ShortSize.Format(bytes)}";
+        var figures = count > 0 && bytes == 0 ? $"{sessions} in the other store" : $"{sessions} in {ShortSize.Format(bytes)}";
         return isEstimate ? $"about {figures} (an estimate)" : figures;
     }
 }

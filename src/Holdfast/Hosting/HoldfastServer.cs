@@ -349,7 +349,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
         InstanceGuard instanceGuard = new(Address, _kestrel.HttpAddress?.Port ?? _options.Service.ListenPort, _engine.Capabilities.DataFolder?.Folder);
         var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions, mover)).Concat(MoveEndpoints.Create(mover))
-            .Append(ExpireUnlistedEndpoint.Create(doors.Sessions, _names));
+            .Append(ExpireUnlistedEndpoint.Create(doors.Sessions, () => (mover.SwitchedOut.IsCompleted ? _store! : mover.Store).Capabilities, _names));
         return endpoints.Concat(PageEndpoints.Create(StatusEndpoints.StatusPath, history, _events)).Select(instanceGuard.Protect).Select(guard.Protect);
     }
 

@@ -80,6 +80,8 @@ public sealed class MoveOutTests : IAsyncLifetime
         var output = await holdfast.MoveAsync(75, "finish");
         Assert.Contains("3 keys are left", output);
         Assert.Contains("Without a TTL: 2. The last of the others expires at 2100-01-01", output);
+        Assert.Equal(0, (await holdfast.RunAsync("sessions", "expire-unlisted", "30d", "--yes")).ExitCode);
+        await holdfast.UntilMoveAsync("leftWithoutTtl", "0");
         Assert.Equal(Bulk("in"), await own.AskAsync("GET late"));
         Assert.Equal(1, await own.AskNumberAsync("DEL leaves"));
         Assert.Equal(2, await Redis.AskNumberAsync("DEL early late leaves"));

@@ -157,6 +157,15 @@ public sealed class ScheduledBackupsTests : IDisposable
         Assert.Equal(backups.Activity.LastSave, Restart().Activity.LastSave);
     }
 
+    [Fact]
+    public async Task A_backup_just_before_the_time_of_day_does_not_delay_that_one()
+    {
+        BackupSchedule daily = new(TimeSpan.FromDays(1), Keep: 2, new(new(0, 1), TimeZoneInfo.Utc));
+        ScheduledBackups backups = new(daily, _series, BackUpAsync, _time, NullLogger.Instance);
+
+        Assert.Equal(TimeSpan.FromMinutes(1), await backups.StepAsync(CancellationToken.None));
+    }
+
     /// <summary>Writes a backup of one file.</summary>
     private static string Write(string path)
     {
