@@ -66,9 +66,9 @@ public sealed class StatusPageTests
         await using var proxy = await ProxyProcess.StartAsync([holdfast.Redis!]);
         await holdfast.Redis!.AskAsync("SET a 1", "FLUSHDB");
 
-        const string Users = @"notice Warning"">[^<]*flushed.*\n.*>Sessions in use<";
-        await UntilShownAsync(holdfast.Admin, Users);
-        await UntilShownAsync(proxy.Admin, Users, ">proxy at redis://", ">serving<", ">Commands<");
+        const string Users = @"notice Warning"">[^<]*flushed.*\n.*>Sessions in use";
+        await UntilShownAsync(holdfast.Admin, $"{Users}<");
+        await UntilShownAsync(proxy.Admin, $"{Users}, at least<", ">proxy at redis://", ">serving<", ">Commands<");
     }
 
     private static Task UntilShownAsync(Uri admin, params string[] patterns) => Eventually.TrueAsync(
