@@ -135,11 +135,12 @@ internal sealed class LossRule
 
         var sinceMs = settled.Max(one => one.LastHitMs) + 1;
         var lost = _silent.FindAll(one => FellSilent(one, sinceMs));
+        var cause = 2 * lost.Count(one => one.FailedAtMs > 0) > lost.Count ? LossCause.DroppedCookies : LossCause.ChangedCookies;
 
         // Behind a balancer without stickiness, this instance sees only a part of its users log in.
         var expected = Math.Max(lost.Count(one => one.IsNew), lost.Count / UsersPerLogin);
         return CountExtraLogins(sinceMs, Math.Min(_nowMs, sinceMs + MaxSilenceMs), deviations: 4) >= expected / 2.0
-            ? Judge(new(LossCause.ChangedCookies, sinceMs), lost, lost.Count, sinceMs, MinShareOfSilent)
+            ? Judge(new(cause, sinceMs), lost, lost.Count, sinceMs, MinShareOfSilent)
             : null;
     }
 
