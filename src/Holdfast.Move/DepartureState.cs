@@ -63,7 +63,7 @@ internal enum DeparturePhase
     /// <summary>Redis is the source of truth. The copy of a key is corrected before its first use, or by a sweep.</summary>
     HandingOver,
 
-    /// <summary>All keys in Redis are correct. It lacks those that the store cannot list, until they are used.</summary>
+    /// <summary>All keys in Redis are correct. An unlisted key is copied at the next request for that key.</summary>
     Leftover,
 
     /// <summary>The ledgers are being removed.</summary>

@@ -5,8 +5,8 @@ using Holdfast.Sessions;
 namespace Holdfast.Move;
 
 /// <summary>
-/// Entries that say: read the state of the move before you serve. A move out writes them before its switch. On Cassandra they lie on
-/// different hosts, so an instance can usually read one of them if it can read any session.
+/// Entries that say: read the state of the move before you serve. A move out writes them before its switch. Cassandra spreads the entries over
+/// different hosts, so one dead host rarely hides all witnesses.
 /// </summary>
 internal static class Witnesses
 {

@@ -150,7 +150,7 @@ internal sealed class AccessControl
         }
     }
 
-    /// <summary>The name only decides between those who share a password, because HTTP clients and proxies of 0.4.0 do not send it.</summary>
+    /// <summary>The user name matters only if callers share a password. HTTP clients and proxies of 0.4.0 send no user name.</summary>
     private string? LogInWithPassword(string hash, LoginAttempt attempt) =>
         _list?.FindPassword(hash, attempt.User) ?? _passwords?.LogIn(hash, attempt) ?? _list?.FindUnsharedPassword(hash);
 

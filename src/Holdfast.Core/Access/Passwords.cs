@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Holdfast.Access;
 
-/// <summary><c>redis.password</c>, or the lines of its file, and who uses them. Thread-safe, with one change at a time.</summary>
+/// <summary>Holds the valid passwords, and the last login with each password. Thread-safe, with one change at a time.</summary>
 internal sealed class Passwords
 {
     private const string Marker = "default:";

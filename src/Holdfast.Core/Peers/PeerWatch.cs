@@ -70,7 +70,7 @@ internal sealed class PeerWatch : IDisposable
     /// <summary>The key whose read shows that the instance can read. It need not exist.</summary>
     public SessionKey Probe { get; init; } = InternalKeys.Probe;
 
-    /// <summary>The source of <see cref="PeerAnswer.ClientsFail"/>. It must ignore the peers, or they would keep each other degraded.</summary>
+    /// <summary>The source of <see cref="PeerAnswer.ClientsFail"/>. Only local failures count, or two peers would keep each other degraded.</summary>
     public Func<bool> ReadClientsFail { get; set; } = () => false;
 
     public ListedIds ReadIds()

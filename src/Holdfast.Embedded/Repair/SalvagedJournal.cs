@@ -141,7 +141,7 @@ internal sealed class SalvagedJournal(string path) : IDisposable
 
         public JournalHeader? Header { get; }
 
-        /// <summary>The newest generation of its valid sectors; -1 if it has none.</summary>
+        /// <summary>The newest generation in the file's valid sectors; -1 if no sector is valid.</summary>
         public long Number { get; } = -1;
     }
 }

@@ -118,7 +118,7 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
 
     /// <summary>
     /// Once web servers may use Redis, a new ledger could undo their logouts. This process may have stood still until then, so it reads
-    /// the phase before and after. It reads the keys again too: after a flush, the ledger stays closed to those who hold older values.
+    /// the phase before and after. The keys are read again too, so that a value from before a flush cannot reopen the ledger.
     /// </summary>
     private async Task<bool> TryOpenAsync(int database, IEnumerable<SessionKey> keys, bool handsOver)
     {
