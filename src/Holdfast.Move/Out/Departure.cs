@@ -1,6 +1,5 @@
 using Holdfast.Configuration;
 using Holdfast.Move.Old;
-using Holdfast.Sessions;
 
 namespace Holdfast.Move.Out;
 
