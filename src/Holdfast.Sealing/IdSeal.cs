@@ -24,12 +24,7 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret, ReadOnlyMemory<byte> p
 
     /// <summary>Another secret from the same file, whatever its line ends are.</summary>
     public static byte[] Derive(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> purpose) =>
-        HKDF.DeriveKey(
-            HashAlgorithmName.SHA256,
-            Encoding.Latin1.GetBytes(UnixSpelling(Bare(Encoding.Latin1.GetString(secret)))),
-            32,
-            info: purpose.ToArray()
-        );
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, SecretText.Normalize(secret), 32, info: purpose.ToArray());
 
     /// <summary>Returns 0 for an id that is too long for the header.</summary>
     public static ushort SealedBytes(int idBytes) =>
@@ -78,7 +73,8 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret, ReadOnlyMemory<byte> p
     /// <summary>The first key seals. The other keys open ids from a time when the file had other line ends.</summary>
     private static byte[][] KeysOf(ReadOnlySpan<byte> secret) =>
         [
-            .. Spellings(Encoding.Latin1.GetString(secret))
+            .. SecretText
+                .Spellings(Encoding.Latin1.GetString(secret))
                 .Distinct(StringComparer.Ordinal)
                 .Select(text =>
                     HKDF.DeriveKey(
@@ -108,24 +104,4 @@ internal sealed class IdSeal(ReadOnlyMemory<byte> secret, ReadOnlyMemory<byte> p
 
         return null;
     }
-
-    /// <param name="file">A character is a byte.</param>
-    private static string[] Spellings(string file)
-    {
-        string bare = Bare(file);
-        string unix = UnixSpelling(bare);
-        string windows = unix.Replace("\n", "\r\n", StringComparison.Ordinal);
-        return [file, bare, $"{bare}\n", $"{bare}\r\n", unix, $"{unix}\n", windows, $"{windows}\r\n"];
-    }
-
-    private static string Bare(string file)
-    {
-        const string ByteOrderMark = "\u00EF\u00BB\u00BF";
-        return (file.StartsWith(ByteOrderMark, StringComparison.Ordinal) ? file[ByteOrderMark.Length..] : file).TrimEnd(
-            '\r',
-            '\n'
-        );
-    }
-
-    private static string UnixSpelling(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal);
 }

@@ -6,6 +6,7 @@ using System.Text;
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Peers;
+using Holdfast.Sessions;
 
 namespace Holdfast.Hosting;
 
@@ -65,9 +66,8 @@ internal static class OwnRow
 
         void AddSecret(string setting, byte[] secret)
         {
-            var text = Encoding.Latin1.GetString(secret).TrimEnd('\r', '\n').Replace("\r\n", "\n", StringComparison.Ordinal);
             digests[setting] = InstanceRow.Digest(secret);
-            digests[setting + InstanceRow.AsText] = InstanceRow.Digest(Encoding.Latin1.GetBytes(text));
+            digests[setting + InstanceRow.AsText] = InstanceRow.Digest(SecretText.Normalize(secret));
         }
     }
 
