@@ -1,27 +1,15 @@
-using System.Security.Cryptography;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
 
 /// <summary>Walks through the old store and copies each page. Each failure is a <see cref="StoreFailedException"/>.</summary>
-/// <remarks>
-/// One process copies at a time, and another takes over when its progress is no longer saved. That only saves work: a page that is copied
-/// twice changes nothing.
-/// </remarks>
 internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store, Intake intake, TimeProvider time)
 {
-    private const long TakeOverMs = 5_000;
-
     /// <summary>Even a short copy lasts so long, so that another writer to the old store is noticed.</summary>
     private const long ShortestCopyMs = 3_000;
 
-    /// <summary>Counting what is left walks through the old store, and may take only this share of the time.</summary>
-    private const int RestFactor = 20;
-
-    private static readonly TimeSpan s_saveInterval = TimeSpan.FromSeconds(1);
-
-    private readonly string _process = RandomNumberGenerator.GetHexString(16);
+    private readonly WalkLease _lease = new();
     private long _nextCountMs;
 
     /// <summary>Goes on with the copy, unless another process does. Returns true when the old store has nothing more to give.</summary>
@@ -43,7 +31,7 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
         {
             var saving = progress;
             move = (await record.UpdateAsync(state => Saved(state, saving), stopping))!;
-            if (move is not { Phase: MovePhase.Copying } || move.Copier != _process)
+            if (move is not { Phase: MovePhase.Copying } || move.Copier != _lease.Process)
             {
                 return false;
             }
@@ -69,10 +57,17 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
         await old.DescribeAsync() is { IsHoldfast: true, HasOnlyStrings: false } ? store.Capabilities.SealedImport : null;
 
     private bool MayCopy(MoveState move) =>
-        move.Phase == MovePhase.Copying && (move.Copier == _process || Math.Abs(store.NowMs - move.SavedAtMs) > TakeOverMs);
+        move.Phase == MovePhase.Copying && _lease.MayWalk(move.Copier, move.SavedAtMs, store.NowMs);
 
     private MoveState? Saved(MoveState? move, WalkProgress progress) =>
-        move is not null && MayCopy(move) ? move with { Copier = _process, SavedAtMs = store.NowMs, Progress = progress } : move;
+        move is not null && MayCopy(move)
+            ? move with
+            {
+                Copier = _lease.Process,
+                SavedAtMs = store.NowMs,
+                Progress = progress,
+            }
+            : move;
 
     private async Task<WalkProgress> BeginAsync()
     {
@@ -101,7 +96,7 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
         {
             stopping.ThrowIfCancellationRequested();
             progress = await CopyPageAsync(arrivals, progress, import);
-        } while (progress.Databases.Count > 0 && time.GetElapsedTime(began) < s_saveInterval);
+        } while (progress.Databases.Count > 0 && time.GetElapsedTime(began) < WalkLease.SaveInterval);
 
         await old.DemandFenceAsync();
         return (await old.ReadInfoAsync("server")).Run == progress.OldRun ? progress : await BeginAsync();
@@ -143,7 +138,7 @@ internal sealed class Copier(MoveRecord record, OldStore old, IEntryStore store,
         }
 
         await old.DemandFenceAsync();
-        _nextCountMs = store.NowMs + Math.Max(TakeOverMs, RestFactor * (store.NowMs - beganMs));
+        _nextCountMs = store.NowMs + Math.Max(WalkLease.TakeOverMs, WalkLease.RestFactor * (store.NowMs - beganMs));
         return unlisted;
     }
 }

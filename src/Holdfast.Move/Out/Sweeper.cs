@@ -1,24 +1,17 @@
-using System.Security.Cryptography;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move.Out;
 
 /// <summary>
-/// Compares both stores of a move out again and again, and enters the next phase when a sweep allows it. One process sweeps at a time,
-/// and another takes over when its progress is no longer saved. Each failure is a <see cref="StoreFailedException"/>.
+/// Compares both stores of a move out again and again, and enters the next phase when a sweep allows it. Each failure is a
+/// <see cref="StoreFailedException"/>.
 /// </summary>
 internal sealed class Sweeper(IEntryStore store, OldStore redis, SweepPages pages, DepartureRecord record, TimeProvider time)
 {
-    private const long TakeOverMs = 5_000;
     private const long MinRestMs = 3_000;
 
-    /// <summary>The rest after a sweep is so many times as long as the sweep.</summary>
-    private const int RestFactor = 20;
-
-    private static readonly TimeSpan s_saveInterval = TimeSpan.FromSeconds(1);
-
-    private readonly string _process = RandomNumberGenerator.GetHexString(16);
+    private readonly WalkLease _lease = new();
 
     /// <summary>Sweeps for a second, if a sweep is due. Returns false if none is.</summary>
     public async Task<bool> TryRunAsync(CancellationToken stopping)
@@ -35,7 +28,7 @@ internal sealed class Sweeper(IEntryStore store, OldStore redis, SweepPages page
         while (
             sweep is { Steps: [var step, ..] }
             && step.Kind == state.Sweep!.Steps[0].Kind
-            && time.GetElapsedTime(began) < s_saveInterval
+            && time.GetElapsedTime(began) < WalkLease.SaveInterval
         )
         {
             stopping.ThrowIfCancellationRequested();
@@ -54,11 +47,7 @@ internal sealed class Sweeper(IEntryStore store, OldStore redis, SweepPages page
 
     private bool IsDue(DepartureState state) =>
         state.Phase is not (DeparturePhase.Abandoned or >= DeparturePhase.Closing)
-        && (
-            state.Sweep is null
-                ? store.NowMs >= state.NextSweepMs
-                : state.Sweeper == _process || Math.Abs(store.NowMs - state.SavedAtMs) > TakeOverMs
-        );
+        && (state.Sweep is null ? store.NowMs >= state.NextSweepMs : _lease.MayWalk(state.Sweeper, state.SavedAtMs, store.NowMs));
 
     private DepartureState Save(DepartureState state, SweepProgress sweep)
     {
@@ -66,9 +55,9 @@ internal sealed class Sweeper(IEntryStore store, OldStore redis, SweepPages page
         var isWished = state is { Sweep: not null, NextSweepMs: 0 };
         state = state with
         {
-            Sweeper = _process,
+            Sweeper = _lease.Process,
             SavedAtMs = store.NowMs,
-            NextSweepMs = isWished ? 0 : store.NowMs + Math.Max(MinRestMs, RestFactor * sweep.WorkMs),
+            NextSweepMs = isWished ? 0 : store.NowMs + Math.Max(MinRestMs, WalkLease.RestFactor * sweep.WorkMs),
         };
         if (sweep.Steps.Count > 0)
         {
