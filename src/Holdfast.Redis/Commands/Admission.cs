@@ -38,7 +38,7 @@ internal static class Admission
         var operation = command.OperationOf?.Invoke(call.Arguments) ?? command.Operation;
         if (caller is not null)
         {
-            CheckRights(call, caller, operation);
+            CheckRights(call, caller, operation | command.NeedsRightsOf);
         }
 
         if (call.Client.IsOnlySubscriber && !command.Has(Traits.WhileSubscribed))

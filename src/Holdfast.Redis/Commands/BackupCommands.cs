@@ -1,8 +1,6 @@
-using Holdfast.Access;
 using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
-using Holdfast.Transactions;
 
 namespace Holdfast.Redis.Commands;
 
@@ -11,7 +9,8 @@ internal static class BackupCommands
 {
     public static readonly Command[] Rows =
     [
-        new("BGSAVE", -1, Keys.None, Operation.None, BeginBackup, Traits.NotInScripts),
+        // Each backup displaces the oldest one, so a caller could destroy them all.
+        new("BGSAVE", -1, Keys.None, Operation.None, BeginBackup, Traits.NotInScripts) { NeedsRightsOf = Operation.Flush },
         new("LASTSAVE", 1, Keys.None, Operation.None, LastSaveAsync),
     ];
 
@@ -20,13 +19,6 @@ internal static class BackupCommands
         if (call.Arguments.Count > 2 || (call.Arguments.Count == 2 && call.Arguments.WordAt(1) != "SCHEDULE"))
         {
             throw Errors.Syntax();
-        }
-
-        // Each backup displaces the oldest one, so a caller could destroy them all.
-        call.Client.Login.TryFindCaller(out var caller);
-        if (caller is not null && SessionService.FindMissingRights(caller, Operation.Flush) is not Rights.None and var missing)
-        {
-            throw Errors.Forbidden(caller, missing);
         }
 
         var backups = BackupsOf(call);

@@ -43,6 +43,9 @@ internal sealed record Command(
     /// <summary>The index of the destination key, which the command overwrites without a read.</summary>
     public int? ReplacedKey { get; init; }
 
+    /// <summary>An operation whose rights the caller needs too, although the command does not perform it.</summary>
+    public Operation NeedsRightsOf { get; init; }
+
     /// <summary>The position in <see cref="CommandTable.All"/>.</summary>
     public int Index { get; init; }
 

@@ -93,5 +93,7 @@ public sealed class CommandPageTests
     private static string NameOf(Command command) => $"`{command.Name}`";
 
     private static string RightsOf(Command command) =>
-        AccessList.ToText(SessionService.RightsFor(command.Operation)).Replace(" and ", ", ", StringComparison.Ordinal);
+        AccessList
+            .ToText(SessionService.RightsFor(command.Operation | command.NeedsRightsOf))
+            .Replace(" and ", ", ", StringComparison.Ordinal);
 }
