@@ -12,6 +12,7 @@ internal static class ConfigurationWarnings
             .. FindEmpty(options, written),
             .. FindRepeated(written),
             .. FindExposed(written),
+            .. FindPathsAsSecrets(written),
             .. FindMisdirected(options, written),
         ];
 
@@ -243,6 +244,14 @@ internal static class ConfigurationWarnings
     }
 
     private static bool IsPassword(WrittenSetting one) => one.Entry.Path is "redis.password" or "redis.password_file";
+
+    /// <summary>A path is easy to guess, and no client would send it.</summary>
+    private static IEnumerable<string> FindPathsAsSecrets(IReadOnlyList<WrittenSetting> written) =>
+        from one in written
+        where Settings.ByPath.ContainsKey($"{one.Entry.Path}_file")
+        where Path.IsPathRooted(one.Entry.Text) && File.Exists(one.Entry.Text)
+        select $"{one.Source.Place}: {one.Entry.Path}: is the path of a file, and is taken as it stands: "
+            + $"to use the file's content, set {one.Entry.Path}_file";
 
     /// <summary>Every user of a machine can read the arguments of its processes.</summary>
     private static IEnumerable<string> FindExposed(IReadOnlyList<WrittenSetting> written) =>

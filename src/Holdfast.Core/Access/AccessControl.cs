@@ -59,7 +59,7 @@ internal sealed class AccessControl
         }
 
         // Such a text is a password only at the start, because it was one for 0.4.0. Here an operator has removed the last line.
-        if (next.PasswordPath is not null && !PasswordFile.HasLines(next.Password))
+        if (next.PasswordPath is not null && !PasswordFile.HasLines(next.Password) && !passwords.Has(next.Password))
         {
             const string Problem = "the file has only comments or blank lines: add a password";
             logger.PasswordNotReloaded(Problem);

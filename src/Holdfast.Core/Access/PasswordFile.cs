@@ -8,7 +8,7 @@ internal static class PasswordFile
     public const int MaxPasswordBytes = 1024;
 
     private const int MaxLines = 1024;
-    private const int ShortLength = 8;
+    private const int ShortLength = 9;
 
     /// <summary>The lines that are passwords. Spaces belong to a password, but a blank line or a comment is none unless the file has nothing else.</summary>
     public static List<(int Number, string Text)> LinesOf(string text) => HasLines(text) ? [.. FindLines(text)] : [(1, text)];
@@ -49,8 +49,8 @@ internal static class PasswordFile
         return from line in lines
             let warning = line.Text switch
             {
-                _ when IsComment(line.Text) || (lines.Count > 1 && line.Text.TrimStart()[0] == '#') =>
-                    $"looks like a comment, {IsPassword}",
+                _ when IsComment(line.Text) => "looks like a comment, and is a password only while the file has no other line",
+                _ when lines.Count > 1 && line.Text.TrimStart()[0] == '#' => $"looks like a comment, {IsPassword}",
                 [.., var last] when char.IsWhiteSpace(last) => $"ends with a space or a tab, {IsPart}",
                 [var first, ..] when char.IsWhiteSpace(first) => $"begins with a space or a tab, {IsPart}",
                 _ when line.Text.AsSpan().ContainsAny("\0\r\uFEFF\uFFFD") =>

@@ -30,6 +30,8 @@ internal sealed class Passwords
     /// <summary>Whether <see cref="LogIn"/> has returned this credential. It outlasts its password, as a login on Redis does.</summary>
     public static bool HasIssued(string? credential) => credential?.StartsWith(Marker, StringComparison.Ordinal) is true;
 
+    public bool Has(string password) => _byHash.ContainsKey(AccessList.CredentialOf(Encoding.UTF8.GetBytes(password)));
+
     /// <summary>Sets the passwords. One that moves to another line keeps its last use.</summary>
     /// <param name="isFile">Whether the text is that of a <see cref="PasswordFile"/>.</param>
     /// <returns>Whether there were other passwords before.</returns>

@@ -120,7 +120,7 @@ internal sealed record RedisUrl(
 
     private static FormatException NoUrl() =>
         new(
-            $"expected a URL such as {Example}, rediss:// for TLS, redis+sentinel://HOST/NAME or unix:///PATH. In a password, write / as %2F, "
-                + "# as %23 and @ as %40. Another Holdfast is reached through its Redis listener"
+            "expected a URL such as redis://HOST:6379, rediss:// for TLS, redis+sentinel://HOST/NAME or unix:///PATH. In a password, write / as %2F, "
+                + "# as %23 and @ as %40. An HTTP port does not work"
         );
 }

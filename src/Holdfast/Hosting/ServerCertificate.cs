@@ -98,7 +98,8 @@ internal sealed class ServerCertificate
         }
         catch (Exception failure) when (failure is CryptographicException or ArgumentException or IOException or UnauthorizedAccessException)
         {
-            throw new IOException($"{setting} cannot be used: {failure.Message}", failure);
+            var reason = failure is ArgumentException { ParamName: "privateKey" } ? "the key belongs to another certificate" : failure.Message;
+            throw new IOException($"{setting} cannot be used: {reason}", failure);
         }
     }
 }

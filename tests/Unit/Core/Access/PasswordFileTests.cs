@@ -60,6 +60,25 @@ public sealed class PasswordFileTests : IDisposable
     }
 
     [Fact]
+    public void An_unchanged_password_that_looks_like_a_comment_is_reloaded()
+    {
+        var options = Load("# one").Options.Access;
+
+        Assert.Null(AccessControl.ReloadPassword(AccessControl.Create(options, _time), options, [], NullLogger.Instance));
+    }
+
+    [Fact]
+    public void The_path_of_a_file_as_the_password_gets_a_warning()
+    {
+        var path = _folder.Write("MARKER", "one");
+
+        var warning = Assert.Single(Reading.Load($"redis: {{listen_port: 6379, password: '{path}'}}").Warnings);
+
+        Assert.EndsWith("set redis.password_file", warning, StringComparison.Ordinal);
+        Assert.DoesNotContain("MARKER", warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_password_in_the_configuration_has_no_lines()
     {
         var access = AccessControl.Create(Reading.Options("redis.password: \"one\\ntwo\"").Access, _time)!;
@@ -84,6 +103,7 @@ public sealed class PasswordFileTests : IDisposable
     [InlineData("MARKER-one\nMARKER-two \n", "line 2 ends with a space")]
     [InlineData("MARKER-one\n#MARKER-two", "line 2 looks like a comment")]
     [InlineData("# MARKER", "line 1 looks like a comment")]
+    [InlineData("MARKER-one\nAb3dQQ==", "line 2 is easy to guess")]
     [InlineData("MARKER-one\nQQ==", "line 2 is easy to guess")]
     [InlineData("MARKER-one\rMARKER-two", "line 1 has an invisible")]
     public void A_doubtful_line_is_named_and_not_shown(string text, string warning)

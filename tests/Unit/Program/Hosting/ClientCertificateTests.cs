@@ -107,7 +107,8 @@ public sealed class ClientCertificateTests : IDisposable
 
         server.Server.Reload();
 
-        await server.LogLineAsync("The certificates cannot be reloaded (tls.cert");
+        var line = await server.LogLineAsync("The certificates cannot be reloaded (tls.cert");
+        Assert.Contains("the key belongs to another certificate", $"{line}", StringComparison.Ordinal);
         Assert.Equal("HTTP/1.1 200 OK", await GetAsync(server, "/healthz", null));
     }
 
