@@ -37,7 +37,7 @@ internal sealed class ClusterEntries(
         CancellationToken cancellationToken
     )
     {
-        longestTtl.Note(ttl);
+        NoteTtl(key, ttl);
         SessionValues values = new(key, value, ttl);
         CqlResult result = await Cluster.ExecuteAsync(statements.Set, values, timestamp, cancellationToken).ConfigureAwait(false);
         return RepeatableWrite.ResultOf(
@@ -77,7 +77,7 @@ internal sealed class ClusterEntries(
         {
             if (values.Ttl is { } ttl)
             {
-                longestTtl.Note(ttl);
+                NoteTtl(values.Key, ttl);
             }
 
             return Cluster.ExecuteAsync(statement, values, timestamp, deadline - Time.GetElapsedTime(began), cancellationToken);
@@ -135,5 +135,14 @@ internal sealed class ClusterEntries(
         long afterWrite = long.CreateSaturating((Int128)written + TimestampGenerator.AfterRead); // a delete also wins a tie
         long? timestamp = await Cluster.StampAsync(fence, afterWrite).ConfigureAwait(false);
         return (timestamp, read.Outcome == CqlOutcome.Success);
+    }
+
+    /// <summary>The service's own entries, such as the state of a move, are no sessions.</summary>
+    private void NoteTtl(SessionKey key, SessionTtl ttl)
+    {
+        if (Databases.DatabaseOf(key.Utf8.Span) is not null)
+        {
+            longestTtl.Note(ttl);
+        }
     }
 }

@@ -75,6 +75,8 @@ internal sealed class SessionValues(SessionKey key) : ICqlValues
     /// <summary>Null except for a write.</summary>
     public SessionTtl? Ttl => _ttl;
 
+    public SessionKey Key => key;
+
     public string? Caller => key.RequestId;
 
     public int Count => _ttl is null ? 1 : 3;

@@ -9,6 +9,9 @@ namespace Holdfast.Cassandra.Atomic;
 internal sealed class TableScan(CqlCluster cluster, AtomicStatements statements, PatternWatch patterns) : ITableScan
 {
     private const int RowsPerPage = 250;
+    private const int AttemptsPerPage = 3;
+
+    private readonly TokenSpan _span = new();
 
     public int Tables => patterns.HasTables ? 2 : 1;
 
@@ -19,8 +22,32 @@ internal sealed class TableScan(CqlCluster cluster, AtomicStatements statements,
     )
     {
         string name = table == 0 ? statements.PlainTable : statements.Table;
-        long token = cursor ^ long.MinValue;
-        string cql = Invariant($"SELECT token(key), key FROM {name} WHERE token(key) > {token} LIMIT {RowsPerPage}");
+        (WriteResult Result, IReadOnlyList<SessionKey> Keys, long Cursor) page = default;
+        for (int attempt = 0; attempt < AttemptsPerPage; attempt++)
+        {
+            page = await ReadAfterAsync(name, cursor ^ long.MinValue, cancellationToken);
+            if (page.Result.Status == StoreStatus.Ok)
+            {
+                _span.NoteSuccess();
+                break;
+            }
+
+            _span.NoteFailure();
+        }
+
+        return page;
+    }
+
+    private async Task<(WriteResult, IReadOnlyList<SessionKey>, long)> ReadAfterAsync(
+        string name,
+        long token,
+        CancellationToken cancellationToken
+    )
+    {
+        long last = _span.LastAfter(token);
+        string cql = Invariant(
+            $"SELECT token(key), key FROM {name} WHERE token(key) > {token} AND token(key) <= {last} LIMIT {RowsPerPage}"
+        );
         try
         {
             CqlResult result = await cluster.QueryAsync(cql, ConsistencyLevel.LocalQuorum, cancellationToken);
@@ -32,7 +59,8 @@ internal sealed class TableScan(CqlCluster cluster, AtomicStatements statements,
                 keys.Add(new SessionKey(rows.Column(1).ToArray()));
             }
 
-            return (WriteResult.Ok, keys, keys.Count == RowsPerPage ? token ^ long.MinValue : 0);
+            long reached = keys.Count == RowsPerPage ? token : last;
+            return (WriteResult.Ok, keys, reached == long.MaxValue ? 0 : reached ^ long.MinValue);
         }
         catch (ClusterFailedException failure)
         {
