@@ -8,17 +8,40 @@ namespace Holdfast.Users.Stories;
 /// <summary>Collects the facts about a key or a cookie. Its reads renew nothing, and count as no use.</summary>
 internal sealed class StoryReader(IEntryStore store, UserWatch users)
 {
+    /// <summary>With a thousand databases, a whole search can outlast the command that waits for it.</summary>
+    private const long SearchMs = 10_000;
+
     /// <inheritdoc cref="Cookies.KeysOf" path="/param"/>
     /// <exception cref="HistoryException">The storage has failed.</exception>
     public async Task<SessionStory> ReadAsync(string text, string? prefix, int? database, CancellationToken cancellationToken)
     {
-        var named = (
-            from number in Enumerable.Range(0, users.DatabaseCount)
-            from name in Cookies.KeysOf(text, prefix)
-            select Databases.KeyOf(number, Encoding.UTF8.GetBytes(name))
-        ).ToList();
         await users.Flushes.RefreshAsync(cancellationToken);
-        var facts = await ReadAsync(named, cancellationToken);
+        var inUse = users.Sample.Sessions.ToLookup(session => session.Database);
+        var (found, occupied) = await store.Capabilities.FindDatabasesAsync(cancellationToken);
+        if (found.Status != StoreStatus.Ok)
+        {
+            throw new HistoryException(found.Reason);
+        }
+
+        var (beganMs, skipped) = (store.NowMs, 0);
+        List<SessionKey> named = [];
+        List<KeyFacts> facts = [];
+        foreach (var some in Enumerable.Range(0, users.DatabaseCount).OrderByDescending(IsLikely).Chunk(Databases.Count))
+        {
+            if (!IsLikely(some[0]) && store.NowMs - beganMs > SearchMs)
+            {
+                skipped += some.Length;
+                continue;
+            }
+
+            var keys = (
+                from number in some
+                from name in Cookies.KeysOf(text, prefix)
+                select Databases.KeyOf(number, Encoding.UTF8.GetBytes(name))
+            ).ToList();
+            named.AddRange(keys);
+            facts.AddRange(await ReadAsync(keys, cancellationToken));
+        }
 
         // The sample knows the keys of an application with a prefix of its own.
         if (!facts.Exists(key => key.LiveUntilMs is not null || key.End is not null || key.LastHitMs is not null))
@@ -28,7 +51,6 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
             );
         }
 
-        var inUse = users.Sample.Sessions.ToLookup(session => session.Database);
         if (database is null && inUse.Sum(sessions => sessions.Count()) >= SessionSample.MinCertain)
         {
             facts = facts.ConvertAll(key =>
@@ -39,10 +61,17 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
             );
         }
 
-        return new StoryTeller(store.NowMs, users.History.RetentionMs, store.Capabilities.KeepsExpired, users.Read().Loss).Tell(
-            facts,
-            database
-        );
+        var story = new StoryTeller(
+            store.NowMs,
+            users.History.RetentionMs,
+            store.Capabilities.KeepsExpired,
+            users.Read().Loss
+        ).Tell(facts, database);
+        var gap =
+            $"The time was too short to search {skipped} databases that seem unused. To search one, name it with --database.";
+        return skipped == 0 ? story : story with { Notes = [.. story.Notes, gap] };
+
+        bool IsLikely(int number) => number == database || inUse.Contains(number) || occupied.Contains(number);
     }
 
     private async Task<List<KeyFacts>> ReadAsync(IEnumerable<SessionKey> keys, CancellationToken cancellationToken)

@@ -137,7 +137,7 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
                 : "A flush keeps no list of its keys, so a key that never existed gets this answer too. So does a cookie that needs --prefix.";
         }
 
-        if (key.LiveUntilMs is null && end is null && !keepsExpired)
+        if (key.LiveUntilMs is null && end is null or { Kind: RecordKind.Flushed } && !keepsExpired)
         {
             yield return "This storage keeps nothing of an expired session, so it may have expired.";
         }
