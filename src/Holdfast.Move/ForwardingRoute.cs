@@ -10,14 +10,27 @@ namespace Holdfast.Move;
 /// <param name="changeOver">Called when the fence is there. Returns the route that the request takes instead.</param>
 internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake intake, Func<Task<IRoute>> changeOver) : IRoute
 {
+    private const long RecentMs = 15_000;
+
     public static readonly Limitation NoReceipts = new("the old store keeps no receipts", "Run 'holdfast move finish'.");
+
+    private static readonly Limitation s_noDatabase = new(
+        "Holdfast forwards to a Redis that lacks this database",
+        "Raise 'databases' there."
+    );
+
+    private volatile Failure? _failure;
+
+    public string? RecentFailure => _failure is { } last && store.NowMs - last.AtMs < RecentMs ? last.Reason : null;
 
     public RouteKind Kind => RouteKind.Forwarding;
 
     public IReplicas Replicas => old.Replicas;
 
-    /// <inheritdoc cref="OldStore.HasOnlyStrings"/>
-    public bool HasOnlyStrings => old.HasOnlyStrings;
+    public Limitation? WhyUnsupported(SessionKey key, Need need) =>
+        Databases.DatabaseOf(key.Utf8.Span) >= old.DatabaseCount ? s_noDatabase
+        : old.HasOnlyStrings ? StringEntries.WhyUnsupported(key, need)
+        : null;
 
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
@@ -83,7 +96,13 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             }
         }
 
-        return await ForwardAsync(changes, isRepeat: false, cancellationToken);
+        var result = await ForwardAsync(changes, isRepeat: false, cancellationToken);
+        if (result.Status is StoreStatus.Unavailable or StoreStatus.OutOfSpace)
+        {
+            _failure = new(result.Reason, store.NowMs);
+        }
+
+        return result;
     }
 
     public async ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken)
@@ -178,4 +197,6 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
         ];
         return own.Length > 0 ? store.CommitAsync(own, cancellationToken) : new(WriteResult.Ok);
     }
+
+    private sealed record Failure(string? Reason, long AtMs);
 }

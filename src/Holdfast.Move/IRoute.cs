@@ -24,6 +24,12 @@ internal interface IRoute
     /// <summary>Those of the other store, if the writes go there. Otherwise null.</summary>
     IReplicas? Replicas => null;
 
+    /// <summary>Why a forwarded write has failed in the last seconds, or null. A Redis that is full still answers each look.</summary>
+    string? RecentFailure => null;
+
+    /// <summary>What the other store cannot do, if the requests go there.</summary>
+    Limitation? WhyUnsupported(SessionKey key, Need need) => null;
+
     /// <inheritdoc cref="IEntryStore.ReadAsync"/>
     ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);
 

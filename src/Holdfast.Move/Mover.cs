@@ -74,6 +74,9 @@ internal sealed class Mover : IAsyncDisposable
             _ => StoreHealth.Healthy,
         };
 
+    /// <inheritdoc cref="IRoute.RecentFailure"/>
+    public string? RecentFailure => _moving.Route?.RecentFailure;
+
     public MoveView Describe()
     {
         var move = _record.Current;

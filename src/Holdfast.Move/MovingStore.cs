@@ -110,8 +110,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
 
         // A store that cannot list database 0 only searches the others, and that search knows nothing of the old store.
         var asked = need == Need.WholeDatabase ? Databases.KeyOf(0, default) : key;
-        return store.WhyUnsupported(asked, need)
-            ?? (_route is ForwardingRoute { HasOnlyStrings: true } ? StringEntries.WhyUnsupported(key, need) : null);
+        return store.WhyUnsupported(asked, need) ?? _route?.WhyUnsupported(key, need);
     }
 
     private ValueTask<EntryResult> ReadOnRouteAsync(SessionKey key, CancellationToken cancellationToken) =>

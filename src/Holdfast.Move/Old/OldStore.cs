@@ -41,6 +41,9 @@ internal sealed class OldStore(
     /// <summary>The key that a move out has in place of a fence. Lists leave it out.</summary>
     public string? Ledger { get; set; }
 
+    /// <summary>The server lacks the databases from this number on. Only a move out looks for that.</summary>
+    public int DatabaseCount { get; set; } = Databases.MaxCount;
+
     /// <summary>The key that tells all instances that this store is no longer the truth. Counts and lists leave it out.</summary>
     public string Fence { get; set; } = "holdfast:moved";
 

@@ -21,7 +21,7 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
         long foreign = 0;
         await foreach (var (database, stored) in ReadAsync(keys))
         {
-            var outdated = await FindOutdatedAsync(database, stored);
+            var outdated = IsUnneeded(database, stored) ? [] : await FindOutdatedAsync(database, stored);
             if (outdated.Count == 0)
             {
                 continue;
@@ -58,7 +58,8 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
             var live = stored.Where(copy => copy.Kind == ChangeKind.Put).Select(put => put.Key).ToList();
             held.AddRange(live);
             if (
-                await ledger.WriteAsync(database, stored, handsOver: true) is null
+                !IsUnneeded(database, stored)
+                && await ledger.WriteAsync(database, stored, handsOver: true) is null
                 && await TryOpenAsync(database, live, handsOver: true)
             )
             {
@@ -134,6 +135,19 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
 
         await ledger.OpenAsync(database, mustBeEmpty: !handsOver);
         return (await record.ReadAsync()).Phase <= lastPhase;
+    }
+
+    /// <summary>Redis may lack a database whose keys have all ended.</summary>
+    private bool IsUnneeded(int database, List<Change> stored)
+    {
+        if (database < redis.DatabaseCount)
+        {
+            return false;
+        }
+
+        return stored.TrueForAll(copy => copy.Kind != ChangeKind.Put)
+            ? true
+            : throw new StoreFailedException($"{redis.Name} {Ledger.Lacks(database)}");
     }
 
     private async Task<Dictionary<SessionKey, Change>> FindOutdatedAsync(int database, List<Change> stored)

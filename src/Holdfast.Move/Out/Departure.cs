@@ -1,5 +1,6 @@
 using Holdfast.Configuration;
 using Holdfast.Move.Old;
+using Holdfast.Sessions;
 
 namespace Holdfast.Move.Out;
 
@@ -27,6 +28,7 @@ internal sealed class Departure : IAsyncDisposable
     private readonly MirroringRoute _mirroring;
     private readonly HandingOverRoute _handingOver;
     private readonly ForwardingRoute _forwarding;
+    private OldServer? _counted;
 
     /// <exception cref="IOException">A file of <c>move.tls</c> cannot be used.</exception>
     public Departure(DepartureState state, MoveContext context)
@@ -159,10 +161,25 @@ internal sealed class Departure : IAsyncDisposable
     {
         if (await _record.HasSwitchedAsync())
         {
+            await _record.UpdateAsync(state => state with { NextSweepMs = 0 }); // the last keys may have been used since the last count
             return;
         }
 
         await OpenLedgersAsync(cancellationToken);
+        if (
+            _redis.DatabaseCount < _context.Intake.DatabaseCount
+            && _context.Store.Capabilities.Listing is null
+            && _record.Current.LastSweep is null
+        )
+        {
+            throw new StoreFailedException(
+                $"nothing was switched, because {_redis.Name} has fewer databases than Holdfast, and only a complete copy shows "
+                    + "that no key needs the others. Wait for 'holdfast move status' to show one, or raise 'databases' in Redis"
+            );
+        }
+
+        // An instance may have lost Redis since it confirmed an earlier attempt.
+        await _record.UpdateAsync(state => state.Phase == DeparturePhase.Armed ? state with { ArmedInstances = [] } : state);
         await _record.AdvanceAsync(DeparturePhase.Mirroring, DeparturePhase.Armed);
         for (var round = 0; FindUnarmed(await _record.ReadAsync()) is [_, ..] unarmed; round++)
         {
@@ -219,7 +236,7 @@ internal sealed class Departure : IAsyncDisposable
 
     private async Task OpenLedgersAsync(CancellationToken cancellationToken)
     {
-        await _redis.LookAsync();
+        await CountDatabasesAsync(await IdentifyAsync());
         foreach (var (database, _) in await _pages.CountAsync(cancellationToken))
         {
             await _ledger.OpenAsync(database, mustBeEmpty: true);
@@ -241,6 +258,16 @@ internal sealed class Departure : IAsyncDisposable
         }
     }
 
+    /// <summary>Only a restart of Redis changes their number.</summary>
+    private async Task CountDatabasesAsync(OldServer server)
+    {
+        if (_counted is null || _counted.Run != server.Run)
+        {
+            var count = await _ledger.CountDatabasesAsync(_context.Intake.DatabaseCount);
+            (_redis.DatabaseCount, _counted) = (count < _context.Intake.DatabaseCount ? count : Databases.MaxCount, server);
+        }
+    }
+
     private async Task CloseIfDueAsync()
     {
         if (_record.Current.Phase == DeparturePhase.Closing)
@@ -256,6 +283,7 @@ internal sealed class Departure : IAsyncDisposable
         {
             _redis.Known = _record.Current.Server;
             var server = await IdentifyAsync();
+            await CountDatabasesAsync(server);
             (Risks, Outage) = ([.. DepartureReport.FindRisks(await _redis.ReadInfoAsync("default"))], null);
             return server;
         }

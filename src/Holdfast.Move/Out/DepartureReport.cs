@@ -23,7 +23,7 @@ internal static class DepartureReport
             Target = state.Target,
             IsForwarding = state.IsForwarding,
             Done = shown is null ? null : Math.Max(0, shown.Seen - shown.Left),
-            Total = shown is null ? null : Math.Max(isRunning ? shown.Total : 0, shown.Seen),
+            Total = shown is null || (isRunning && shown.Total == 0) ? null : Math.Max(isRunning ? shown.Total : 0, shown.Seen),
             Left = last?.Left,
             LeftWithoutTtl = last?.LeftWithoutTtl,
             LeftUntil = last is { LeftUntilMs: > 0 } ? TimeOf(last.LeftUntilMs) : null,

@@ -11,6 +11,10 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
 
     public IReplicas Replicas => redis.Replicas;
 
+    public string? RecentFailure => redis.RecentFailure;
+
+    public Limitation? WhyUnsupported(SessionKey key, Need need) => redis.WhyUnsupported(key, need);
+
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
         await courier.HandOverAsync([key], Refuse);

@@ -21,6 +21,13 @@ internal sealed class Ledger(string id, OldStore redis)
         return 'Ok'
         """;
 
+    /// <summary>Hosted servers refuse CONFIG GET. The last database comes first, because it usually exists.</summary>
+    private const string CountDatabasesScript = """
+        local count = tonumber(ARGV[1])
+        while count > 1 and redis.pcall('SELECT', count - 1).err do count = count - 1 end
+        return count
+        """;
+
     private const string FindScript = """
         if (ARGV[1] ~= '0' and redis.pcall('SELECT', ARGV[1]).err) or redis.call('EXISTS', KEYS[1]) == 0 then return false end
         local found = {}
@@ -30,14 +37,18 @@ internal sealed class Ledger(string id, OldStore redis)
 
     public string Key { get; } = $"holdfast:move-out:{id}";
 
+    public static string Lacks(int database) => $"has no database {database}: raise its setting 'databases'";
+
+    public async Task<int> CountDatabasesAsync(int most) => (int)await RunAsync(CountDatabasesScript, [most]);
+
     /// <param name="mustBeEmpty">Refuses a database with other keys. They may be old sessions, whose users have logged out.</param>
     public async Task OpenAsync(int database, bool mustBeEmpty)
     {
         var obstacle = (string?)await RunAsync(OpenScript, [database, mustBeEmpty]) switch
         {
-            "NoDatabase" => $"has no database {database}: raise its setting 'databases'",
+            "NoDatabase" => Lacks(database),
             "NotEmpty" => $"has other keys in database {database}, and old sessions among them would undo logouts: "
-                + "send FLUSHDB there, or choose an empty Redis",
+                + "choose an empty Redis. FLUSHDB there helps too, but deletes any job queue or cache in that database",
             _ => null,
         };
         if (obstacle is not null)

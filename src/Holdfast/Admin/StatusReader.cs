@@ -44,7 +44,7 @@ internal sealed class StatusReader(
         var (state, summary, warnings) = StatusRule.Decide(
             [
                 .. StorageFindings.Of(storage, canaries(), instance.LeftPool),
-                .. StorageFindings.OfMove(move, mover.Health),
+                .. StorageFindings.OfMove(move, mover.Health, mover.RecentFailure),
                 .. StorageFindings.OfHiddenDatabases(count, service.DatabaseCount),
                 .. ListingFindings.Of(names?.Report),
                 .. ClientFindings.OfUsers(users),

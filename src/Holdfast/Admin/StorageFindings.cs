@@ -39,7 +39,7 @@ internal static class StorageFindings
     }
 
     /// <summary>During a move, a healthy engine does not mean that sessions are served.</summary>
-    public static IEnumerable<Finding> OfMove(MoveView move, StoreHealth health)
+    public static IEnumerable<Finding> OfMove(MoveView move, StoreHealth health, string? failedWrite)
     {
         if (!move.IsShown)
         {
@@ -51,6 +51,10 @@ internal static class StorageFindings
             yield return health.CanRead
                 ? new(Impact.ClientsFail, $"Only sessions that are copied can be read: {health.Reason}.")
                 : new(Impact.Outage, EngineStatus.Of(health).Summary);
+        }
+        else if (failedWrite is not null)
+        {
+            yield return new(Impact.ClientsFail, $"Forwarded writes fail: {failedWrite}.");
         }
 
         foreach (var warning in move.ListFindings())

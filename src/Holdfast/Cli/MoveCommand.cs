@@ -32,9 +32,13 @@ internal static class MoveCommand
     public static void Write(IAnsiConsole console, MoveView move)
     {
         console.WriteLine(move.Summary);
-        if (move is { Done: { } done, Total: { } total })
+        if (move.Done is { } done)
         {
-            console.WriteLine(Invariant($"copied: {done:N0} of {total:N0} keys"));
+            console.WriteLine(
+                move.Total is { } total
+                    ? Invariant($"copied: {done:N0} of {total:N0} keys")
+                    : Invariant($"checked: {done:N0} keys so far")
+            );
         }
 
         foreach (var warning in move.ListFindings())

@@ -132,6 +132,30 @@ public sealed class MoveOutTests : IAsyncLifetime
 
     [Fact]
     [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_Redis_with_fewer_databases_serves_its_own_and_a_full_one_degrades_the_state()
+    {
+        await using var holdfast = await StartAsync(("HOLDFAST__REDIS__DATABASES", "32"));
+        await holdfast.Redis!.AskAsync("SELECT 20", "SET ada in");
+        Assert.Contains("has no database 20", await holdfast.MoveOutAsync(_redis, exitCode: 1));
+        await holdfast.Redis!.AskAsync("SELECT 20", "DEL ada");
+        await holdfast.MoveOutAsync(_redis);
+        await holdfast.FinishAsync();
+
+        Assert.Contains("lacks this database", await holdfast.Redis!.AskAsync("SELECT 20"));
+        await holdfast.Redis!.AskAsync("SET bob in");
+        Assert.StartsWith("LIVE", (await holdfast.RunAsync("sessions", "why", "bob")).Output);
+
+        await Redis.AskAsync("CONFIG SET maxmemory 1");
+        await Eventually.TrueAsync(
+            async () =>
+                await holdfast.Redis!.AskAsync("SET kim in") != Ok
+                && (await holdfast.RunAsync("status")).Output.StartsWith("DEGRADED", StringComparison.Ordinal),
+            "the state"
+        );
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task A_Redis_that_loses_the_hand_over_gets_it_again()
     {
         await using var holdfast = await StartAsync();
