@@ -66,11 +66,13 @@ public sealed class CredentialChangeTests : IDisposable
     {
         using SwitchingSite express = new(store => ExampleApplication.StartExpressWithAsync(store, "", SetupFor(store)));
         using SwitchingSite django = new(store => ExampleApplication.StartDjangoWithAsync(store, SetupFor(store)));
-        SwitchingSite[] sites = [express, django];
+        using SwitchingSite shop = new(store => ExampleApplication.StartDjangoWithAsync(store, SetupFor(AsAclUser(store))));
+        SwitchingSite[] sites = [express, django, shop];
         await Task.WhenAll(
             sites.Select(site => site.StartAsync(new($"redis://default:{Credentials.FirstPassword}@{plain.Authority}")))
         );
 
+        _credentials.WriteCaller(Credentials.FirstPassword, NextPassword); // first, so the status shows that both are read
         _credentials.WritePasswords(Credentials.FirstPassword, NextPassword);
         await UntilStatusAsync("password line 2 .*not used", instances);
         await Task.WhenAll(sites.Select(site => site.SwitchAsync(0, _tls)));
@@ -80,18 +82,27 @@ public sealed class CredentialChangeTests : IDisposable
         await Task.WhenAll(sites.Select(site => site.SwitchAsync(1, _tls)));
         Array.ForEach(sites, site => site.StopReplaced());
         await UntilStatusAsync($"(password line 1|Redis port {plain.Port}) .*connections: 0", 2);
+        _credentials.WriteCaller(NextPassword);
         _credentials.WritePasswords(NextPassword);
         await UntilStatusAsync("password line", 1);
         await Eventually.TrueAsync(async () => await TestCertificate.PresentedAsync(_tls) == renewed, "the new certificate");
 
         await using var late = await RedisSocket.ConnectAsync(plain);
         Assert.StartsWith("-WRONGPASS", await late.AskAsync("AUTH", Credentials.FirstPassword), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "-WRONGPASS",
+            await late.AskAsync("AUTH", "shop", $"shop-{Credentials.FirstPassword}"),
+            StringComparison.Ordinal
+        );
         await Task.WhenAll(sites.Select(site => site.LetUsersVisitAsync()));
         await Task.WhenAll(sites.Select(site => site.StopAsync()));
 
         Task UntilStatusAsync(string line, int count) =>
             Eventually.TrueAsync(async () => Regex.Count(await readStatus(), line) == count, line);
     }
+
+    private static Uri AsAclUser(Uri store) =>
+        new(store.OriginalString.Replace("default:", "shop:shop-", StringComparison.Ordinal));
 
     private ClientSetup SetupFor(Uri store) => new(store.OriginalString, _credentials.Authority);
 }

@@ -1,4 +1,6 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Holdfast.Cql.Tests.Transport;
 
 namespace Holdfast.Acceptance.Frameworks;
@@ -14,12 +16,20 @@ internal sealed class Credentials : IDisposable
     public Credentials()
     {
         WritePasswords(FirstPassword);
+        WriteCaller(FirstPassword);
         RenewCertificate();
     }
 
     public string Authority => _pki.AuthorityPath;
 
     public void WritePasswords(params string[] lines) => Replace("password", string.Join('\n', lines));
+
+    /// <summary>Gives the ACL user <c>shop</c> these passwords, each after <c>shop-</c>.</summary>
+    public void WriteCaller(params string[] passwords)
+    {
+        var hashes = passwords.Select(one => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"shop-{one}"))));
+        Replace("access", string.Join('\n', hashes.Select(hash => $"shop password:sha256:{hash} read,write,delete *")));
+    }
 
     /// <summary>Returns its thumbprint.</summary>
     public string RenewCertificate()
@@ -36,6 +46,8 @@ internal sealed class Credentials : IDisposable
             ("HOLDFAST__TLS__CERT", _folder.Combine("cert.pem")),
             ("HOLDFAST__TLS__KEY", _folder.Combine("key.pem")),
             ("HOLDFAST__REDIS__TLS_PORT", $"{tlsPort}"),
+            ("HOLDFAST__REDIS__LISTEN_ADDRESS", "localhost"),
+            ("HOLDFAST__REDIS__IDLE_TIMEOUT", "10m"),
         ];
 
     public (string, string)[] ForInstance(int tlsPort) =>
@@ -44,6 +56,7 @@ internal sealed class Credentials : IDisposable
             ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
             ("HOLDFAST__HTTP__TLS_PORT", "0"),
             ("HOLDFAST__REDIS__PASSWORD_FILE", _folder.Combine("password")),
+            ("HOLDFAST__ACCESS__FILE", _folder.Combine("access")),
         ];
 
     public void Dispose()

@@ -37,7 +37,7 @@ public sealed class WholeDayTests
         {
             Attempts = Option("ONCE") is null ? Day.DefaultAttempts : 1,
             StoreComesFirst = true,
-            AlarmWait = TimeSpan.FromSeconds(isShortened ? 0 : 20),
+            AlarmWait = TimeSpan.FromSeconds(20),
         };
         await day.AddAsync(Option("APPLICATIONS")?.Split(',').Distinct().Select(Framework.Named) ?? Framework.All);
         string[] versions = [.. await day.ReadVersionsAsync(), await ServerVersions.ReadAsync()];

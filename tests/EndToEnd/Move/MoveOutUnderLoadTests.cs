@@ -25,27 +25,32 @@ public sealed class MoveOutUnderLoadTests : IDisposable
         _folder.Dispose();
     }
 
-    [Fact]
-    public async Task From_the_embedded_store()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task From_the_embedded_store(bool lists)
     {
-        var settings = Settings(MovesOut.Listing(_folder));
+        var settings = Settings(lists ? [MovesOut.Listing(_folder)] : []);
         await using var holdfast = await StartAsync();
-        await MoveAsync(holdfast.Redis!, holdfast, StartAsync, Keys);
+        await MoveAsync(holdfast.Redis!, holdfast, StartAsync, Keys, lists);
 
         Task<HoldfastProcess> StartAsync() => HoldfastProcess.StartAsync(_folder.Combine("data"), environment: settings);
     }
 
-    [Fact]
-    public async Task From_two_instances_behind_a_proxy()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task From_two_instances_behind_a_proxy(bool lists)
     {
         await using var postgres = await RealPostgres.StartPrimaryAsync();
-        var (url, listing) = (RealPostgres.UrlOf(postgres.Address), MovesOut.Listing(_folder));
+        var url = RealPostgres.UrlOf(postgres.Address);
+        (string, string)[] listing = lists ? [MovesOut.Listing(_folder)] : [];
         var settings = Settings(listing);
         await using var one = await Moves.StartOnPostgresAsync(url, settings);
         await using var other = await Moves.StartOnPostgresAsync(url, Settings(listing));
         await using var proxy = await ProxyProcess.StartAsync([one.Redis!, other.Redis!]);
         await proxy.UntilAllServeAsync();
-        await MoveAsync(proxy.Redis, one, () => Moves.StartOnPostgresAsync(url, settings), Keys);
+        await MoveAsync(proxy.Redis, one, () => Moves.StartOnPostgresAsync(url, settings), Keys, lists);
     }
 
     [Fact]
@@ -96,7 +101,13 @@ public sealed class MoveOutUnderLoadTests : IDisposable
             .. more,
         ];
 
-    private async Task MoveAsync(Uri address, HoldfastProcess killed, Func<Task<HoldfastProcess>> restart, int keys)
+    private async Task MoveAsync(
+        Uri address,
+        HoldfastProcess killed,
+        Func<Task<HoldfastProcess>> restart,
+        int keys,
+        bool lists = true
+    )
     {
         IdleSessions idle = new(keys);
         await idle.FillAsync(address);
@@ -117,6 +128,12 @@ public sealed class MoveOutUnderLoadTests : IDisposable
         await using var holdfast = await restart();
         await VisitAsync();
         Array.ForEach(_sites, site => site.ToggleOutage());
+        if (!lists)
+        {
+            await holdfast.MoveAsync(75, "finish", "--wait", "0s");
+            await idle.CheckAsync(address); // their users come back
+        }
+
         Assert.Contains("is done", await holdfast.FinishAsync());
 
         await Task.WhenAll(_sites.Select(site => site.SwitchAsync(0, redis.Address)));

@@ -14,6 +14,9 @@ internal sealed class SwitchingSite(Func<Uri, Task<ExampleApplication>> start) :
     private readonly List<Task> _users = [];
     private volatile bool _isStopping;
 
+    /// <summary>Users slow down meanwhile. On a small machine, they would starve the new server.</summary>
+    private volatile bool _isStartingServer;
+
     /// <summary>Odd while the store is killed.</summary>
     private int _outages;
 
@@ -30,7 +33,9 @@ internal sealed class SwitchingSite(Func<Uri, Task<ExampleApplication>> start) :
     /// <summary>Replaces a server by one that uses another store.</summary>
     public async Task SwitchAsync(int server, Uri store)
     {
+        _isStartingServer = true;
         _started.Add(await start(store));
+        _isStartingServer = false;
         Volatile.Write(ref _servers[server], _started[^1].Address);
         await LetUsersVisitAsync();
     }
@@ -124,7 +129,7 @@ internal sealed class SwitchingSite(Func<Uri, Task<ExampleApplication>> start) :
 
         async Task<string> SendAsync(Browser browser, Func<Task<string>> request)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
+            await Task.Delay(TimeSpan.FromMilliseconds(_isStartingServer ? 200 : 20), TimeProvider.System);
             browser.Application = Volatile.Read(ref _servers[random.Next(2)]);
             Interlocked.Increment(ref _pages[user]);
             try
