@@ -213,7 +213,19 @@ public sealed class TableRepairTests : IDisposable
         }
     }
 
+    /// <summary>RocksDB may compact the tables before the store has closed. The tests need them apart.</summary>
     private async Task FillAsync()
+    {
+        await WriteAsync();
+        for (var attempts = 1; Tables.Length < 3; attempts++)
+        {
+            Assert.InRange(attempts, 1, 100);
+            Directory.Delete(_folder.Data, recursive: true);
+            await WriteAsync();
+        }
+    }
+
+    private async Task WriteAsync()
     {
         await using var store = _folder.Open();
         await store.Commit([
