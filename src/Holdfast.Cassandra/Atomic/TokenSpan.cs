@@ -17,7 +17,7 @@ internal sealed class TokenSpan
     /// <summary>The span grows again, because a failure can have had another cause.</summary>
     public void NoteSuccess()
     {
-        if (++_successes == SuccessesPerDoubling)
+        if (++_successes >= SuccessesPerDoubling)
         {
             (_halvings, _successes) = (Math.Max(_halvings - 1, 0), 0);
         }

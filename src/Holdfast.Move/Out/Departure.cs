@@ -236,6 +236,7 @@ internal sealed class Departure : IAsyncDisposable
 
     private async Task OpenLedgersAsync(CancellationToken cancellationToken)
     {
+        _counted = null; // the operator may have changed an ACL
         await CountDatabasesAsync(await IdentifyAsync());
         foreach (var (database, _) in await _pages.CountAsync(cancellationToken))
         {

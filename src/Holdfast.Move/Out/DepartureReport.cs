@@ -27,7 +27,7 @@ internal static class DepartureReport
             Left = last?.Left,
             LeftWithoutTtl = last?.LeftWithoutTtl,
             LeftUntil = last is { LeftUntilMs: > 0 } ? TimeOf(last.LeftUntilMs) : null,
-            WaitsForUse = state.Phase == DeparturePhase.Leftover,
+            WaitsForUse = state is { Phase: DeparturePhase.Leftover, Sweep: null, NextSweepMs: not 0 },
             Problem = problem,
             Warnings = [.. FindWarnings(state), .. risks],
             IsShown = true,

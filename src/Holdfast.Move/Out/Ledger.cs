@@ -37,7 +37,8 @@ internal sealed class Ledger(string id, OldStore redis)
 
     public string Key { get; } = $"holdfast:move-out:{id}";
 
-    public static string Lacks(int database) => $"has no database {database}: raise its setting 'databases'";
+    public static string Lacks(int database) =>
+        $"has no database {database}: raise its setting 'databases', or allow SELECT to this user";
 
     public async Task<int> CountDatabasesAsync(int most) => (int)await RunAsync(CountDatabasesScript, [most]);
 
