@@ -1,0 +1,76 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+
+namespace Holdfast.Values.Paging;
+
+/// <summary>Names with values: the fields of a hash, or the members of a set or sorted set. The key of a returned row is its name.</summary>
+/// <remarks>
+/// The tree sorts by the start of each name's SHA-256. That number is the cursor of a scan, so no edit can move a name past a cursor, and
+/// no client can choose many names with one cursor.
+/// </remarks>
+internal sealed class NameTree(PageTree tree)
+{
+    /// <summary>JavaScript and Lua clients hold a cursor in a double.</summary>
+    private const int CursorBytes = 6;
+
+    private const int UnusedBits = 8 * (sizeof(long) - CursorBytes);
+
+    public int Count => tree.Count;
+
+    /// <summary>Returns the value of each name, or null.</summary>
+    public async ValueTask<List<ReadOnlyMemory<byte>?>> FindAsync(IEnumerable<ReadOnlyMemory<byte>> names)
+    {
+        var keys = names.Select(KeyOf).ToList();
+        await tree.PrefetchAsync(keys);
+        List<ReadOnlyMemory<byte>?> values = [];
+        foreach (var key in keys)
+        {
+            values.Add((await tree.FindAsync(key)).Row?.Value);
+        }
+
+        return values;
+    }
+
+    /// <summary>Returns the value that each row has replaced, or null.</summary>
+    public async ValueTask<List<ReadOnlyMemory<byte>?>> PutAsync(IEnumerable<Row> named)
+    {
+        var rows = named.Select(row => row with { Key = KeyOf(row.Key) }).ToList();
+        await tree.PrefetchAsync(rows.ConvertAll(row => row.Key));
+        List<ReadOnlyMemory<byte>?> replaced = [];
+        foreach (var row in rows)
+        {
+            replaced.Add((await tree.PutAsync(row))?.Value);
+        }
+
+        return replaced;
+    }
+
+    /// <summary>Returns the removed rows.</summary>
+    public async ValueTask<List<Row>> RemoveAsync(IEnumerable<ReadOnlyMemory<byte>> names) =>
+        (await tree.RemoveAsync(names.Select(KeyOf).ToList())).ConvertAll(Named);
+
+    /// <summary>Returns about so many rows, and the next cursor, which is 0 after the last row.</summary>
+    /// <param name="count">At least 1.</param>
+    public async ValueTask<(List<Row> Rows, long Cursor)> ScanAsync(long cursor, int count)
+    {
+        var start = await RankOfAsync(cursor);
+        var next =
+            count < Count - start ? CursorOf((await tree.ReadAsync(new Ranks(start + count - 1, 1)))[0]) + 1 : long.MaxValue;
+        var end = await RankOfAsync(next);
+        return ((await tree.ReadAsync(new Ranks(start, end - start))).ConvertAll(Named), end < Count ? next : 0);
+    }
+
+    private static ReadOnlyMemory<byte> KeyOf(ReadOnlyMemory<byte> name) =>
+        (byte[])[.. SHA256.HashData(name.Span).AsSpan(0, CursorBytes), .. name.Span];
+
+    private static Row Named(Row row) => row with { Key = row.Key[CursorBytes..] };
+
+    private static long CursorOf(Row row) => BinaryPrimitives.ReadInt64BigEndian([0, 0, .. row.Key.Span[..CursorBytes]]);
+
+    private async ValueTask<int> RankOfAsync(long cursor)
+    {
+        var key = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(key, cursor << UnusedBits);
+        return long.LeadingZeroCount(cursor) < UnusedBits ? Count : (await tree.FindAsync(key.AsMemory(0, CursorBytes))).Rank;
+    }
+}

@@ -1,0 +1,145 @@
+namespace Holdfast.Values.Paging;
+
+/// <summary>A node of a <see cref="PageTree"/>: a leaf with rows, or a branch with children. Its parent knows all but that content.</summary>
+/// <param name="height">0 for a leaf.</param>
+internal sealed class Page(int height)
+{
+    private List<Row>? _rows;
+    private List<Page>? _children;
+
+    public int Height => height;
+
+    public bool IsLeaf => height == 0;
+
+    /// <summary>Null for a new page, and for the top of a tree, which lies in the root.</summary>
+    public PageAddress? Address { get; set; }
+
+    /// <summary>No key below this page is lower, and all keys of its left neighbour are. A first child has no such bound.</summary>
+    public ReadOnlyMemory<byte> LowKey { get; set; }
+
+    /// <summary>The number of rows below this page.</summary>
+    public int Count { get; set; }
+
+    /// <summary>The size of those rows.</summary>
+    public long Bytes { get; set; }
+
+    /// <summary>The parent of an edited page is edited too.</summary>
+    public bool IsEdited { get; set; }
+
+    public bool IsLoaded => _rows is not null || _children is not null;
+
+    public List<Row> Rows
+    {
+        get => _rows ?? throw new InvalidOperationException("The page is no loaded leaf.");
+        set => _rows = value;
+    }
+
+    public List<Page> Children
+    {
+        get => _children ?? throw new InvalidOperationException("The page is no loaded branch.");
+        set => _children = value;
+    }
+
+    /// <summary>The index of the child that has, or would get, a key.</summary>
+    public int ChildOf(ReadOnlySpan<byte> key) =>
+        Search(Children, 1, key, static child => child.LowKey) is var index && index >= 0 ? index : ~index - 1;
+
+    /// <summary>The index of the row with a key, or the complement of the index that the row would get.</summary>
+    public int RowOf(ReadOnlySpan<byte> key) => Search(Rows, 0, key, static row => row.Key);
+
+    /// <summary>The children that have some of these ranks, each with the ranks within that child.</summary>
+    public IEnumerable<(Page Page, Ranks Ranks)> ChildrenIn(Ranks ranks)
+    {
+        var start = ranks.Start;
+        foreach (var child in Children)
+        {
+            var (first, end) = (Math.Max(start, 0), Math.Min(start + ranks.Count, child.Count));
+            start -= child.Count;
+            if (first < end)
+            {
+                yield return (child, new(first, end - first));
+            }
+        }
+    }
+
+    /// <summary>Sums up the content.</summary>
+    public void Recount() =>
+        (Count, Bytes) = IsLeaf
+            ? (Rows.Count, Rows.Sum(row => row.Bytes))
+            : (Children.Sum(child => child.Count), Children.Sum(child => child.Bytes));
+
+    /// <summary>Moves the right half into a new page.</summary>
+    public Page Split()
+    {
+        Page right = new(height) { IsEdited = true };
+        if (IsLeaf)
+        {
+            right.Rows = CutOff(Rows, MiddleRow());
+
+            // The shortest start of the key that still separates both leaves.
+            var key = right.Rows[0].Key;
+            right.LowKey = key[..Math.Min(key.Length, key.Span.CommonPrefixLength(Rows[^1].Key.Span) + 1)];
+        }
+        else
+        {
+            right.Children = CutOff(Children, Children.Count / 2);
+            right.LowKey = right.Children[0].LowKey;
+        }
+
+        right.Recount();
+        Recount();
+        return right;
+    }
+
+    /// <summary>Takes the content of the right neighbour.</summary>
+    public void Absorb(Page right)
+    {
+        if (IsLeaf)
+        {
+            Rows.AddRange(right.Rows);
+        }
+        else
+        {
+            right.Children[0].LowKey = right.LowKey;
+            Children.AddRange(right.Children);
+        }
+
+        IsEdited = true;
+        Recount();
+    }
+
+    private static List<T> CutOff<T>(List<T> list, int index)
+    {
+        var rest = list[index..];
+        list.RemoveRange(index, rest.Count);
+        return rest;
+    }
+
+    private static int Search<T>(List<T> list, int low, ReadOnlySpan<byte> key, Func<T, ReadOnlyMemory<byte>> keyOf)
+    {
+        for (var high = list.Count; low < high; )
+        {
+            var middle = (low + high) / 2;
+            var order = keyOf(list[middle]).Span.SequenceCompareTo(key);
+            if (order == 0)
+            {
+                return middle;
+            }
+
+            (low, high) = order < 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return ~low;
+    }
+
+    private int MiddleRow()
+    {
+        var index = 1;
+        for (var before = Rows[0].Bytes; index < Rows.Count - 1 && before + Rows[index].Bytes <= Bytes / 2; index++)
+        {
+            before += Rows[index].Bytes;
+        }
+
+        return index;
+    }
+}

@@ -1,0 +1,17 @@
+namespace Holdfast.Values.Paging;
+
+/// <summary>When pages split and merge. The limits are no part of the format.</summary>
+/// <param name="LeafBytes">A larger row gets a leaf of its own.</param>
+/// <param name="Children">The most children of a branch, at least 4. Each edit rewrites a branch on each level, so branches are small.</param>
+internal sealed record PageLimits(int LeafBytes, int Children)
+{
+    public static PageLimits Default { get; } = new(LeafBytes: 4096, Children: 64);
+
+    public bool IsOverfull(Page page) => page.IsLeaf ? page.Bytes > LeafBytes && page.Count > 1 : page.Children.Count > Children;
+
+    /// <summary>Far below one half, so that one item that comes and goes does not split and merge a page each time.</summary>
+    public bool IsUnderfull(Page page) => page.IsLeaf ? page.Bytes < LeafBytes / 4 : page.Children.Count <= Children / 4;
+
+    /// <summary>Leaves merge only if they fit, so a huge row is never rewritten for its neighbour. Branches split again.</summary>
+    public bool MayMerge(Page one, Page other) => !one.IsLeaf || one.Bytes + other.Bytes <= LeafBytes;
+}

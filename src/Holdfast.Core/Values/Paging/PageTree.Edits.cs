@@ -1,0 +1,145 @@
+namespace Holdfast.Values.Paging;
+
+/// <content>The edits, with their splits and merges. Each edit leaves the tree balanced.</content>
+internal sealed partial class PageTree
+{
+    /// <summary>Adds a row, or replaces the row with its key. Returns the replaced row.</summary>
+    public async ValueTask<Row?> PutAsync(Row row)
+    {
+        pager.Hold(row);
+        var (path, _) = await DescendAsync(row.Key);
+        var (rows, index) = (path[^1].Rows, path[^1].RowOf(row.Key.Span));
+        Row? replaced = null;
+        if (index >= 0)
+        {
+            (replaced, rows[index]) = (rows[index], row);
+        }
+        else
+        {
+            rows.Insert(~index, row);
+        }
+
+        await BalanceAsync(path);
+        return replaced;
+    }
+
+    /// <summary>For a tree without keys.</summary>
+    public async ValueTask InsertAsync(int rank, ReadOnlyMemory<byte> value)
+    {
+        Row row = new(Key: default, value);
+        pager.Hold(row);
+        var (path, index) = await DescendAsync(rank);
+        await pager.LoadAsync(path[^1]);
+        path[^1].Rows.Insert(index, row);
+        await BalanceAsync(path);
+    }
+
+    /// <summary>Returns the removed rows.</summary>
+    public async ValueTask<List<Row>> RemoveAsync(IReadOnlyList<ReadOnlyMemory<byte>> keys)
+    {
+        await PrefetchAsync(keys);
+        List<Row> removed = [];
+        foreach (var key in keys)
+        {
+            if (await FindAsync(key) is (var rank, { } row))
+            {
+                removed.Add(row);
+                await RemoveAsync(new Ranks(rank, 1));
+            }
+        }
+
+        return removed;
+    }
+
+    /// <summary>Of the leaves in the range, only the first and the last are read.</summary>
+    public async ValueTask RemoveAsync(Ranks ranks)
+    {
+        await RemoveAsync(Top, ranks);
+        await BalanceTopAsync();
+    }
+
+    private async ValueTask RemoveAsync(Page page, Ranks ranks)
+    {
+        await pager.LoadAsync(page);
+        if (page.IsLeaf)
+        {
+            page.Rows.RemoveRange(ranks.Start, ranks.Count);
+        }
+        else
+        {
+            var isWhole = page.ChildrenIn(ranks).ToLookup(part => part.Ranks.Count == part.Page.Count);
+            List<Page> dropped = [.. isWhole[true].Select(part => part.Page)];
+            page.Children.RemoveAll(dropped.Contains);
+            await pager.FreeSubtreesAsync(dropped);
+            foreach (var (child, within) in isWhole[false])
+            {
+                await RemoveAsync(child, within);
+            }
+        }
+
+        await BalanceAsync(page);
+    }
+
+    private async ValueTask BalanceAsync(List<Page> path)
+    {
+        for (var depth = path.Count - 1; depth >= 0; depth--)
+        {
+            await BalanceAsync(path[depth]);
+        }
+
+        await BalanceTopAsync();
+    }
+
+    /// <summary>Notes the edit of a page, and brings its edited children within the limits.</summary>
+    private async ValueTask BalanceAsync(Page page)
+    {
+        page.IsEdited = true;
+        page.Recount();
+        for (var index = 0; !page.IsLeaf && index < page.Children.Count; )
+        {
+            var children = page.Children;
+            if (children[index].IsEdited && pager.Limits.IsOverfull(children[index]))
+            {
+                children.Insert(index + 1, children[index].Split());
+            }
+            else if (children[index].IsEdited && FindMerge(children, index) is { } left)
+            {
+                await pager.LoadAsync(children.GetRange(left, 2));
+                children[left].Absorb(children[left + 1]);
+                pager.Free(children[left + 1]);
+                children.RemoveAt(left + 1);
+                await BalanceAsync(children[left]); // an only child has got neighbours
+                index = left;
+            }
+            else
+            {
+                index++;
+            }
+        }
+    }
+
+    /// <summary>Returns the index of the left page of the pair in which a child should merge, or null.</summary>
+    private int? FindMerge(List<Page> children, int index) =>
+        !pager.Limits.IsUnderfull(children[index]) ? null
+        : index > 0 && pager.Limits.MayMerge(children[index - 1], children[index]) ? index - 1
+        : index + 1 < children.Count && pager.Limits.MayMerge(children[index], children[index + 1]) ? index
+        : null;
+
+    /// <summary>Adds or removes levels.</summary>
+    private async ValueTask BalanceTopAsync()
+    {
+        while (Top is { IsLeaf: false, Children.Count: <= 1 })
+        {
+            Top = Top.Children is [var only] ? only : new(height: 0) { Rows = [] };
+            await pager.LoadAsync(Top);
+            pager.Free(Top);
+        }
+
+        while (pager.Limits.IsOverfull(Top))
+        {
+            Top.IsEdited = true;
+            Top = new(Top.Height + 1) { Children = [Top] };
+            await BalanceAsync(Top);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+namespace Holdfast.Values.Paging;
+
+/// <summary>
+/// A B+-tree that finds rows by key and by rank, and loads only the pages that it needs. Items are encrypted, so no engine could sort them.
+/// </summary>
+/// <remarks>One transaction uses it, one call at a time. After an exception it is unusable. This file has the reads.</remarks>
+internal sealed partial class PageTree(Page top, Pager pager)
+{
+    /// <summary>A walk reads up to so many full leaves at once.</summary>
+    private const int MaxLeavesAhead = 64;
+
+    public Page Top { get; private set; } = top;
+
+    public int Count => Top.Count;
+
+    /// <summary>Returns the number of rows with a lower key, and the row with this key, if there is one.</summary>
+    public async ValueTask<(int Rank, Row? Row)> FindAsync(ReadOnlyMemory<byte> key)
+    {
+        var (path, rank) = await DescendAsync(key);
+        var index = path[^1].RowOf(key.Span);
+        return index >= 0 ? (rank + index, path[^1].Rows[index]) : (rank + ~index, null);
+    }
+
+    /// <summary>Loads the pages of many keys, with one round trip for each level.</summary>
+    public async ValueTask PrefetchAsync(IReadOnlyList<ReadOnlyMemory<byte>> keys)
+    {
+        var pages = Enumerable.Repeat(Top, keys.Count).ToArray();
+        for (var height = Top.Height; height > 0; height--)
+        {
+            pages = [.. pages.Select((page, index) => page.Children[page.ChildOf(keys[index].Span)])];
+            await pager.LoadAsync(pages);
+        }
+    }
+
+    /// <summary>Returns the rows of each range in turn, with one round trip for each level.</summary>
+    public async ValueTask<List<Row>> ReadAsync(params IEnumerable<Ranks> ranges)
+    {
+        List<(Page Page, Ranks Ranks)> level = [.. ranges.Select(ranks => (Top, ranks))];
+        for (var height = Top.Height; height > 0; height--)
+        {
+            level = [.. level.SelectMany(part => part.Page.ChildrenIn(part.Ranks))];
+            await pager.LoadAsync(level.Select(part => part.Page));
+        }
+
+        return [.. level.SelectMany(part => part.Page.Rows.Skip(part.Ranks.Start).Take(part.Ranks.Count))];
+    }
+
+    /// <summary>Returns all rows from one side on, and keeps no leaf in memory. Do not edit the tree meanwhile.</summary>
+    /// <remarks>A search often ends near its start, so the walk reads ahead only as much as it has read already.</remarks>
+    public async IAsyncEnumerable<Row> WalkAsync(Side from)
+    {
+        for (var (passed, passedBytes) = (0, 0L); passed < Count; )
+        {
+            List<Page> leaves = [];
+            var endBytes = passedBytes + Math.Clamp(passedBytes, 1, (long)MaxLeavesAhead * pager.Limits.LeafBytes);
+            while (passed < Count && passedBytes < endBytes)
+            {
+                var (path, _) = await DescendAsync(from == Side.Left ? passed : Count - 1 - passed);
+                leaves.Add(path[^1]);
+                (passed, passedBytes) = (passed + path[^1].Count, passedBytes + path[^1].Bytes);
+            }
+
+            foreach (
+                var row in (await pager.PeekAsync(leaves)).SelectMany(rows => from == Side.Left ? rows : Enumerable.Reverse(rows))
+            )
+            {
+                yield return row;
+            }
+        }
+    }
+
+    /// <summary>Returns the loaded pages from the top to the leaf of a key, and the number of rows before that leaf.</summary>
+    private async ValueTask<(List<Page> Path, int Before)> DescendAsync(ReadOnlyMemory<byte> key)
+    {
+        (List<Page> path, var before) = ([Top], 0);
+        while (path[^1] is { IsLeaf: false } branch)
+        {
+            var index = branch.ChildOf(key.Span);
+            before += branch.Children.Take(index).Sum(child => child.Count);
+            path.Add(branch.Children[index]);
+            await pager.LoadAsync(path[^1]);
+        }
+
+        return (path, before);
+    }
+
+    /// <summary>Returns the pages from the top to the leaf of a rank, and the index there. That leaf may not be loaded.</summary>
+    /// <param name="rank">Up to <see cref="Count"/>, which leads behind the last row.</param>
+    private async ValueTask<(List<Page> Path, int Index)> DescendAsync(int rank)
+    {
+        List<Page> path = [Top];
+        while (path[^1] is { IsLeaf: false } branch)
+        {
+            await pager.LoadAsync(branch);
+            var index = 0;
+            for (; index < branch.Children.Count - 1 && rank >= branch.Children[index].Count; index++)
+            {
+                rank -= branch.Children[index].Count;
+            }
+
+            path.Add(branch.Children[index]);
+        }
+
+        return (path, rank);
+    }
+}

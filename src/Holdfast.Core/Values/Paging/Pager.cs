@@ -1,0 +1,111 @@
+namespace Holdfast.Values.Paging;
+
+/// <summary>Loads the pages of one collection for one transaction, counts their memory, and collects the edited pages for the commit.</summary>
+internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits limits)
+{
+    /// <summary>A row's place in a list, which doubles when it grows.</summary>
+    private const int RowBytes = 64;
+
+    /// <summary>A <see cref="Page"/> without its content.</summary>
+    private const int ChildBytes = 112;
+
+    private readonly List<long> _freed = [];
+    private long _lastNumber;
+
+    public PageLimits Limits => limits;
+
+    /// <summary>Returns the top page of each tree.</summary>
+    /// <param name="root">Empty for a new collection.</param>
+    public List<Page> Open(ReadOnlyMemory<byte> root, int trees)
+    {
+        if (root.IsEmpty)
+        {
+            return [.. Enumerable.Range(0, trees).Select(_ => new Page(height: 0) { Rows = [] })];
+        }
+
+        (_lastNumber, var tops) = PageFormat.DecodeRoot(root);
+        return tops.Count == trees ? tops : throw new DamagedValueException();
+    }
+
+    public void Hold(Row added) => meter.Hold(RowBytes + added.Bytes);
+
+    public ValueTask LoadAsync(Page page) => page.IsLoaded ? default : LoadAsync([page]);
+
+    /// <summary>Takes one round trip. Parents know the sizes of leaves, so the meter refuses too many before any is read.</summary>
+    public async ValueTask LoadAsync(IEnumerable<Page> pages)
+    {
+        var missing = pages.Where(page => !page.IsLoaded).Distinct().ToList();
+        meter.Hold(missing.Sum(page => page.IsLeaf ? page.Bytes + ((long)page.Count * RowBytes) : 0));
+        await ReadAsync(missing);
+    }
+
+    /// <summary>Returns the rows of each leaf. The tree does not keep them, so the meter does not count them.</summary>
+    public async ValueTask<List<List<Row>>> PeekAsync(List<Page> leaves)
+    {
+        var copies = leaves.ConvertAll(leaf =>
+            leaf.IsLoaded
+                ? leaf
+                : new(height: 0)
+                {
+                    Address = leaf.Address,
+                    Count = leaf.Count,
+                    Bytes = leaf.Bytes,
+                }
+        );
+        await ReadAsync(copies.FindAll(copy => !copy.IsLoaded));
+        return copies.ConvertAll(copy => copy.Rows);
+    }
+
+    /// <summary>Deletes the stored form of a page, but not its children.</summary>
+    public void Free(Page page)
+    {
+        if (page.Address is { } address)
+        {
+            _freed.Add(address.Number);
+            page.Address = null;
+        }
+    }
+
+    /// <summary>Deletes pages with all that lies below them. No leaf is read for that.</summary>
+    public async ValueTask FreeSubtreesAsync(List<Page> level)
+    {
+        while (level.Count > 0)
+        {
+            var branches = level.FindAll(page => !page.IsLeaf);
+            await LoadAsync(branches);
+            level.ForEach(Free);
+            level = [.. branches.SelectMany(branch => branch.Children)];
+        }
+    }
+
+    /// <summary>Ends the use of the trees.</summary>
+    /// <param name="stamp">Random, and new for each attempt to commit.</param>
+    public PageWrites Save(long stamp, params Page[] tops)
+    {
+        List<(PageAddress, byte[])> puts = [];
+        Array.ForEach(tops, SaveChildren);
+        return new(PageFormat.EncodeRoot(_lastNumber, tops), puts, _freed);
+
+        void SaveChildren(Page parent)
+        {
+            foreach (var child in parent.IsLeaf ? [] : parent.Children.Where(child => child.IsEdited))
+            {
+                SaveChildren(child);
+                var bytes = PageFormat.Encode(child, stamp);
+                meter.Hold(bytes.Length);
+                child.Address = new(child.Address?.Number ?? ++_lastNumber, stamp);
+                puts.Add((child.Address.Value, bytes));
+            }
+        }
+    }
+
+    private async ValueTask ReadAsync(List<Page> pages)
+    {
+        var stored = pages.Count == 0 ? [] : await source.ReadAsync(pages.ConvertAll(page => page.Address!.Value));
+        foreach (var (index, page) in pages.Index())
+        {
+            PageFormat.Decode(stored[index], page);
+            meter.Hold(page.IsLeaf ? 0 : stored[index].Length + ((long)page.Children.Count * ChildBytes));
+        }
+    }
+}
