@@ -66,6 +66,11 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
             client.NoteWrite();
         }
 
+        if (client.Waiting.Fence is not null && command.IsAdmitted && call.KeyCount > 0)
+        {
+            server.Sessions.Users.NoteProxied();
+        }
+
         var ended = time.GetTimestamp();
         var (hasFailed, took) = (command.Failure is OperationException, time.GetElapsedTime(call.ArrivedAt, ended));
         if (command.IsAdmitted && UserWatch.MayCostCookie(hasFailed, took))

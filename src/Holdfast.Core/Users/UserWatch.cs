@@ -12,6 +12,7 @@ internal sealed class UserWatch
 {
     private const int TicksPerJudgement = 5;
     private const int MaxKeysOfTrouble = 16;
+    private const int TicksOfProxy = 60;
 
     private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(1);
 
@@ -25,6 +26,7 @@ internal sealed class UserWatch
     private readonly MissInquiry _inquiry;
     private readonly LossAlarm _alarm;
     private long _ticks;
+    private long _proxiedUntilTick;
     private long _inUse;
     private bool _isEstimate;
 
@@ -56,6 +58,9 @@ internal sealed class UserWatch
     public FlushHistory Flushes { get; }
 
     public SessionSample Sample { get; init; } = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+
+    /// <summary>Whether another instance shares the storage.</summary>
+    public Func<bool> HasPeer { get; set; } = static () => false;
 
     /// <summary>Whether an instance that writes no records shares the storage.</summary>
     public Func<bool> HasOlderPeer { get; set; } = static () => false;
@@ -91,6 +96,32 @@ internal sealed class UserWatch
         {
             History.Add(key, record);
             Sample.Find(key)?.NoteFailure(record.AtMs);
+        }
+    }
+
+    /// <summary>For a command with a key that has come through a proxy.</summary>
+    public void NoteProxied() => _proxiedUntilTick = _ticks + TicksOfProxy;
+
+    /// <summary>
+    /// The process stood still until a second ago, so any active user may have met a timeout. But if there is another instance, a proxy
+    /// has sent the requests there, and nobody has waited for those that failed here.
+    /// </summary>
+    public void NoteStall(TimeSpan stall)
+    {
+        var (nowMs, spanMs) = (_store.NowMs, (long)(stall + (2 * s_tick)).TotalMilliseconds);
+        var active = Sample.Sessions.Where(one => nowMs - one.LastHitMs <= 2 * spanMs).ToList();
+        if (_ticks < _proxiedUntilTick && HasPeer())
+        {
+            Sample.Sessions.ToList().ForEach(session => session.ForgetFailureSince(nowMs - spanMs));
+        }
+        else
+        {
+            active.ForEach(session => session.NoteFailure(nowMs));
+        }
+
+        if (active.Count >= SessionSample.MinCertain)
+        {
+            _logger.StoodStill(stall.TotalSeconds);
         }
     }
 
@@ -158,15 +189,8 @@ internal sealed class UserWatch
             var stall = _time.GetElapsedTime(began) - s_tick;
             if (MayCostCookie(hasFailed: false, stall))
             {
-                // The process stood still, so any user may have met a timeout. First serve the requests that those have left behind.
-                await Task.Delay(s_tick, _time, stopping);
-                var (nowMs, stallMs) = (_store.NowMs, (long)_time.GetElapsedTime(began).TotalMilliseconds);
-                var active = Sample.Sessions.Where(one => nowMs - one.LastHitMs <= 2 * stallMs).ToList();
-                active.ForEach(session => session.NoteFailure(nowMs));
-                if (active.Count >= SessionSample.MinCertain)
-                {
-                    _logger.StoodStill(stall.TotalSeconds);
-                }
+                await Task.Delay(s_tick, _time, stopping); // first serve the requests that have piled up
+                NoteStall(stall);
             }
 
             await TickAsync(stopping);

@@ -170,6 +170,14 @@ internal sealed class WatchedKey(SessionKey key, ulong id, Habits habits, long f
         }
     }
 
+    public void ForgetFailureSince(long sinceMs)
+    {
+        lock (_lock)
+        {
+            FailedAtMs = FailedAtMs >= sinceMs ? 0 : FailedAtMs;
+        }
+    }
+
     /// <param name="loss">Null if the <see cref="Miss"/> has followed a logout.</param>
     public void Explain(Loss? loss)
     {

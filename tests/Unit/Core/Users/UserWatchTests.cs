@@ -195,6 +195,30 @@ public sealed class UserWatchTests : IDisposable
         Assert.Equal(cause, _watch.Read().Loss?.Cause);
     }
 
+    [Theory]
+    [InlineData(true, true, null)]
+    [InlineData(true, false, "dropped_cookies")]
+    [InlineData(false, true, "dropped_cookies")]
+    public async Task A_stall_costs_no_cookie_if_a_proxy_had_another_instance(bool hasProxy, bool hasPeer, string? cause)
+    {
+        _watch.HasPeer = () => hasPeer;
+        LogIn(Enumerable.Range(0, 100));
+        if (hasProxy)
+        {
+            _watch.NoteProxied();
+        }
+
+        await PassAsync(5);
+        _storage.NowMs += 35_000;
+        Enumerable.Range(0, 40).ToList().ForEach(user => _watch.NoteTrouble([KeyOf(user)], hasFailed: true, TimeSpan.Zero));
+        _watch.NoteStall(TimeSpan.FromSeconds(35));
+        await PassAsync(2);
+        LogIn(Enumerable.Range(100, 20));
+        await PassAsync(30);
+
+        Assert.Equal(cause, _watch.Read().Loss?.Cause);
+    }
+
     private static SessionKey KeyOf(int user) => SimulatedStorage.KeyOf(0, $"sess:{user:x32}");
 
     private void LogIn(IEnumerable<int> users)
