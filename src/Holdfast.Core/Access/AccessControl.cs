@@ -58,7 +58,7 @@ internal sealed class AccessControl
             return problem;
         }
 
-        // Such a text is a password only at the start, because it was one for 0.4.0. Here an operator has removed the last line.
+        // A start takes a file of comments as a password, as 0.4.0 did. At a reload, the operator has removed the last password.
         if (next.PasswordPath is not null && !PasswordFile.HasLines(next.Password) && !passwords.Has(next.Password))
         {
             const string Problem = "the file has only comments or blank lines: add a password";

@@ -103,8 +103,8 @@ internal sealed class UserWatch
     public void NoteProxied() => _proxiedUntilTick = _ticks + TicksOfProxy;
 
     /// <summary>
-    /// The process stood still until a second ago, so any active user may have met a timeout. But if there is another instance, a proxy
-    /// has sent the requests there, and nobody has waited for those that failed here.
+    /// The process stood still until a second ago, so any active user may have met a timeout. A proxy with a second instance
+    /// has repeated the requests on the second instance, so the local failures have reached no user.
     /// </summary>
     public void NoteStall(TimeSpan stall)
     {

@@ -24,7 +24,7 @@ internal static class PageFormat
         return (lastNumber, rows.ConvertAll(TopOf));
     }
 
-    /// <summary>Gives a page its content, and checks that against what the parent says.</summary>
+    /// <summary>Fills a page. The stamp, count and size must match the parent's row.</summary>
     /// <exception cref="StalePageException">The bytes are not those of the page's address.</exception>
     public static void Decode(ReadOnlyMemory<byte> bytes, Page page)
     {
