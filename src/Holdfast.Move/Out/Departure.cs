@@ -262,7 +262,7 @@ internal sealed class Departure : IAsyncDisposable
     /// <summary>Only a restart of Redis changes their number.</summary>
     private async Task CountDatabasesAsync(OldServer server)
     {
-        if (_counted is null || _counted.Run != server.Run)
+        if (_counted is not { } counted || counted.Run != server.Run)
         {
             var count = await _ledger.CountDatabasesAsync(_context.Intake.DatabaseCount);
             (_redis.DatabaseCount, _counted) = (count < _context.Intake.DatabaseCount ? count : Databases.MaxCount, server);
