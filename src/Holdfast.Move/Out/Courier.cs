@@ -14,13 +14,14 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
     /// <summary>Some stores have TTLs of whole seconds, and the offset of the clocks is not exact.</summary>
     private const long ExpiryToleranceMs = 1_500;
 
-    /// <summary>Before the switch. Returns how many of the keys another program has written to Redis.</summary>
+    /// <summary>Before the switch. Returns how many of the keys are live, and how many another program has written to Redis.</summary>
     /// <param name="repeat">Gets each key that has changed meanwhile. This call may have overwritten the newer copy of another instance.</param>
-    public async Task<long> MirrorAsync(IEnumerable<SessionKey> keys, Action<SessionKey> repeat)
+    public async Task<(long Live, long Foreign)> MirrorAsync(IEnumerable<SessionKey> keys, Action<SessionKey> repeat)
     {
-        long foreign = 0;
+        var (live, foreign) = (0L, 0L);
         await foreach (var (database, stored) in ReadAsync(keys))
         {
+            live += stored.Count(copy => copy.Kind == ChangeKind.Put);
             var outdated = IsUnneeded(database, stored) ? [] : await FindOutdatedAsync(database, stored);
             if (outdated.Count == 0)
             {
@@ -30,7 +31,7 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
             if (await ledger.WriteAsync(database, [.. outdated.Values], handsOver: false) is not { } met)
             {
                 foreign += await TryOpenAsync(database, outdated.Keys, handsOver: false)
-                    ? await MirrorAsync(outdated.Keys, repeat)
+                    ? (await MirrorAsync(outdated.Keys, repeat)).Foreign
                     : 0;
                 continue;
             }
@@ -42,7 +43,7 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
             }
         }
 
-        return foreign;
+        return (live, foreign);
     }
 
     /// <summary>After the switch. Lets Redis alone decide about these keys. Returns those that the store still has.</summary>

@@ -82,7 +82,7 @@ internal sealed class SweepPages(
         var database = sweep.Steps[0].Part;
         var page = await redis.ListAsync(database, sweep.Cursor);
         var keys = page.Names.Select(name => Databases.KeyOf(database, name)).Where(key => store.Supports(key, Need.Key));
-        return (await CopyAsync(state, sweep, keys)).After(page.Cursor);
+        return (await CopyAsync(state, sweep, keys)).Sweep.After(page.Cursor);
     }
 
     private async Task<SweepProgress> ListAsync(DepartureState state, SweepProgress sweep, CancellationToken stopping)
@@ -90,7 +90,7 @@ internal sealed class SweepPages(
         var count = sweep.Steps[0] with { Kind = SweepKind.Count };
         var page = await store.Capabilities.Listing!.ListAsync(count.Part, sweep.Cursor, KeysPerPage, stopping);
         StoreFailedException.IsOk(page.Result);
-        sweep = await CopyAsync(state, sweep, page.Keys.Select(listed => listed.Key)) with
+        sweep = (await CopyAsync(state, sweep, page.Keys.Select(listed => listed.Key))).Sweep with
         {
             Seen = sweep.Seen + page.Keys.Count + page.Unlisted,
             Steps = page.Unlisted == 0 || sweep.Steps.Contains(count) ? sweep.Steps : [.. sweep.Steps, count],
@@ -103,7 +103,8 @@ internal sealed class SweepPages(
         var (result, all, cursor) = await store.Capabilities.TableScan!.ScanAsync(sweep.Steps[0].Part, sweep.Cursor, stopping);
         StoreFailedException.IsOk(result);
         var keys = all.Where(key => Databases.DatabaseOf(key.Utf8.Span) is not null).ToList();
-        return (await CopyAsync(state, sweep, keys)).After(cursor) with { Seen = sweep.Seen + keys.Count };
+        var (copied, live) = await CopyAsync(state, sweep, keys); // a scan finds dead rows too
+        return copied.After(cursor) with { Seen = sweep.Seen + live };
     }
 
     private async Task<SweepProgress> CountLeftAsync(DepartureState state, SweepProgress sweep, CancellationToken stopping)
@@ -127,14 +128,18 @@ internal sealed class SweepPages(
         };
     }
 
-    private async Task<SweepProgress> CopyAsync(DepartureState state, SweepProgress sweep, IEnumerable<SessionKey> keys)
+    private async Task<(SweepProgress Sweep, long Live)> CopyAsync(
+        DepartureState state,
+        SweepProgress sweep,
+        IEnumerable<SessionKey> keys
+    )
     {
         if (!state.IsForwarding)
         {
-            return sweep with { Foreign = sweep.Foreign + await courier.MirrorAsync(keys, queue.NoteChanged) };
+            var (live, foreign) = await courier.MirrorAsync(keys, queue.NoteChanged);
+            return (sweep with { Foreign = sweep.Foreign + foreign }, live);
         }
 
-        await courier.HandOverAsync(keys);
-        return sweep;
+        return (sweep, (await courier.HandOverAsync(keys)).Count);
     }
 }
