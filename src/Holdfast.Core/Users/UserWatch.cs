@@ -59,8 +59,8 @@ internal sealed class UserWatch
 
     public SessionSample Sample { get; init; } = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
-    /// <summary>Whether another instance shares the storage.</summary>
-    public Func<bool> HasPeer { get; set; } = static () => false;
+    /// <summary>Whether another instance has run since a time of the store's clock.</summary>
+    public Func<long, bool> HadPeerSince { get; set; } = static _ => false;
 
     /// <summary>Whether an instance that writes no records shares the storage.</summary>
     public Func<bool> HasOlderPeer { get; set; } = static () => false;
@@ -110,7 +110,7 @@ internal sealed class UserWatch
     {
         var (nowMs, spanMs) = (_store.NowMs, (long)(stall + (2 * s_tick)).TotalMilliseconds);
         var active = Sample.Sessions.Where(one => nowMs - one.LastHitMs <= 2 * spanMs).ToList();
-        if (_ticks < _proxiedUntilTick && HasPeer())
+        if (_ticks < _proxiedUntilTick && HadPeerSince(nowMs - spanMs))
         {
             Sample.Sessions.ToList().ForEach(session => session.ForgetFailureSince(nowMs - spanMs));
         }

@@ -140,7 +140,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _names = NameUpkeep.For(_store.Capabilities, () => _peers is null ? [] : _peers.ReadRows(), _time, _logger);
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background);
-        doors.Sessions.Users.HasPeer = () => mover.ReadInstances().Count > 1;
+        doors.Sessions.Users.HadPeerSince = sinceMs => _peers?.HadPeerSince(sinceMs) is true;
         doors.Sessions.Users.HasOlderPeer = () => _peers?.Read().Any(peer => !peer.Row.KeepsHistory) is true;
         var hosts = _engine.Capabilities.Hosts;
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], doors.Sessions.Users.Read, _time);

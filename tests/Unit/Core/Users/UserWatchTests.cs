@@ -201,7 +201,7 @@ public sealed class UserWatchTests : IDisposable
     [InlineData(false, true, "dropped_cookies")]
     public async Task A_stall_costs_no_cookie_if_a_proxy_had_another_instance(bool hasProxy, bool hasPeer, string? cause)
     {
-        _watch.HasPeer = () => hasPeer;
+        _watch.HadPeerSince = _ => hasPeer;
         LogIn(Enumerable.Range(0, 100));
         if (hasProxy)
         {
