@@ -46,6 +46,7 @@ internal static class ConfigurationRules
         // Redis clients have defaults of their own, as on Redis. What the operator has set holds for both doors.
         var redis = options.Redis;
         redis.MaxValueBytes = sources.ContainsKey("limits.max_value_bytes") ? limits.MaxValueBytes : redis.MaxValueBytes;
+        redis.MaxCollectionBytes = sources.ContainsKey("limits.max_value_bytes") ? limits.MaxValueBytes : redis.MaxCollectionBytes;
         redis.MaxTtl = sources.ContainsKey("limits.max_ttl") ? limits.MaxTtl : redis.MaxTtl;
         if (sources.ContainsKey("default_ttl") && sources.TryAdd("redis.default_ttl", SettingSource.Follows("default_ttl")))
         {

@@ -47,7 +47,7 @@ internal static class ConfigurationWarnings
                 "proxy",
             ])
             .Concat(["tls.client_ca", "limits.max_key_bytes", "limits.max_ttl", "admin.socket", "redis.default_ttl"])
-            .Concat(["redis.password", "redis.password_file", "redis.allow_flush", "redis.databases"])
+            .Concat(["redis.password", "redis.password_file", "redis.allow_flush", "redis.databases", "redis.page_bytes"])
             .Concat(options.Proxy.UsesTls ? [] : ["proxy.tls.ca", "proxy.tls.cert", "proxy.tls.server_name"])
         select (
             path,

@@ -181,6 +181,8 @@ internal static class Settings
             "How long a Redis command [waits](redis.md#while-the-storage-is-away) while the storage is away. Its first attempt always gets the engine's own timeout."),
         Create("redis.databases", Integer(Databases.Count, Databases.MaxCount), o => ref o.Redis.DatabaseCount,
             "The number of [databases](redis.md#more-databases). Give all instances the same."),
+        Create("redis.page_bytes", Bytes(0, 4 * Kibibyte), o => o.Redis.PageBytes, (o, v) => o.Redis.PageBytes = (int)v,
+            "The size of the pages of [large collections](redis.md#large-collections). 0 keeps each in one entry, as version 0.4 needs. Smaller pages are for tests."),
         Create("redis.allow_flush", Boolean(), o => ref o.Redis.AllowsFlush,
             "`false` [refuses](security.md#turn-flushes-off) `FLUSHDB` and `FLUSHALL` for every client. `holdfast sessions end-all` still works."),
         Create("redis.notify_keyspace_events",

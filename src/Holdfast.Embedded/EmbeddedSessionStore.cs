@@ -68,6 +68,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file
             Listing = listing,
             HighDatabases = listing,
+            PageOwners = new PageOwners(listing, folder.Clock),
             KeyNames = new NameRewriter(_current, recent, ids, Enqueue),
             SealedExport = listing,
             ExpiredEntries = _expired,

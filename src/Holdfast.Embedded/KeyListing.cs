@@ -38,7 +38,7 @@ internal sealed class KeyListing(
         return RunAsync(() => (Read(snapshot => found = [.. snapshot.FindHighDatabases()]), found), cancellationToken);
     }
 
-    private ValueTask<T> RunAsync<T>(Func<T> walk, CancellationToken cancellationToken) =>
+    public ValueTask<T> RunAsync<T>(Func<T> walk, CancellationToken cancellationToken) =>
         new(Task.Factory.StartNew(walk, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _oneAtATime));
 
     /// <summary>Keys are hashes, so the position at which the exact count ends tells which share of the database it has seen.</summary>
@@ -92,7 +92,7 @@ internal sealed class KeyListing(
         }
     }
 
-    private WriteResult Read(Action<StoreSnapshot> read)
+    public WriteResult Read(Action<StoreSnapshot> read)
     {
         using RocksDatabase? database = current.TryAcquire();
         if (database is null)

@@ -97,7 +97,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     private Capabilities WhileForwardingTo(IReplicas replicas) =>
         _whileForwarding is { } known && known.Replicas == replicas
             ? known
-            : _whileForwarding = DuringMove with { Replicas = replicas };
+            : _whileForwarding = DuringMove with { Replicas = replicas, PageOwners = null };
 
     /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
     private Limitation? WhyUnsupportedDuringMove(SessionKey key, Need need)

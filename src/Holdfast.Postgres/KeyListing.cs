@@ -24,7 +24,7 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
         """;
 
     /// <summary>So many rows are read beyond a page, to find where its last position ends.</summary>
-    private const int SpareRows = 8;
+    public const int SpareRows = 8;
 
     private const string LiveRows =
         "FROM holdfast_entries WHERE key >= $1 AND key < $2 AND (ends_at_ms = 0 OR ends_at_ms > $3) ORDER BY key LIMIT $4";
@@ -160,7 +160,7 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
             cancellationToken
         );
 
-    private async Task<WriteResult> QueryAsync(
+    public async Task<WriteResult> QueryAsync(
         Func<NpgsqlBatchCommand> statement,
         Func<NpgsqlDataReader, Task> read,
         CancellationToken cancellationToken

@@ -86,6 +86,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             KeepsExpired = true,
             Listing = listing,
             HighDatabases = listing,
+            PageOwners = new PageOwners(listing),
             KeyNames = new NameRewriter(_chores, _ids, time),
             SealedExport = listing,
             SealedImport = this,

@@ -64,7 +64,7 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
             Kind = (EntryKind)entry[Length],
             SealedIdBytes = BinaryPrimitives.ReadUInt16LittleEndian(entry[(Length + 1)..]),
         };
-        return header.NeedsVersion2 && header.Kind <= EntryKind.SortedSet && entry.Length >= header.Bytes;
+        return header.NeedsVersion2 && header.Kind <= EntryKind.PagedSortedSet && entry.Length >= header.Bytes;
     }
 
     /// <param name="entry">The entry of this header, or its start.</param>

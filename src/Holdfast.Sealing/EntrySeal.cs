@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Holdfast.Sessions;
 
 namespace Holdfast.Sealing;
 
@@ -35,6 +36,7 @@ internal readonly ref struct EntrySeal
     public static EntrySeal Of(ReadOnlySpan<byte> id, Span<byte> digest)
     {
         Cipher.Fastest.Hash(id, digest);
+        OwnerKey.Rename(id, digest[..NameBytes]);
         return new EntrySeal(digest, id);
     }
 
@@ -60,16 +62,23 @@ internal readonly ref struct EntrySeal
         return BinaryPrimitives.ReadInt64LittleEndian(entry[header.Bytes..]);
     }
 
+    /// <summary>The id of the collection whose root an entry is; null for any other entry.</summary>
+    public static long? CollectionOf(ReadOnlySpan<byte> entry) =>
+        EntryHeader.TryRead(entry, out EntryHeader header)
+        && header.Kind.IsPaged()
+        && entry.Length >= header.Bytes + NonceBytes + EntryKinds.CollectionIdBytes
+            ? BinaryPrimitives.ReadInt64LittleEndian(entry[(header.Bytes + NonceBytes)..])
+            : null;
+
     /// <summary>Writes the entry with the encrypted value.</summary>
     /// <param name="header">Stays readable.</param>
     /// <param name="entry">Exactly <see cref="EntryBytes"/> long.</param>
     /// <param name="ids">Needed if the header has room for the id.</param>
     public void Encrypt(EntryHeader header, in ReadOnlySequence<byte> value, Span<byte> entry, IdSeal? ids = null)
     {
-        Span<byte> nonce = WriteStart(header, entry, ids);
-        Span<byte> text = entry[(header.Bytes + NonceBytes)..^TagBytes];
-        value.CopyTo(text);
-        Cipher.Fastest.Encrypt(Secret, nonce, entry[..header.Bytes], text, entry[^TagBytes..]);
+        WriteStart(header, entry, ids);
+        value.CopyTo(entry[(header.Bytes + NonceBytes)..^TagBytes]);
+        EncryptInPlace(header, entry);
     }
 
     /// <summary>Writes what stands before an entry to give it another value.</summary>
@@ -99,14 +108,16 @@ internal readonly ref struct EntrySeal
         }
 
         int nonceAt = entry.Length - TagBytes - value.Length - NonceBytes;
-        ReadOnlySpan<byte> text = entry[(nonceAt + NonceBytes)..^TagBytes];
+        int readable = header.Kind.IsPaged() ? Math.Min(EntryKinds.CollectionIdBytes, value.Length) : 0;
+        int textAt = nonceAt + NonceBytes + readable;
+        entry[(textAt - readable)..textAt].CopyTo(value);
         return Cipher.Fastest.TryDecrypt(
             Secret,
             entry.Slice(nonceAt, NonceBytes),
-            entry[..nonceAt],
-            text,
+            entry[..(readable > 0 ? textAt : nonceAt)],
+            entry[textAt..^TagBytes],
             entry[^TagBytes..],
-            value
+            value[readable..]
         );
     }
 
@@ -138,8 +149,22 @@ internal readonly ref struct EntrySeal
             RandomNumberGenerator.Fill(nonce[sizeof(long)..]);
         }
 
-        Cipher.Fastest.Encrypt(Secret, nonce, named.AsSpan(0, header.Bytes), text, named.AsSpan(^TagBytes));
+        EncryptInPlace(header, named);
         return named;
+    }
+
+    /// <summary>The id of a paged collection stays readable. The tag then covers all that stands before the encrypted text.</summary>
+    private void EncryptInPlace(EntryHeader header, Span<byte> entry)
+    {
+        bool isPaged = header.Kind.IsPaged();
+        int textAt = header.Bytes + NonceBytes + (isPaged ? EntryKinds.CollectionIdBytes : 0);
+        Cipher.Fastest.Encrypt(
+            Secret,
+            entry.Slice(header.Bytes, NonceBytes),
+            entry[..(isPaged ? textAt : header.Bytes)],
+            entry[textAt..^TagBytes],
+            entry[^TagBytes..]
+        );
     }
 
     /// <summary>Writes the header and a new nonce. Returns the nonce.</summary>

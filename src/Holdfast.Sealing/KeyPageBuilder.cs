@@ -33,7 +33,7 @@ internal sealed class KeyPageBuilder(IdSeal? ids, int count)
             && ids.Open(storedKey[^EntrySeal.NameBytes..], entry[header.SealedId], out bool isOfPrevious) is { } id
         )
         {
-            _keys.Add((new SessionKey(id), header.Kind));
+            _keys.Add((new SessionKey(id), header.Kind.ToPacked()));
             if (isOfPrevious)
             {
                 (_ofPrevious ??= []).Add(_keys[^1].Key);

@@ -67,6 +67,9 @@ internal record Capabilities
 
     public IReplicas? Replicas { get; init; }
 
+    /// <summary>Without it, each collection is one entry.</summary>
+    public IPageOwners? PageOwners { get; init; }
+
     /// <summary>The databases that may have entries: the first 16, and the high ones in use.</summary>
     public async Task<(WriteResult Result, int[] Databases)> FindDatabasesAsync(CancellationToken cancellationToken)
     {

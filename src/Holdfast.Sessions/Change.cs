@@ -66,7 +66,7 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for a small put without which a delete would not hold. A store that keeps space for deletes takes it from there.</summary>
     internal bool IsTombstone { get; init; }
 
-    /// <summary>True for a put without a condition that only describes another change of the same commit. It needs no lock.</summary>
+    /// <summary>True for a record or a page, which only goes with another key of the same commit. That key's lock covers it.</summary>
     internal bool IsRecord { get; init; }
 
     /// <summary>True for the delete of a key that seemed missing. To its clients, it changes nothing.</summary>

@@ -17,6 +17,18 @@ public enum EntryKind : byte
 
     /// <summary>Different members in the order of their scores.</summary>
     SortedSet = 4,
+
+    /// <summary>The root of a large hash, whose items lie in other entries. Only the Holdfast program can read those.</summary>
+    PagedHash = 5,
+
+    /// <summary>The root of a large set, whose items lie in other entries. Only the Holdfast program can read those.</summary>
+    PagedSet = 6,
+
+    /// <summary>The root of a large list, whose items lie in other entries. Only the Holdfast program can read those.</summary>
+    PagedList = 7,
+
+    /// <summary>The root of a large sorted set, whose items lie in other entries. Only the Holdfast program can read those.</summary>
+    PagedSortedSet = 8,
 }
 
 /// <summary>What a key has.</summary>

@@ -26,6 +26,16 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
     public static OperationException Busy(Limit limit) =>
         new($"{limit.Setting} is used up, try again", Outcome.Busy, limit.Refusal);
 
+    public static OperationException TooManyItems(Limit limit) =>
+        new(
+            $"the command needs more items of a large collection than fit into {limit.Setting} ({limit.Most}): use a scan, or smaller ranges",
+            Outcome.Invalid,
+            limit.Refusal
+        )
+        {
+            Code = "OOM",
+        };
+
     /// <summary>For a limit that has no setting.</summary>
     /// <param name="cause">Has nothing that a client sent.</param>
     public static OperationException Beyond(string cause, string remedy) =>

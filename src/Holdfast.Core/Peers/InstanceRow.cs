@@ -20,6 +20,7 @@ internal sealed record InstanceRow(
 )
 {
     public const string DatabasesSetting = "redis.databases";
+    public const string PagesSetting = "redis.page_bytes";
     public const string SecretSetting = "listing.key_file";
     public const string PreviousSecretSetting = "listing.previous_key_file";
 
@@ -36,6 +37,10 @@ internal sealed record InstanceRow(
     /// <summary>False for version 0.4, whose deletes leave no record.</summary>
     [JsonIgnore]
     public bool KeepsHistory => Settings.ContainsKey("sessions.history");
+
+    /// <summary>False for version 0.4, which takes a paged collection for damaged.</summary>
+    [JsonIgnore]
+    public bool ReadsPages => Settings.ContainsKey(PagesSetting);
 
     /// <summary>An instance of another version may not tell all settings. Version 0.4 always has 16 databases.</summary>
     public bool AgreesWith(InstanceRow other, string setting) =>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Pages;
 using Holdfast.Sessions;
 using Holdfast.Values;
 
@@ -41,6 +42,9 @@ internal sealed class KeySlot(SessionKey key)
 
     /// <summary>The value after the commands so far. Null for a missing key, and for one whose value was not read.</summary>
     public EntryValue? Value { get; set; }
+
+    /// <summary>What the commit puts for a value that lies in pages; otherwise null.</summary>
+    public PagedPut? Paged { get; set; }
 
     /// <summary>The expiry after the commands so far; 0 for never.</summary>
     public long ExpiresAtMs { get; set; }
@@ -119,13 +123,13 @@ internal sealed class KeySlot(SessionKey key)
 
     /// <summary>Takes what the store has answered. Returns whether that differs from an earlier answer, or is the first.</summary>
     /// <param name="keepsValue">False to give the value back at once.</param>
-    public bool Take(Entry? entry, bool keepsValue, IMemoryMeter meter)
+    public bool Take(Entry? entry, bool keepsValue, Transaction transaction)
     {
         var isNew = !IsRead || (entry?.Version, entry?.EndsAtMs) != (Basis?.Version, Basis?.EndsAtMs);
         (IsRead, Basis, ExpiresAtMs, _holdsValue) = (true, entry, entry?.EndsAtMs ?? 0, entry is not null);
         if (entry is { } found && keepsValue && found.Value != BytesValue.Omitted)
         {
-            Value = EntryValue.Decode(found.Kind, found.Value.ToMemory(), meter);
+            Value = transaction.Decode(key, found);
         }
         else
         {
@@ -146,9 +150,12 @@ internal sealed class KeySlot(SessionKey key)
             IsOfRename = Change == ChangeKind.Put ? (Intent & Intent.MoveTo) != 0 : Change == ChangeKind.Delete && IsRenamed,
             IsAbsolute = IsExpiryAbsolute,
             Basis = Basis ?? default,
-            EntryKind = Value?.Kind ?? default,
-            Value = kind == ChangeKind.Put && Value is not null ? new(Value.Encode()) : Body,
-            IsValueImmutable = Change == ChangeKind.Put && Value is CollectionValue { IsEdited: true },
+            EntryKind = Paged?.Kind ?? Value?.Kind ?? default,
+            Value =
+                kind == ChangeKind.Put && Value is not null
+                    ? new(Paged is null ? ((PackedValue)Value).Encode() : Paged.Root)
+                    : Body,
+            IsValueImmutable = Change == ChangeKind.Put && (Paged is not null || Value is CollectionValue { IsEdited: true }),
             EndsAtMs = ExpiresAtMs,
         };
     }

@@ -6,6 +6,7 @@ using Holdfast.Configuration;
 using Holdfast.Limiting;
 using Holdfast.Messaging;
 using Holdfast.Operations;
+using Holdfast.Pages;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
@@ -85,6 +86,9 @@ internal sealed class SessionService(
 
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
     public IKeyListing? Listing => store.Capabilities.Listing ?? store.Capabilities.SlowListing;
+
+    /// <remarks>The start asks for it first, before any request can.</remarks>
+    public PagePolicy Pages => field ??= new(options.Redis, store, Limits);
 
     public KeyLocks Locks { get; } = new();
 

@@ -49,6 +49,7 @@ internal sealed partial class Transaction
         }
 
         service.NoteCommitted(_commit.Slots);
+        NotePagesCommitted(_commit.Slots);
         return Attempt.Done.Instance;
     }
 
@@ -59,7 +60,7 @@ internal sealed partial class Transaction
         return new(HasSentCommit ? commit : StoreOperation.Read, failure, _slots.Keys.FirstOrDefault());
     }
 
-    private Attempt.Conflict Conflict() => new([.. _slots.Keys]);
+    private Attempt.Conflict Conflict() => new([.. _slots.Keys]) { Collections = _collections };
 
     private async ValueTask<Attempt> SendExpiredEventsAndCommitAsync()
     {
@@ -82,6 +83,11 @@ internal sealed partial class Transaction
 
         var slots = UsedSlots();
         CommitNeeds.Check(service.Store, slots, Relaxation);
+        return HasPagesToSave(slots) ? SavePagesAndSendAsync(slots) : SendAsync(slots);
+    }
+
+    private ValueTask<Attempt> SendAsync(KeySlot[] slots)
+    {
         if (LogoutRule.IsTooOld(runner.Age) && slots.Any(slot => LogoutRule.MayDrop(slot, runner.IsBatch)))
         {
             return new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld)));

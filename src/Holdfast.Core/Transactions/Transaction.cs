@@ -81,7 +81,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
             throw OperationException.TooLong("key", service.Limits.KeyBytes);
         }
 
-        CheckValueSize(value.Size);
+        service.Pages.CheckSize(value);
         var slot = SlotOfWrite(key, intent);
         _effect.Written += IsOver(expiresAtMs) ? default : WriteTally.One(value.Size, isNew: slot.IsMissing);
         Change(slot, ChangeKind.Put, value, expiresAtMs, Changes.Writes);
@@ -143,6 +143,25 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     {
         _heldBytes += bytes;
         Cover();
+    }
+
+    /// <summary>A large work leaves an eighth of the budget to the other clients.</summary>
+    public void DemandRoom(long bytes)
+    {
+        if (bytes < LargeCollectionBytes)
+        {
+            return;
+        }
+
+        var limit = service.Limits.BufferedBytes;
+        var needed = bytes + (limit.Most / 8);
+        if (limit.Refuses(_heldBytes + needed) || bytes > Array.MaxLength)
+        {
+            throw OperationException.TooManyItems(limit);
+        }
+
+        Hold(needed);
+        Hold(-needed);
     }
 
     /// <summary>Makes sure that the budget has room for the replies. Before the commit, so that no change loses its reply.</summary>
@@ -222,6 +241,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
         _slots = default;
         _expected?.Clear();
+        (_collections, _pageBytes) = (null, 0);
         (_flushes, _heldBytes, _writtenBytes, _replyBytes, _moments) = (null, 0, 0, 0, 0);
         (_messages, _audience, _commit, Changes) = (null, null, null, Changes.None);
         _isStale = _hasPublished = CreatesWithoutCondition = false;

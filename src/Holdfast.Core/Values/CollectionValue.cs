@@ -1,13 +1,12 @@
 namespace Holdfast.Values;
 
-/// <summary>A hash, set, list or sorted set. An empty one stands for a missing key, and is never stored.</summary>
+/// <summary>A hash, set, list or sorted set that is whole in memory.</summary>
 /// <param name="stored">Empty for a new collection.</param>
-internal abstract class CollectionValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : EntryValue
+internal abstract class CollectionValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : PackedValue, ICollectionValue
 {
     /// <summary>Empty after an edit.</summary>
     private ReadOnlyMemory<byte> _encoded = stored;
 
-    /// <summary>The number of fields, members or elements.</summary>
     public abstract int Count { get; }
 
     /// <summary>If so, <see cref="Encode"/> returns an array of its own, and not the stored bytes.</summary>
@@ -20,7 +19,7 @@ internal abstract class CollectionValue(ReadOnlyMemory<byte> stored, IMemoryMete
 
     public sealed override ReadOnlyMemory<byte> Encode() => _encoded.IsEmpty ? _encoded = Pack() : _encoded;
 
-    public sealed override EntryValue Copy()
+    public sealed override PackedValue Copy()
     {
         meter.Hold(_encoded.IsEmpty ? Size : 0);
         return Decode(Kind, Encode(), meter);

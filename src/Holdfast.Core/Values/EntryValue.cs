@@ -9,17 +9,20 @@ namespace Holdfast.Values;
 /// <remarks>Bytes that a value was given must not change, and bytes that it has returned never do.</remarks>
 internal abstract class EntryValue
 {
-    /// <summary>The kind as which it is stored.</summary>
+    /// <summary>The kind as which it is stored in one entry.</summary>
     public abstract EntryKind Kind { get; }
 
-    /// <summary>The length of <see cref="Encode"/>. It costs no encoding.</summary>
+    /// <summary>The bytes that it takes in the entry of its key. It costs no encoding.</summary>
     public abstract long Size { get; }
+
+    /// <summary>The bytes that it would take as one entry.</summary>
+    public virtual long TotalSize => Size;
 
     /// <summary>What TYPE answers.</summary>
     public abstract string TypeName { get; }
 
     /// <summary>Takes constant time: a collection is unpacked only when a command needs its items.</summary>
-    public static EntryValue Decode(EntryKind kind, ReadOnlyMemory<byte> bytes, IMemoryMeter meter) =>
+    public static PackedValue Decode(EntryKind kind, ReadOnlyMemory<byte> bytes, IMemoryMeter meter) =>
         kind switch
         {
             EntryKind.Bytes => new StringValue(bytes, meter),
@@ -27,13 +30,12 @@ internal abstract class EntryValue
             EntryKind.Set => new SetValue(bytes, meter),
             EntryKind.List => new ListValue(bytes, meter),
             EntryKind.SortedSet => new SortedSetValue(bytes, meter),
+            EntryKind.PagedHash or EntryKind.PagedSet or EntryKind.PagedList or EntryKind.PagedSortedSet =>
+                throw new ArgumentException("A root cannot be decoded without its pages.", nameof(kind)),
         };
 
-    /// <summary>The bytes to store.</summary>
-    public abstract ReadOnlyMemory<byte> Encode();
-
     /// <summary>Later edits of one do not change the other.</summary>
-    public abstract EntryValue Copy();
+    public abstract ValueTask<PackedValue> CopyAsync();
 
     /// <summary>Returns null if the value has another type.</summary>
     public virtual TValue? As<TValue>()

@@ -6,7 +6,7 @@ namespace Holdfast.Values;
 /// <summary>Fields with values, in the order in which they were added.</summary>
 /// <remarks>It is stored as <see cref="PackedItems"/>. An entry of .NET's distributed cache is stored as a <see cref="DistributedCacheText"/>.</remarks>
 /// <param name="stored">Empty for a new hash.</param>
-internal sealed class HashValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter)
+internal sealed class HashValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter), IHashValue
 {
     public const string Name = "hash";
 
@@ -84,6 +84,12 @@ internal sealed class HashValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter)
 
     /// <inheritdoc cref="NamedRows.Draw"/>
     public Pair[] Draw(long count) => Array.ConvertAll(_rows.Draw(count), PairAt);
+
+    ValueTask<int> INamedItems<HashValue>.RemoveAsync(IEnumerable<ReadOnlyMemory<byte>> names) => new(names.Count(Remove));
+
+    ValueTask<int> IHashValue.SetAsync(IReadOnlyList<ReadOnlyMemory<byte>> items) => new(SetAll(items));
+
+    ValueTask<Pair[]> IHashValue.DrawAsync(long count) => new(Draw(count));
 
     protected override ReadOnlyMemory<byte> Pack() => CacheEntry is { } entry ? DistributedCacheText.Pack(entry) : _rows.Pack();
 

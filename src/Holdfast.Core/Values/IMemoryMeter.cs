@@ -9,6 +9,9 @@ internal interface IMemoryMeter
     /// <summary>Call this before the allocation. It throws if there is no room.</summary>
     void Hold(long bytes);
 
+    /// <summary>Throws before a long work begins, if there is no room for what the work is going to hold.</summary>
+    void DemandRoom(long bytes) { }
+
     private sealed class Unmetered : IMemoryMeter
     {
         public void Hold(long bytes) { }

@@ -15,6 +15,15 @@ internal ref struct ItemPacker
         _rest = Packed.AsSpan(sizeof(int));
     }
 
+    /// <summary>Goes on behind the bytes that another packer has filled.</summary>
+    public ItemPacker(byte[] packed, int filled)
+    {
+        Packed = packed;
+        _rest = packed.AsSpan(filled);
+    }
+
+    public readonly int Filled => Packed.Length - _rest.Length;
+
     public byte[] Packed { get; }
 
     public void Add(scoped ReadOnlySpan<byte> item)

@@ -5,7 +5,7 @@ namespace Holdfast.Values;
 /// <summary>Elements in an order. It is stored as <see cref="PackedItems"/>.</summary>
 /// <remarks>As in Redis, an edit costs as much as its distance from the side at which it starts.</remarks>
 /// <param name="stored">Empty for a new list.</param>
-internal sealed class ListValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter)
+internal sealed class ListValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter), IListValue
 {
     private readonly PackedItems _items = new(stored, meter);
     private readonly IMemoryMeter _meter = meter;
@@ -123,6 +123,37 @@ internal sealed class ListValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter)
     {
         Drop(Side.Left, start);
         Drop(Side.Right, Count - count);
+    }
+
+    ValueTask<IEnumerable<ReadOnlyMemory<byte>>> IListValue.ReadAsync(Ranks ranks) => new(Range(ranks.Start, ranks.Count));
+
+    IAsyncEnumerable<int> IListValue.FindAsync(ReadOnlyMemory<byte> element, Side from, long searched) =>
+        IndexesOf(element, from, searched).ToAsyncEnumerable();
+
+    ValueTask<int> IListValue.RemoveAsync(ReadOnlyMemory<byte> element, Side from, int most) => new(Remove(element, from, most));
+
+    ValueTask IListValue.ReplaceAsync(int index, ReadOnlyMemory<byte> element)
+    {
+        this[index] = element;
+        return default;
+    }
+
+    ValueTask IListValue.InsertAsync(int index, ReadOnlyMemory<byte> element)
+    {
+        Insert(index, element);
+        return default;
+    }
+
+    ValueTask IListValue.PushAsync(Side side, ReadOnlyMemory<byte> element)
+    {
+        Push(side, element);
+        return default;
+    }
+
+    ValueTask IListValue.TrimAsync(Ranks kept)
+    {
+        Trim(kept.Start, kept.Count);
+        return default;
     }
 
     protected override ReadOnlyMemory<byte> Pack()

@@ -10,7 +10,20 @@ internal readonly record struct ScoreSource(
     double Weight = 1
 )
 {
-    public static ScoreSource Empty { get; } = new(0, [], _ => null);
+    /// <summary>Reads as much of an operand as the result needs. The count stays that of the whole operand.</summary>
+    /// <param name="candidates">The members that the result can have; null for any.</param>
+    /// <param name="spareBytes">As <see cref="INamedItems{TPart}.SelectAllAsync"/>.</param>
+    public static async ValueTask<ScoreSource> ReadAsync(ICollectionValue operand, ScoreSource? candidates, int spareBytes)
+    {
+        var source = operand is ISetValue set ? Of(await SelectAsync(set)) : Of(await SelectAsync((ISortedSetValue)operand));
+        return source with { Count = operand.Count };
+
+        ValueTask<TPart> SelectAsync<TPart>(INamedItems<TPart> items)
+            where TPart : CollectionValue =>
+            candidates is { } some
+                ? items.SelectAsync(some.Members.Select(scored => scored.Member))
+                : items.SelectAllAsync(spareBytes);
+    }
 
     public static ScoreSource Of(SortedSetValue set) => new(set.Count, set.Members, set.ScoreOf);
 

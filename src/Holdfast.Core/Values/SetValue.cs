@@ -4,7 +4,7 @@ namespace Holdfast.Values;
 
 /// <summary>Different members. It is stored as <see cref="PackedItems"/>.</summary>
 /// <param name="stored">Empty for a new set.</param>
-internal sealed class SetValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter)
+internal sealed class SetValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter), ISetValue
 {
     private readonly NamedRows _rows = new(width: 1, stored, meter);
 
@@ -49,6 +49,12 @@ internal sealed class SetValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) 
 
     /// <inheritdoc cref="NamedRows.Draw"/>
     public ReadOnlyMemory<byte>[] Draw(long count) => Array.ConvertAll(_rows.Draw(count), MemberAt);
+
+    ValueTask<int> INamedItems<SetValue>.RemoveAsync(IEnumerable<ReadOnlyMemory<byte>> names) => new(names.Count(Remove));
+
+    ValueTask<int> ISetValue.AddAsync(IEnumerable<ReadOnlyMemory<byte>> members) => new(members.Count(Add));
+
+    ValueTask<ReadOnlyMemory<byte>[]> ISetValue.DrawAsync(long count) => new(Draw(count));
 
     protected override ReadOnlyMemory<byte> Pack() => _rows.Pack();
 

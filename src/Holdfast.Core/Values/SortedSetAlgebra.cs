@@ -18,6 +18,14 @@ internal sealed class SortedSetAlgebra(ScoreSource[] sources, Aggregate aggregat
     /// <summary>Redis adds in this order, and the order decides how a sum is rounded.</summary>
     private ScoreSource[] SmallestFirst => [.. sources.OrderBy(source => source.Count)];
 
+    public IEnumerable<ScoredMember> Combine(Combination combination) =>
+        combination switch
+        {
+            Combination.Union => Unite(),
+            Combination.Intersection => Intersect(),
+            Combination.Difference => Subtract(),
+        };
+
     public IEnumerable<ScoredMember> Unite()
     {
         Dictionary<ReadOnlyMemory<byte>, double> scores = new(BytesComparer.Instance);

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
 using Holdfast.Sessions;
 
 namespace Holdfast.Values;
@@ -10,7 +9,9 @@ namespace Holdfast.Values;
 /// member.
 /// </remarks>
 /// <param name="stored">Empty for a new sorted set.</param>
-internal sealed class SortedSetValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter)
+internal sealed class SortedSetValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter)
+    : CollectionValue(stored, meter),
+        ISortedSetValue
 {
     private const int ScoreBytes = sizeof(double);
 
@@ -115,26 +116,34 @@ internal sealed class SortedSetValue(ReadOnlyMemory<byte> stored, IMemoryMeter m
         NoteEdit(ranks.Count > 0);
     }
 
-    /// <summary>Removes so many members at most from one side, and returns them in the order in which they leave.</summary>
-    public ScoredMember[] Pop(Side side, long most)
-    {
-        var ranks = new Ranks(0, Count).Page(skipped: 0, most, side);
-        ScoredMember[] popped = [.. Range(ranks, side)];
-        Remove(ranks);
-        return popped;
-    }
-
     /// <summary>Returns random members.</summary>
     /// <param name="count">So many different ones at most; or, below 0, exactly so many that may repeat.</param>
-    public IEnumerable<ScoredMember> Draw(long count)
+    public IEnumerable<ScoredMember> Draw(long count) => Ranks.Draw(count, this).Select(rank => this[rank]);
+
+    ValueTask<int> INamedItems<SortedSetValue>.RemoveAsync(IEnumerable<ReadOnlyMemory<byte>> names) => new(names.Count(Remove));
+
+    ValueTask<int?> ISortedSetValue.FindRankAsync(ReadOnlyMemory<byte> member) => new(RankOf(member));
+
+    ValueTask<int> ISortedSetValue.CountWhileAsync(Func<ScoredMember, bool> holds) => new(CountWhile(holds));
+
+    ValueTask<IEnumerable<ScoredMember>> ISortedSetValue.ReadAsync(Ranks ranks, Side from) => new(Range(ranks, from));
+
+    ValueTask<IEnumerable<ScoredMember>> ISortedSetValue.DrawAsync(long count) => new(Draw(count));
+
+    ValueTask ISortedSetValue.SetAsync(IEnumerable<ScoredMember> members)
     {
-        if (IsEmpty || count > Count / 2)
+        foreach (var (member, score) in members)
         {
-            return Members.Shuffle().Take(int.CreateSaturating(count));
+            Set(member, score);
         }
 
-        var ranks = Enumerable.InfiniteSequence(0, 0).Select(_ => RandomNumberGenerator.GetInt32(Count));
-        return (count < 0 ? ranks : ranks.Distinct()).Take((int)Math.Abs(count)).Select(rank => this[rank]);
+        return default;
+    }
+
+    ValueTask ISortedSetValue.RemoveAsync(Ranks ranks)
+    {
+        Remove(ranks);
+        return default;
     }
 
     protected override ReadOnlyMemory<byte> Pack() => _items.Pack(Handles.All.ToArray());

@@ -3,7 +3,7 @@ using Holdfast.Sessions;
 namespace Holdfast.Values;
 
 /// <summary>A string of Redis: any bytes. One in the form of <see cref="DistributedCacheText"/> is also a hash.</summary>
-internal sealed class StringValue(ReadOnlyMemory<byte> bytes, IMemoryMeter meter) : EntryValue
+internal sealed class StringValue(ReadOnlyMemory<byte> bytes, IMemoryMeter meter) : PackedValue
 {
     private ReadOnlyMemory<byte> _bytes = bytes;
 
@@ -32,7 +32,7 @@ internal sealed class StringValue(ReadOnlyMemory<byte> bytes, IMemoryMeter meter
 
     public override ReadOnlyMemory<byte> Encode() => Bytes;
 
-    public override EntryValue Copy() => new StringValue(Bytes, meter);
+    public override PackedValue Copy() => new StringValue(Bytes, meter);
 
     public override TValue? As<TValue>()
         where TValue : class =>

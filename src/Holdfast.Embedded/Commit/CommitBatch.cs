@@ -294,7 +294,7 @@ internal sealed class CommitBatch(
     {
         EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds };
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
-        _needsExtendedFormat |= KeyRange.Of(key.Stored).IsHigh;
+        _needsExtendedFormat |= KeyRange.Of(key.Stored).IsHigh || kind.IsPaged();
         JournalRecord? record = null;
         if (CollectionEdits.Suits(kind, value.Length))
         {

@@ -61,6 +61,7 @@ internal sealed class FormatFile(string folder)
                 ? WithSortedSets
                 : WithCollections,
             EntryKind.SortedSet => WithSortedSets,
+            EntryKind.PagedHash or EntryKind.PagedSet or EntryKind.PagedList or EntryKind.PagedSortedSet => Extended,
         };
 
     /// <exception cref="StoreOpenException">The file is not ours, or names a format that is too new.</exception>

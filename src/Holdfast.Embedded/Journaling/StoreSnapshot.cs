@@ -13,13 +13,14 @@ internal sealed class StoreSnapshot(Generations generations, int count, RocksDat
             : database.Get(key, merged);
 
     /// <summary>Visits the entries from a position on, in the order of their keys.</summary>
-    public void Walk(KeyRange range, long fromPosition, EntryVisitor visit)
+    /// <param name="toPosition">Behind it, entries may be left out.</param>
+    public void Walk(KeyRange range, long fromPosition, EntryVisitor visit, long toPosition = KeyRange.Positions)
     {
         Overlay(generations.Active, count, WalkPrevious, visit);
 
         void WalkPrevious(EntryVisitor visit) => Overlay(generations.Previous, generations.Previous.Count, WalkMerged, visit);
 
-        void WalkMerged(EntryVisitor visit) => database.ReadRange(range, fromPosition, KeyRange.Positions, visit, merged);
+        void WalkMerged(EntryVisitor visit) => database.ReadRange(range, fromPosition, toPosition, visit, merged);
 
         void Overlay(Generation generation, int seen, Action<EntryVisitor> walkOlder, EntryVisitor visit)
         {

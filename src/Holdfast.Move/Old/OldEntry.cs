@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Holdfast.Sessions;
 using Holdfast.Values;
 
@@ -36,12 +37,14 @@ internal sealed record OldContent(EntryKind Kind, ReadOnlyMemory<byte> Bytes, lo
     public static OldContent Of(string type, List<ReadOnlyMemory<byte>> items, long version)
     {
         var meter = IMemoryMeter.None;
-        EntryValue value = KindOf(type)!.Value switch
+        PackedValue value = KindOf(type)!.Value switch
         {
             EntryKind.Bytes => new StringValue(items[0], meter),
             EntryKind.Hash => HashValue.Of(DistributedCacheText.InOrder(items) ?? items, meter),
             EntryKind.Set => SetValue.Of(items, meter),
             EntryKind.List => ListValue.Of(items, meter),
+            EntryKind.PagedHash or EntryKind.PagedSet or EntryKind.PagedList or EntryKind.PagedSortedSet =>
+                throw new UnreachableException(),
             EntryKind.SortedSet => SortedSetValue.Of(
                 items.Chunk(2).Select(pair => new ScoredMember(pair[0], Scores.Parse(pair[1].Span)!.Value)),
                 meter
@@ -62,6 +65,8 @@ internal sealed record OldContent(EntryKind Kind, ReadOnlyMemory<byte> Bytes, lo
             EntryKind.Set => "SADD",
             EntryKind.List => "RPUSH",
             EntryKind.SortedSet => "ZADD",
+            EntryKind.PagedHash or EntryKind.PagedSet or EntryKind.PagedList or EntryKind.PagedSortedSet =>
+                throw new UnreachableException(),
         };
         return (command, [.. collection?.Items ?? [Bytes]]);
     }

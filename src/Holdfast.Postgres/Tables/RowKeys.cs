@@ -21,7 +21,7 @@ internal static class RowKeys
     public static byte[] StartOf(int? database) => Of(database, []);
 
     /// <summary>Sorts before all keys at a position.</summary>
-    public static byte[] BoundAt(int database, long position)
+    public static byte[] BoundAt(int? database, long position)
     {
         if (position >= Positions)
         {

@@ -132,26 +132,26 @@ internal sealed class Call
 
     /// <summary>Returns an empty one for a missing key. After an edit, call <see cref="SaveAsync"/>.</summary>
     /// <exception cref="CommandException">The key has another type.</exception>
-    public async ValueTask<HashValue> HashAsync(SessionKey key) =>
-        OfType<HashValue>(await Transaction.ReadAsync(key)) ?? new(default, Transaction);
+    public async ValueTask<IHashValue> HashAsync(SessionKey key) =>
+        CollectionOf<IHashValue>(await Transaction.ReadAsync(key)) ?? new HashValue(default, Transaction);
 
     /// <inheritdoc cref="HashAsync"/>
-    public async ValueTask<SetValue> SetAsync(SessionKey key) =>
-        OfType<SetValue>(await Transaction.ReadAsync(key)) ?? new(default, Transaction);
+    public async ValueTask<ISetValue> SetAsync(SessionKey key) =>
+        CollectionOf<ISetValue>(await Transaction.ReadAsync(key)) ?? new SetValue(default, Transaction);
 
     /// <inheritdoc cref="HashAsync"/>
-    public async ValueTask<ListValue> ListAsync(SessionKey key) =>
-        OfType<ListValue>(await Transaction.ReadAsync(key)) ?? new(default, Transaction);
+    public async ValueTask<IListValue> ListAsync(SessionKey key) =>
+        CollectionOf<IListValue>(await Transaction.ReadAsync(key)) ?? new ListValue(default, Transaction);
 
     /// <inheritdoc cref="HashAsync"/>
-    public async ValueTask<SortedSetValue> SortedSetAsync(SessionKey key) =>
-        OfType<SortedSetValue>(await Transaction.ReadAsync(key)) ?? new(default, Transaction);
+    public async ValueTask<ISortedSetValue> SortedSetAsync(SessionKey key) =>
+        CollectionOf<ISortedSetValue>(await Transaction.ReadAsync(key)) ?? new SortedSetValue(default, Transaction);
 
     /// <summary>Stores a collection that was read and edited. An empty one deletes the key, also if that seemed missing.</summary>
     /// <param name="expiresAtMs">Null to keep the key's expiry.</param>
     public async ValueTask SaveAsync(
         SessionKey key,
-        CollectionValue collection,
+        ICollectionValue collection,
         long? expiresAtMs = null,
         Intent intent = Intent.Edit
     )
@@ -162,12 +162,12 @@ internal sealed class Call
         }
         else
         {
-            Transaction.Put(key, collection, expiresAtMs ?? Transaction.ExpiryOf(key), intent);
+            Transaction.Put(key, (EntryValue)collection, expiresAtMs ?? Transaction.ExpiryOf(key), intent);
         }
     }
 
     /// <summary>Stores the collection of the first key if it has changed or is empty. Answers the number of changes.</summary>
-    public async ValueTask<Reply> SaveCountedAsync(CollectionValue collection, int changed)
+    public async ValueTask<Reply> SaveCountedAsync(ICollectionValue collection, int changed)
     {
         if (changed > 0 || collection.IsEmpty)
         {
@@ -198,6 +198,11 @@ internal sealed class Call
             var nested = Nested(arguments);
             var operation = Admission.Check(nested);
             admit?.Invoke(nested.Command!, operation);
+            for (var index = 2; index < arguments.Count && nested.KeyCount == 1 && operation.HasFlag(Operation.Write); index++)
+            {
+                Transaction.CheckValueSize(arguments[index].Length); // a script can build a longer item than a client can send
+            }
+
             if (nested.KeyCount > 1)
             {
                 nested.ExpectKeys();
@@ -228,6 +233,11 @@ internal sealed class Call
             Server.Sessions.Refusals.Report(refusal, Client.Address, Client.Login.IsComplete);
         }
     }
+
+    /// <summary>A string can be a hash too.</summary>
+    private static TCollection? CollectionOf<TCollection>(EntryValue? value)
+        where TCollection : class, ICollectionValue =>
+        value is null ? null : value as TCollection ?? value.As<HashValue>() as TCollection ?? throw Errors.WrongKind();
 
     private static bool IsLongCommand(Command command, Arguments arguments) =>
         arguments.Count > ShortWork || command.Has(Traits.Slow);

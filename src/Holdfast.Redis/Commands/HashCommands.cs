@@ -32,12 +32,14 @@ internal static class HashCommands
             Traits.NamedItems
         ),
         new("HMGET", -3, Keys.First, Operation.Read, GetManyAsync, Traits.NamedItems),
-        new("HGETALL", 2, Keys.First, Operation.Read, async call => Reply.Strings((await ReadAsync(call)).Items, ReplyKind.Map)),
+        new("HGETALL", 2, Keys.First, Operation.Read, async call =>
+            Reply.Strings((await ReadAllAsync(call)).Items, ReplyKind.Map)
+        ),
         new("HKEYS", 2, Keys.First, Operation.Read, async call =>
-            Reply.Strings((await ReadAsync(call)).Pairs.Select(pair => pair.Field))
+            Reply.Strings((await ReadAllAsync(call)).Pairs.Select(pair => pair.Field))
         ),
         new("HVALS", 2, Keys.First, Operation.Read, async call =>
-            Reply.Strings((await ReadAsync(call)).Pairs.Select(pair => pair.Value))
+            Reply.Strings((await ReadAllAsync(call)).Pairs.Select(pair => pair.Value))
         ),
         new("HLEN", 2, Keys.First, Operation.Read, async call => Reply.Integer((await ReadAsync(call)).Count), Traits.NamedItems),
         new("HRANDFIELD", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
@@ -66,32 +68,32 @@ internal static class HashCommands
         new("HINCRBYFLOAT", 4, Keys.First, ReadAndWrite, AddFloatAsync),
     ];
 
-    private static ValueTask<HashValue> ReadAsync(Call call) => call.HashAsync(call.Key);
+    private static ValueTask<IHashValue> ReadAsync(Call call) => call.HashAsync(call.Key);
 
-    private static async ValueTask<ReadOnlyMemory<byte>?> FindAsync(Call call) => (await ReadAsync(call)).Find(call.Arguments[2]);
+    private static async ValueTask<HashValue> ReadAllAsync(Call call) =>
+        await (await ReadAsync(call)).SelectAllAsync(2 * Reply.OverheadBytes);
+
+    private static async ValueTask<ReadOnlyMemory<byte>?> FindAsync(Call call) => await FindAsync(call, await ReadAsync(call));
+
+    private static async ValueTask<ReadOnlyMemory<byte>?> FindAsync(Call call, IHashValue hash) =>
+        (await hash.SelectAsync([call.Arguments[2]])).Find(call.Arguments[2]);
 
     private static async ValueTask<Reply> GetManyAsync(Call call)
     {
-        var hash = await ReadAsync(call);
+        var hash = await (await ReadAsync(call)).SelectAsync(call.Arguments.From(2));
         return Reply.Array([.. call.Arguments.From(2).Select(field => Reply.StringOrNull(hash.Find(field)))]);
     }
 
-    private static async ValueTask<Reply> ScanAsync(Call call)
-    {
-        ScanOptions.CursorAt(call, 2);
-        var hash = await ReadAsync(call);
-        var options = ScanOptions.For(call, hash);
-        return ScanOptions.Page(
-            0,
-            hash.Pairs.Where(pair => options.Matches(pair.Field.Span)).SelectMany(pair => new[] { pair.Field, pair.Value })
+    private static async ValueTask<Reply> ScanAsync(Call call) =>
+        await ScanOptions.ScanAsync(call, ScanOptions.CursorAt(call, 2), await ReadAsync(call), (part, options) =>
+            part.Pairs.Where(pair => options.Matches(pair.Field.Span)).SelectMany(pair => new[] { pair.Field, pair.Value })
         );
-    }
 
     private static async ValueTask<Reply> DrawAsync(Call call)
     {
         var (count, withValues) = RandomPicks.Parse(call, "WITHVALUES"u8);
         var hash = await ReadAsync(call);
-        var drawn = hash.Draw(RandomPicks.Admit(call, hash, count));
+        var drawn = await hash.DrawAsync(RandomPicks.Admit(call, hash, count));
         if (call.Arguments.Count == 2)
         {
             return drawn is [var only] ? Reply.String(only.Field) : Reply.Null;
@@ -132,11 +134,11 @@ internal static class HashCommands
 
         var intent = call.Command!.Has(Traits.Unconditional) ? Intent.Save : Intent.Edit;
         var reads = onlyStrings is null || needsCount;
-        var hash = reads ? await ReadAsync(call) : new(default, call.Transaction);
-        var added = hash.SetAll(given);
+        var hash = reads ? await ReadAsync(call) : new HashValue(default, call.Transaction);
+        var added = await hash.SetAsync(given);
         var hasDefaultTtl = isCacheEntry && !call.Server.Sessions.DefaultLife.Life.IsNever;
         var keptExpiry = reads && !hasDefaultTtl ? call.Transaction.ExpiryOf(call.Key) : 0;
-        call.Transaction.Put(call.Key, hash, hasDefaultTtl ? ExpiryOfCacheEntry(call, given) : keptExpiry, intent);
+        await call.SaveAsync(call.Key, hash, hasDefaultTtl ? ExpiryOfCacheEntry(call, given) : keptExpiry, intent);
         if (onlyStrings is not null && reads)
         {
             call.Transaction.ForgetRead(call.Key);
@@ -157,7 +159,7 @@ internal static class HashCommands
     private static async ValueTask<Reply> DeleteAsync(Call call)
     {
         var hash = await ReadAsync(call);
-        var removed = call.Arguments.From(2).Count(hash.Remove);
+        var removed = await hash.RemoveAsync(call.Arguments.From(2));
         if (removed > 0 || hash.IsEmpty)
         {
             await call.SaveAsync(call.Key, hash, intent: Intent.None); // it cannot bring a session back
@@ -170,8 +172,8 @@ internal static class HashCommands
     {
         var step = call.IntegerAt(3);
         var hash = await ReadAsync(call);
-        var sum = CounterCommands.Add(hash.Find(call.Arguments[2]), step, "ERR hash value is not an integer");
-        hash.Set(call.Arguments[2], Integers.Format(sum));
+        var sum = CounterCommands.Add(await FindAsync(call, hash), step, "ERR hash value is not an integer");
+        await hash.SetAsync([call.Arguments[2], Integers.Format(sum)]);
         await call.SaveAsync(call.Key, hash);
         return Reply.Integer(sum);
     }
@@ -180,8 +182,8 @@ internal static class HashCommands
     {
         var step = CounterCommands.FloatAt(call, 3);
         var hash = step.IsInfinite ? throw new CommandException("ERR value is NaN or Infinity") : await ReadAsync(call);
-        var sum = CounterCommands.Add(hash.Find(call.Arguments[2]), step, "ERR hash value is not a float");
-        hash.Set(call.Arguments[2], sum);
+        var sum = CounterCommands.Add(await FindAsync(call, hash), step, "ERR hash value is not a float");
+        await hash.SetAsync([call.Arguments[2], sum]);
         await call.SaveAsync(call.Key, hash);
         return Reply.String(sum);
     }

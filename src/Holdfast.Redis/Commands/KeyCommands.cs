@@ -112,7 +112,7 @@ internal static class KeyCommands
 
         return Reply.Integer(
             await call.Transaction.ReadAsync(call.Key) is { } value
-                && await TryPutAsync(call, to, value.Copy(), replaces, Intent.Edit)
+                && await TryPutAsync(call, to, await value.CopyAsync(), replaces, Intent.Edit)
         );
     }
 

@@ -35,7 +35,7 @@ internal static class ListCommands
     ];
 
     /// <param name="key">The index among the keys.</param>
-    private static ValueTask<ListValue> ReadAsync(Call call, int key = 0) => call.ListAsync(call.KeyAt(key));
+    private static ValueTask<IListValue> ReadAsync(Call call, int key = 0) => call.ListAsync(call.KeyAt(key));
 
     private static Side SideAt(Call call, int index) =>
         call.Arguments.WordAt(index) switch
@@ -46,21 +46,22 @@ internal static class ListCommands
         };
 
     /// <summary>An index below 0 counts from the end. Returns null for one outside the list.</summary>
-    private static int? PlaceOf(long index, ListValue list) =>
+    private static int? PlaceOf(long index, IListValue list) =>
         (index < 0 ? index + list.Count : index) is >= 0 and var place && place < list.Count ? (int)place : null;
 
     private static async ValueTask<Reply> GetAsync(Call call)
     {
         var list = await ReadAsync(call);
-        return !list.IsEmpty && PlaceOf(call.IntegerAt(2), list) is { } place ? Reply.String(list[place]) : Reply.Null;
+        return !list.IsEmpty && PlaceOf(call.IntegerAt(2), list) is { } place
+            ? Reply.String((await list.ReadAsync(new(place, 1))).Single())
+            : Reply.Null;
     }
 
     private static async ValueTask<Reply> GetRangeAsync(Call call)
     {
         var (first, last) = (call.IntegerAt(2), call.IntegerAt(3));
         var list = await ReadAsync(call);
-        var (start, count) = Ranks.Between(first, last, list);
-        return Reply.Strings(list.Range(start, count));
+        return Reply.Strings(await list.ReadAsync(Ranks.Between(first, last, list)));
     }
 
     private static async ValueTask<Reply> FindAsync(Call call)
@@ -88,12 +89,12 @@ internal static class ListCommands
         }
 
         var places = (await ReadAsync(call))
-            .IndexesOf(arguments[2], rank > 0 ? Side.Left : Side.Right, searched == 0 ? long.MaxValue : searched)
+            .FindAsync(arguments[2], rank > 0 ? Side.Left : Side.Right, searched == 0 ? long.MaxValue : searched)
             .Skip(int.CreateSaturating(Math.Abs(rank) - 1))
             .Select(place => Reply.Integer(place));
         return count is { } most
-            ? Reply.Array([.. most == 0 ? places : places.Take(int.CreateSaturating(most))])
-            : places.FirstOrDefault();
+            ? Reply.Array(await (most == 0 ? places : places.Take(int.CreateSaturating(most))).ToArrayAsync())
+            : await places.FirstOrDefaultAsync();
 
         static CommandException RankIsZero() =>
             new(
@@ -109,7 +110,7 @@ internal static class ListCommands
         {
             foreach (var element in call.Arguments.From(2))
             {
-                list.Push(side, element);
+                await list.PushAsync(side, element);
             }
 
             await call.SaveAsync(call.Key, list);
@@ -122,7 +123,7 @@ internal static class ListCommands
     {
         var list = await ReadAsync(call);
         var place = list.IsEmpty ? throw Errors.NoSuchKey() : PlaceOf(call.IntegerAt(2), list);
-        list[place ?? throw new CommandException("ERR index out of range")] = call.Arguments[3];
+        await list.ReplaceAsync(place ?? throw new CommandException("ERR index out of range"), call.Arguments[3]);
         await call.SaveAsync(call.Key, list);
         return Reply.Ok;
     }
@@ -136,13 +137,13 @@ internal static class ListCommands
             _ => throw Errors.Syntax(),
         };
         var list = await ReadAsync(call);
-        var place = list.IndexesOf(call.Arguments[3], Side.Left).FirstOrDefault(-1);
+        var place = await list.FindAsync(call.Arguments[3], Side.Left).FirstOrDefaultAsync(-1);
         if (place < 0)
         {
             return Reply.Integer(list.IsEmpty ? 0 : -1);
         }
 
-        list.Insert(place + offset, call.Arguments[4]);
+        await list.InsertAsync(place + offset, call.Arguments[4]);
         await call.SaveAsync(call.Key, list);
         return Reply.Integer(list.Count);
     }
@@ -152,7 +153,7 @@ internal static class ListCommands
         var count = call.IntegerAt(2);
         var list = await ReadAsync(call);
         var most = count == 0 ? int.MaxValue : int.CreateSaturating(Int128.Abs(count));
-        var removed = list.Remove(call.Arguments[3], count < 0 ? Side.Right : Side.Left, most);
+        var removed = await list.RemoveAsync(call.Arguments[3], count < 0 ? Side.Right : Side.Left, most);
         if (removed > 0 || list.IsEmpty)
         {
             await call.SaveAsync(call.Key, list);
@@ -165,8 +166,7 @@ internal static class ListCommands
     {
         var (first, last) = (call.IntegerAt(2), call.IntegerAt(3));
         var list = await ReadAsync(call);
-        var (start, count) = Ranks.Between(first, last, list);
-        list.Trim(start, count);
+        await list.TrimAsync(Ranks.Between(first, last, list));
         await call.SaveAsync(call.Key, list);
         return Reply.Ok;
     }
@@ -187,14 +187,9 @@ internal static class ListCommands
 
     /// <summary>Returns the elements in the order in which they leave.</summary>
     /// <param name="key">The index of the list's key among the keys.</param>
-    private static async ValueTask<ReadOnlyMemory<byte>[]> PopAsync(Call call, int key, ListValue list, Side side, long most)
+    private static async ValueTask<ReadOnlyMemory<byte>[]> PopAsync(Call call, int key, IListValue list, Side side, long most)
     {
-        var popped = new ReadOnlyMemory<byte>[Math.Min(most, list.Count)];
-        for (var index = 0; index < popped.Length; index++)
-        {
-            popped[index] = list.Pop(side);
-        }
-
+        var popped = await list.PopAsync(side, most);
         if (popped.Length > 0)
         {
             await call.SaveAsync(call.KeyAt(key), list);
@@ -230,8 +225,8 @@ internal static class ListCommands
 
         // For one key, both are the same list.
         var to = await ReadAsync(call, 1);
-        var moved = from.Pop(fromSide);
-        to.Push(toSide, moved);
+        var moved = (await from.PopAsync(fromSide, most: 1))[0];
+        await to.PushAsync(toSide, moved);
         await call.SaveAsync(call.Key, from);
         await call.SaveAsync(call.KeyAt(1), to);
         return Reply.String(moved);

@@ -31,7 +31,7 @@ internal static class MemoryCommands
         }
 
         return await call.Transaction.ReadAsync(call.Key) is { } value
-            ? Reply.Integer(call.NameOfKey(0).Length + value.Size)
+            ? Reply.Integer(call.NameOfKey(0).Length + value.TotalSize)
             : Reply.Null;
     }
 }

@@ -25,7 +25,7 @@ internal static class RandomPicks
     }
 
     /// <summary>Returns the count.</summary>
-    public static long Admit(Call call, CollectionValue collection, long count)
+    public static long Admit(Call call, ICollectionValue collection, long count)
     {
         if (count >= 0 || collection.IsEmpty)
         {

@@ -14,9 +14,9 @@ internal enum RangeBy
 }
 
 /// <summary>A range in a sorted set, as ZRANGE and its relatives ask for it.</summary>
-/// <param name="Find">Finds the range in a set.</param>
+/// <param name="FindAsync">Finds the range in a set.</param>
 /// <param name="From">The side at which the reply begins.</param>
-internal sealed record RangeQuery(Func<SortedSetValue, Ranks> Find, Side From, bool WithScores)
+internal sealed record RangeQuery(Func<ISortedSetValue, ValueTask<Ranks>> FindAsync, Side From, bool WithScores)
 {
     private const long NoLimit = -1;
 
@@ -67,25 +67,26 @@ internal sealed record RangeQuery(Func<SortedSetValue, Ranks> Find, Side From, b
         return new(find, side, withScores);
 
         // From the right, the upper end is named first.
-        Func<SortedSetValue, Ranks> Between(BoundReader read)
+        Func<ISortedSetValue, ValueTask<Ranks>> Between(BoundReader read)
         {
             var isBeforeStart = read(arguments[side == Side.Left ? first : first + 1], isUpper: false);
             var isBeforeEnd = read(arguments[side == Side.Left ? first + 1 : first], isUpper: true);
-            return set =>
+            return async set =>
             {
-                var start = set.CountWhile(isBeforeStart);
-                return new Ranks(start, Math.Max(0, set.CountWhile(isBeforeEnd) - start)).Page(skipped, limit, side);
+                var start = await set.CountWhileAsync(isBeforeStart);
+                return new Ranks(start, Math.Max(0, await set.CountWhileAsync(isBeforeEnd) - start)).Page(skipped, limit, side);
             };
         }
     }
 
-    public IEnumerable<ScoredMember> MembersOf(SortedSetValue set) => set.Range(Find(set), From);
+    public async ValueTask<IEnumerable<ScoredMember>> ReadAsync(ISortedSetValue set) =>
+        await set.ReadAsync(await FindAsync(set), From);
 
     /// <summary>Returns whether a member lies to the left of the place where a range starts or ends.</summary>
     private delegate Func<ScoredMember, bool> BoundReader(ReadOnlyMemory<byte> text, bool isUpper);
 
-    private static Func<SortedSetValue, Ranks> ByRank(long first, long last, Side from) =>
-        set => from == Side.Left ? Ranks.Between(first, last, set) : Ranks.Between(first, last, set).MirroredIn(set);
+    private static Func<ISortedSetValue, ValueTask<Ranks>> ByRank(long first, long last, Side from) =>
+        set => new(from == Side.Left ? Ranks.Between(first, last, set) : Ranks.Between(first, last, set).MirroredIn(set));
 
     /// <summary>A score, which an opening parenthesis excludes.</summary>
     private static Func<ScoredMember, bool> ScoreBound(ReadOnlyMemory<byte> text, bool isUpper)

@@ -14,6 +14,11 @@ internal record struct ScanOptions(ReadOnlyMemory<byte>? Pattern, long Count, st
     /// <summary>A pattern is tried at each byte of each name, so its length bounds the work.</summary>
     private const int LongestPattern = 4 * 1024;
 
+    /// <summary>Redis returns 10, but a page is read whole anyway.</summary>
+    private const int UsualItems = 100;
+
+    private const int MaxItems = 10_000;
+
     /// <summary>As Redis reads it: an empty one, which clients send for a null, is 0, and one below 0 wraps around.</summary>
     public static long CursorAt(Call call, int index)
     {
@@ -58,10 +63,23 @@ internal record struct ScanOptions(ReadOnlyMemory<byte>? Pattern, long Count, st
     public static Reply Page(long cursor, IEnumerable<ReadOnlyMemory<byte>> found) =>
         Reply.Array(Reply.String(Integers.Format(cursor)), Reply.Strings(found));
 
-    /// <summary>The options of HSCAN, SSCAN or ZSCAN. As in Redis, those of a missing key are not checked.</summary>
-    /// <remarks>A collection is one entry, so its first page has everything, as that of a small one in Redis.</remarks>
-    public static ScanOptions For(Call call, CollectionValue collection) =>
-        collection.IsEmpty ? default : Parse(call, 3, takesType: false);
+    /// <summary>Serves HSCAN, SSCAN or ZSCAN. As in Redis, the options of a missing key are not checked.</summary>
+    /// <param name="show">Returns the strings for those items of a part that match.</param>
+    public static async ValueTask<Reply> ScanAsync<TPart>(
+        Call call,
+        long cursor,
+        INamedItems<TPart> collection,
+        Func<TPart, ScanOptions, IEnumerable<ReadOnlyMemory<byte>>> show
+    )
+        where TPart : CollectionValue
+    {
+        var options = collection.IsEmpty ? default : Parse(call, 3, takesType: false);
+        var (part, next) = await collection.ScanAsync(
+            cursor,
+            options.Count == 0 ? UsualItems : (int)Math.Min(options.Count, MaxItems)
+        );
+        return Page(next, show(part, options));
+    }
 
     /// <summary>As in Redis, an empty name matches a single star, and no other pattern of stars.</summary>
     public readonly bool Matches(ReadOnlySpan<byte> name) =>

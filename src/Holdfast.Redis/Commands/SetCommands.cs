@@ -14,7 +14,7 @@ internal static class SetCommands
     public static readonly Command[] Rows =
     [
         new("SMEMBERS", 2, Keys.First, Operation.Read, async call =>
-            Reply.Strings((await ReadAsync(call, 0)).Items, ReplyKind.Set)
+            Reply.Strings((await (await ReadAsync(call, 0)).SelectAllAsync(Reply.OverheadBytes)).Items, ReplyKind.Set)
         ),
         new(
             "SCARD",
@@ -28,60 +28,43 @@ internal static class SetCommands
         new("SMISMEMBER", -3, Keys.First, Operation.Read, AreMembersAsync, Traits.NamedItems),
         new("SRANDMEMBER", -2, Keys.First, Operation.Read, DrawAsync, Traits.Slow),
         new("SSCAN", -3, Keys.First, Operation.Read, ScanAsync, Traits.Slow),
-        new("SINTER", -2, Keys.All, Operation.Read, call => ShowAsync(call, Intersect)),
-        new("SUNION", -2, Keys.All, Operation.Read, call => ShowAsync(call, Unite)),
-        new("SDIFF", -2, Keys.All, Operation.Read, call => ShowAsync(call, Subtract)),
+        new("SINTER", -2, Keys.All, Operation.Read, call => ShowAsync(call, Combination.Intersection)),
+        new("SUNION", -2, Keys.All, Operation.Read, call => ShowAsync(call, Combination.Union)),
+        new("SDIFF", -2, Keys.All, Operation.Read, call => ShowAsync(call, Combination.Difference)),
         new("SINTERCARD", -3, Keys.Counted, Operation.Read, CountIntersectionAsync),
         new("SADD", -3, Keys.First, Operation.Write, AddAsync, Traits.Unconditional | Traits.NamedItems),
         new("SREM", -3, Keys.First, Operation.Write, RemoveAsync, Traits.NamedItems),
         new("SPOP", -2, Keys.First, ReadAndWrite, PopAsync),
         new("SMOVE", 4, Keys.FirstTwo, ReadAndWrite, MoveAsync),
-        new("SINTERSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Intersect)) { ReplacedKey = 0 },
-        new("SUNIONSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Unite)) { ReplacedKey = 0 },
-        new("SDIFFSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Subtract)) { ReplacedKey = 0 },
+        new("SINTERSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Combination.Intersection)) { ReplacedKey = 0 },
+        new("SUNIONSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Combination.Union)) { ReplacedKey = 0 },
+        new("SDIFFSTORE", -3, Keys.All, ReadAndWrite, call => StoreAsync(call, Combination.Difference)) { ReplacedKey = 0 },
     ];
 
-    /// <summary>Returns each member of the result once.</summary>
-    private delegate Members Combine(List<SetValue> sets);
-
-    private static Members Intersect(List<SetValue> sets)
-    {
-        var smallest = sets.MinBy(set => set.Count)!;
-        return smallest.Items.Where(member => sets.TrueForAll(set => set == smallest || set.Contains(member)));
-    }
-
-    private static Members Unite(List<SetValue> sets) => sets.SelectMany(set => set.Items).Distinct(BytesComparer.Instance);
-
-    private static Members Subtract(List<SetValue> sets) =>
-        sets[0].Items.Where(member => !sets.Skip(1).Any(set => set.Contains(member)));
-
     /// <param name="key">The index among the keys.</param>
-    private static ValueTask<SetValue> ReadAsync(Call call, int key) => call.SetAsync(call.KeyAt(key));
+    private static ValueTask<ISetValue> ReadAsync(Call call, int key) => call.SetAsync(call.KeyAt(key));
 
     private static async ValueTask<Reply> AreMembersAsync(Call call)
     {
-        var set = await ReadAsync(call, 0);
+        var set = await (await ReadAsync(call, 0)).SelectAsync(call.Arguments.From(2));
         return Reply.Array([.. call.Arguments.From(2).Select(member => Reply.Integer(set.Contains(member)))]);
     }
 
-    private static async ValueTask<Reply> ScanAsync(Call call)
-    {
-        ScanOptions.CursorAt(call, 2);
-        var set = await ReadAsync(call, 0);
-        var options = ScanOptions.For(call, set);
-        return ScanOptions.Page(0, set.Items.Where(member => options.Matches(member.Span)));
-    }
+    private static async ValueTask<Reply> ScanAsync(Call call) =>
+        await ScanOptions.ScanAsync(call, ScanOptions.CursorAt(call, 2), await ReadAsync(call, 0), (part, options) =>
+            part.Items.Where(member => options.Matches(member.Span))
+        );
 
     private static async ValueTask<Reply> AddAsync(Call call)
     {
         var set = await ReadAsync(call, 0);
-        return await call.SaveCountedAsync(set, call.Arguments.From(2).Count(set.Add));
+        return await call.SaveCountedAsync(set, await set.AddAsync(call.Arguments.From(2)));
     }
 
     private static async ValueTask<Reply> RemoveAsync(Call call)
     {
         var set = await ReadAsync(call, 0);
-        return await call.SaveCountedAsync(set, call.Arguments.From(2).Count(set.Remove));
+        return await call.SaveCountedAsync(set, await set.RemoveAsync(call.Arguments.From(2)));
     }
 
     private static async ValueTask<Reply> MoveAsync(Call call)
@@ -93,13 +76,13 @@ internal static class SetCommands
         }
 
         var (to, member) = (await ReadAsync(call, 1), call.Arguments[3]);
-        if (from == to || !from.Remove(member))
+        if (from == to || await from.RemoveAsync([member]) == 0)
         {
-            return Reply.Integer(from.Contains(member));
+            return Reply.Integer((await from.SelectAsync([member])).Contains(member));
         }
 
         await call.SaveAsync(call.Key, from);
-        if (to.Add(member))
+        if (await to.AddAsync([member]) > 0)
         {
             await call.SaveAsync(call.KeyAt(1), to);
         }
@@ -111,16 +94,15 @@ internal static class SetCommands
     {
         var count = HasCount(call) ? call.IntegerAt(2, least: -long.MaxValue) : 1;
         var set = await ReadAsync(call, 0);
-        return DrawnReply(call, set.Draw(RandomPicks.Admit(call, set, count)), ReplyKind.Array);
+        return DrawnReply(call, await set.DrawAsync(RandomPicks.Admit(call, set, count)), ReplyKind.Array);
     }
 
     private static async ValueTask<Reply> PopAsync(Call call)
     {
         var count = HasCount(call) ? call.IntegerAt(2, least: 0, ListCommands.NotPositive) : 1;
         var set = await ReadAsync(call, 0);
-        var drawn = set.Draw(count);
-        Array.ForEach(drawn, member => set.Remove(member));
-        if (drawn.Length > 0)
+        var drawn = await set.DrawAsync(count);
+        if (await set.RemoveAsync(drawn) > 0)
         {
             await call.SaveAsync(call.Key, set);
         }
@@ -140,22 +122,24 @@ internal static class SetCommands
         return drawn is [var member] ? Reply.String(member) : Reply.Null;
     }
 
-    private static async ValueTask<List<SetValue>> ReadFromAsync(Call call, int firstKey)
+    /// <summary>Returns each member of the result once.</summary>
+    private static async ValueTask<Members> CombineAsync(Call call, int firstKey, Combination combination)
     {
-        List<SetValue> sets = [];
+        List<ICollectionValue> sets = [];
         for (var key = firstKey; key < call.KeyCount; key++)
         {
             sets.Add(await ReadAsync(call, key));
         }
 
-        return sets;
+        SortedSetAlgebra algebra = new(await Operands.ReadAsync(sets, combination), Aggregate.Max, call.Transaction);
+        return algebra.Combine(combination).Select(scored => scored.Member);
     }
 
-    private static async ValueTask<Reply> ShowAsync(Call call, Combine combine) =>
-        Reply.Strings(combine(await ReadFromAsync(call, 0)), ReplyKind.Set);
+    private static async ValueTask<Reply> ShowAsync(Call call, Combination combination) =>
+        Reply.Strings(await CombineAsync(call, 0, combination), ReplyKind.Set);
 
-    private static async ValueTask<Reply> StoreAsync(Call call, Combine combine) =>
-        await call.StoreResultAsync(SetValue.Of(combine(await ReadFromAsync(call, 1)), call.Transaction));
+    private static async ValueTask<Reply> StoreAsync(Call call, Combination combination) =>
+        await call.StoreResultAsync(SetValue.Of(await CombineAsync(call, 1, combination), call.Transaction));
 
     private static async ValueTask<Reply> CountIntersectionAsync(Call call)
     {
@@ -174,7 +158,9 @@ internal static class SetCommands
                     : throw Errors.Syntax();
         }
 
-        var count = Intersect(await ReadFromAsync(call, 0)).Take(limit == 0 ? int.MaxValue : int.CreateSaturating(limit)).Count();
+        var count = (await CombineAsync(call, 0, Combination.Intersection))
+            .Take(limit == 0 ? int.MaxValue : int.CreateSaturating(limit))
+            .Count();
         return Reply.Integer(count);
     }
 }

@@ -10,16 +10,14 @@ internal static class SortedSetAlgebraCommands
 {
     public static readonly Command[] Rows =
     [
-        Show("ZUNION", Options.Weights, algebra => algebra.Unite()),
-        Show("ZINTER", Options.Weights, algebra => algebra.Intersect()),
-        Show("ZDIFF", Options.None, algebra => algebra.Subtract()),
+        Show("ZUNION", Options.Weights, Combination.Union),
+        Show("ZINTER", Options.Weights, Combination.Intersection),
+        Show("ZDIFF", Options.None, Combination.Difference),
         new("ZINTERCARD", -3, Keys.Counted, Operation.Read, CountIntersectionAsync),
-        Store("ZUNIONSTORE", Options.Weights, algebra => algebra.Unite()),
-        Store("ZINTERSTORE", Options.Weights, algebra => algebra.Intersect()),
-        Store("ZDIFFSTORE", Options.None, algebra => algebra.Subtract()),
+        Store("ZUNIONSTORE", Options.Weights, Combination.Union),
+        Store("ZINTERSTORE", Options.Weights, Combination.Intersection),
+        Store("ZDIFFSTORE", Options.None, Combination.Difference),
     ];
-
-    private delegate IEnumerable<ScoredMember> Combine(SortedSetAlgebra algebra);
 
     /// <summary>What a command takes after its keys.</summary>
     [Flags]
@@ -33,33 +31,33 @@ internal static class SortedSetAlgebraCommands
         Limit = 4,
     }
 
-    private static Command Show(string name, Options options, Combine combine) =>
+    private static Command Show(string name, Options options, Combination combination) =>
         new(name, -3, Keys.Counted, Operation.Read, async call =>
         {
-            var query = await ParseAsync(call, options | Options.WithScores);
-            List<ScoredMember> members = [.. combine(query.Algebra)];
+            var query = await ParseAsync(call, combination, options | Options.WithScores);
+            List<ScoredMember> members = [.. query.Members];
             members.Sort(ScoredMember.Compare);
             return ScoreReplies.Members(call, members, query.WithScores);
         });
 
-    private static Command Store(string name, Options options, Combine combine) =>
+    private static Command Store(string name, Options options, Combination combination) =>
         new(name, -4, Keys.DestinationAndCounted, Operation.Read | Operation.Write, async call =>
         {
-            var query = await ParseAsync(call, options);
-            return await call.StoreResultAsync(SortedSetValue.Of(combine(query.Algebra), call.Transaction));
+            var query = await ParseAsync(call, combination, options);
+            return await call.StoreResultAsync(SortedSetValue.Of(query.Members, call.Transaction));
         }) { ReplacedKey = 0 };
 
     private static async ValueTask<Reply> CountIntersectionAsync(Call call)
     {
-        var query = await ParseAsync(call, Options.Limit);
+        var query = await ParseAsync(call, Combination.Intersection, Options.Limit);
         var most = query.Limit == 0 ? int.MaxValue : int.CreateSaturating(query.Limit);
-        return Reply.Integer(query.Algebra.Intersect().Take(most).Count());
+        return Reply.Integer(query.Members.Take(most).Count());
     }
 
     /// <summary>As in Redis, a key of the wrong type is refused before a wrong option.</summary>
-    private static async ValueTask<Query> ParseAsync(Call call, Options options)
+    private static async ValueTask<Query> ParseAsync(Call call, Combination combination, Options options)
     {
-        var (arguments, sources) = (call.Arguments, await ReadSourcesAsync(call));
+        var (arguments, sources) = (call.Arguments, await Operands.ReadAsync([.. await ReadOperandsAsync(call)], combination));
         var (aggregate, withScores, limit) = (Aggregate.Sum, false, 0L);
         for (var index = call.Command!.Keys.From + sources.Length; index < arguments.Count; index++)
         {
@@ -90,10 +88,10 @@ internal static class SortedSetAlgebraCommands
             }
         }
 
-        return new(new(sources, aggregate, call.Transaction), withScores, limit);
+        return new(new SortedSetAlgebra(sources, aggregate, call.Transaction).Combine(combination), withScores, limit);
     }
 
-    private static async ValueTask<ScoreSource[]> ReadSourcesAsync(Call call)
+    private static async ValueTask<ICollectionValue[]> ReadOperandsAsync(Call call)
     {
         var keys = call.Command!.Keys;
         var count = call.IntegerAt(keys.From - 1);
@@ -104,14 +102,14 @@ internal static class SortedSetAlgebraCommands
             );
         }
 
-        var sources = count <= call.Arguments.Count - keys.From ? new ScoreSource[count] : throw Errors.Syntax();
+        var sources = count <= call.Arguments.Count - keys.From ? new ICollectionValue[count] : throw Errors.Syntax();
         for (var source = 0; source < sources.Length; source++)
         {
             sources[source] = await call.Transaction.ReadAsync(call.KeyAt(call.KeyCount - sources.Length + source)) switch
             {
-                null => ScoreSource.Empty,
-                SortedSetValue sorted => ScoreSource.Of(sorted),
-                SetValue set => ScoreSource.Of(set),
+                null => new SetValue(default, call.Transaction),
+                ISortedSetValue sorted => sorted,
+                ISetValue set => set,
                 _ => throw Errors.WrongKind(),
             };
         }
@@ -129,5 +127,5 @@ internal static class SortedSetAlgebraCommands
         };
 
     /// <param name="Limit">0 for none.</param>
-    private readonly record struct Query(SortedSetAlgebra Algebra, bool WithScores, long Limit);
+    private readonly record struct Query(IEnumerable<ScoredMember> Members, bool WithScores, long Limit);
 }

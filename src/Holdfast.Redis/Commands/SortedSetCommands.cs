@@ -40,18 +40,18 @@ internal static class SortedSetCommands
         new("ZMPOP", -4, Keys.Counted, ReadAndWrite, PopFromFirstAsync),
     ];
 
-    private static ValueTask<SortedSetValue> ReadAsync(Call call) => call.SortedSetAsync(call.Key);
+    private static ValueTask<ISortedSetValue> ReadAsync(Call call) => call.SortedSetAsync(call.Key);
 
     private static async ValueTask<Reply> GetScoresAsync(Call call)
     {
-        var set = await ReadAsync(call);
+        var set = await (await ReadAsync(call)).SelectAsync(call.Arguments.From(2));
         return Reply.Array([.. call.Arguments.From(2).Select(member => ScoreReplies.Score(set.ScoreOf(member)))]);
     }
 
     private static async ValueTask<Reply> GetRankAsync(Call call, Side from)
     {
         var set = await ReadAsync(call);
-        return set.RankOf(call.Arguments[2]) is { } rank
+        return await set.FindRankAsync(call.Arguments[2]) is { } rank
             ? Reply.Integer(from == Side.Left ? rank : set.Count - 1 - rank)
             : Reply.Null;
     }
@@ -60,18 +60,16 @@ internal static class SortedSetCommands
     {
         var (count, withScores) = RandomPicks.Parse(call, "WITHSCORES"u8);
         var set = await ReadAsync(call);
-        var drawn = ScoreReplies.Members(call, set.Draw(RandomPicks.Admit(call, set, count)), withScores);
+        var drawn = ScoreReplies.Members(call, await set.DrawAsync(RandomPicks.Admit(call, set, count)), withScores);
         return call.Arguments.Count > 2 ? drawn : drawn.Items.FirstOrDefault();
     }
 
-    private static async ValueTask<Reply> ScanAsync(Call call)
-    {
-        ScanOptions.CursorAt(call, 2);
-        var set = await ReadAsync(call);
-        var options = ScanOptions.For(call, set);
-        var found = set.Members.Where(scored => options.Matches(scored.Member.Span));
-        return ScanOptions.Page(0, found.SelectMany(scored => new[] { scored.Member, Scores.FormatForScan(scored.Score) }));
-    }
+    private static async ValueTask<Reply> ScanAsync(Call call) =>
+        await ScanOptions.ScanAsync(call, ScanOptions.CursorAt(call, 2), await ReadAsync(call), (part, options) =>
+            part
+                .Members.Where(scored => options.Matches(scored.Member.Span))
+                .SelectMany(scored => new[] { scored.Member, Scores.FormatForScan(scored.Score) })
+        );
 
     private static async ValueTask<Reply> AddAsync(Call call, AddOptions options)
     {
@@ -85,20 +83,23 @@ internal static class SortedSetCommands
 
         var set = await ReadAsync(call);
         var (before, changed) = (set.Count, 0);
+        var stored = await set.SelectAsync(given.Select(scored => scored.Member));
+        Dictionary<ReadOnlyMemory<byte>, double> scores = new(BytesComparer.Instance);
         double? result = null;
         foreach (var (member, score) in given)
         {
-            var old = set.ScoreOf(member);
+            var old = scores.TryGetValue(member, out var earlier) ? earlier : stored.ScoreOf(member);
             result = options.Apply(old, score);
             if (result is not null && result != old)
             {
-                set.Set(member, result.Value);
+                scores[member] = result.Value;
                 changed++;
             }
         }
 
         if (changed > 0)
         {
+            await set.SetAsync(scores.Select(pair => new ScoredMember(pair.Key, pair.Value)));
             await call.SaveAsync(call.Key, set);
         }
 
@@ -110,7 +111,7 @@ internal static class SortedSetCommands
     private static async ValueTask<Reply> RemoveAsync(Call call)
     {
         var set = await ReadAsync(call);
-        return await call.SaveCountedAsync(set, call.Arguments.From(2).Count(set.Remove));
+        return await call.SaveCountedAsync(set, await set.RemoveAsync(call.Arguments.From(2)));
     }
 
     private static async ValueTask<Reply> PopAsync(Call call, Side side)
@@ -138,7 +139,7 @@ internal static class SortedSetCommands
     private static async ValueTask<ScoredMember[]> PopAsync(Call call, int key, Side side, long most)
     {
         var set = await call.SortedSetAsync(call.KeyAt(key));
-        var popped = set.Pop(side, most);
+        var popped = await set.PopAsync(side, most);
         if (popped.Length > 0)
         {
             await call.SaveAsync(call.KeyAt(key), set);

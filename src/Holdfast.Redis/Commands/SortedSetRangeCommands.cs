@@ -27,21 +27,21 @@ internal static class SortedSetRangeCommands
     private static Command Show(string name, RangeBy? by, Side? from) => new(name, -4, Keys.First, Operation.Read, async call =>
         {
             var query = RangeQuery.Parse(call, by, from);
-            return ScoreReplies.Members(call, query.MembersOf(await call.SortedSetAsync(call.Key)), query.WithScores);
+            return ScoreReplies.Members(call, await query.ReadAsync(await call.SortedSetAsync(call.Key)), query.WithScores);
         });
 
     private static async ValueTask<Reply> CountAsync(Call call, RangeBy by)
     {
         var query = RangeQuery.Parse(call, by, Side.Left);
-        return Reply.Integer(query.Find(await call.SortedSetAsync(call.Key)).Count);
+        return Reply.Integer((await query.FindAsync(await call.SortedSetAsync(call.Key))).Count);
     }
 
     private static async ValueTask<Reply> RemoveAsync(Call call, RangeBy by)
     {
         var query = RangeQuery.Parse(call, by, Side.Left);
         var set = await call.SortedSetAsync(call.Key);
-        var ranks = query.Find(set);
-        set.Remove(ranks);
+        var ranks = await query.FindAsync(set);
+        await set.RemoveAsync(ranks);
         return await call.SaveCountedAsync(set, ranks.Count);
     }
 
@@ -49,6 +49,6 @@ internal static class SortedSetRangeCommands
     {
         var query = RangeQuery.Parse(call, by: null, from: null, takesWithScores: false);
         var source = await call.SortedSetAsync(call.KeyAt(1));
-        return await call.StoreResultAsync(SortedSetValue.Of(query.MembersOf(source), call.Transaction));
+        return await call.StoreResultAsync(SortedSetValue.Of(await query.ReadAsync(source), call.Transaction));
     }
 }

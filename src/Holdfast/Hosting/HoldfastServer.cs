@@ -10,6 +10,7 @@ using Holdfast.Hosting.Reloading;
 using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Naming;
+using Holdfast.Pages;
 using Holdfast.Peers;
 using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
@@ -142,6 +143,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background);
         doors.Sessions.Users.HadPeerSince = sinceMs => _peers?.HadPeerSince(sinceMs) is true;
         doors.Sessions.Users.HasOlderPeer = () => _peers?.Read().Any(peer => !peer.Row.KeepsHistory) is true;
+        doors.Sessions.Pages.AllPeersReadPages = () => _peers is null || _peers.ReadRows()?.All(row => row.ReadsPages) is true;
         var hosts = _engine.Capabilities.Hosts;
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], doors.Sessions.Users.Read, _time);
         SessionCounter sessions = new(doors.Sessions);
@@ -170,6 +172,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             .. doors.Sessions.Users.Loops(),
             .. _peers?.Loops() ?? [],
             .. _names?.Loops() ?? [],
+            .. PageSweeper.Loops(_store, meters, _time, _logger),
             .. StoreChecks(_store, meters),
             .. BackupLoop(),
         ];

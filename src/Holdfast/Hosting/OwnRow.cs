@@ -25,6 +25,7 @@ internal static class OwnRow
         "redis.default_ttl",
         "redis.allow_flush",
         InstanceRow.DatabasesSetting,
+        InstanceRow.PagesSetting,
         "limits.max_key_bytes",
         "limits.max_value_bytes",
         "limits.max_ttl",

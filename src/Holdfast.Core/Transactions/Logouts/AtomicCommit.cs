@@ -73,6 +73,11 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
             changes[^index] = Tombstones[^index].ToChange(Service.Tombstones.FinalTtl);
         }
 
+        if (Array.Exists(Slots, static slot => slot.Paged is not null))
+        {
+            changes = [.. changes, .. Slots.Where(slot => slot.Stores).SelectMany(slot => slot.Paged?.Changes ?? [])];
+        }
+
         return Runner.Calls.CommitAsync(changes);
     }
 }

@@ -14,7 +14,11 @@ internal abstract record Attempt
     }
 
     /// <summary>Another client has changed or logged out one of the keys. Nothing was applied.</summary>
-    public sealed record Conflict(SessionKey[] Keys) : Attempt;
+    public sealed record Conflict(SessionKey[] Keys) : Attempt
+    {
+        /// <summary>The ids of the paged collections among the keys; null for none.</summary>
+        public List<long>? Collections { get; init; }
+    }
 
     /// <summary>The attempt needs the locks of these keys first. Nothing was applied.</summary>
     public sealed record Locked(SessionKey[] Keys) : Attempt;

@@ -29,6 +29,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
     private KeyLocks.Ticket? _ticket;
     private OutageWait? _outage;
+    private CollectionLease? _lease;
     private int _conflicts;
     private long _firstConflictAt;
     private bool _hasOfferedToShare;
@@ -40,6 +41,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     public bool IsBatch => work.CommandCount > 1;
 
     public StoreCalls Calls => new(service, this);
+
+    public CollectionLease Lease => _lease ??= new(service, this);
 
     /// <summary>For the calls of the store. The first attempt has only the store's own timeout.</summary>
     public CancellationToken Token => _outage?.Token ?? client.Stopped;
@@ -74,6 +77,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 }
                 else if ((attempt = FindLockOfNamedKeys()) is null)
                 {
+                    await (_lease?.TakeIfNeededAsync() ?? default);
                     transaction.Begin();
                     await work.RunAsync();
                     attempt = FindLock(transaction) ?? await transaction.EndAsync();
@@ -181,6 +185,11 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             }
 
             return RunResult.Done.Instance; // the client still gets the value that it has read
+        }
+
+        if (HoldsLock && attempt is Attempt.Conflict { Collections: { } collections })
+        {
+            Lease.NoteLost(collections);
         }
 
         if (attempt is not Attempt.InDoubt)
@@ -343,6 +352,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
     private void Unlock()
     {
+        _lease?.Release();
         _ticket?.Dispose();
         _ticket = null;
     }

@@ -60,6 +60,13 @@ internal readonly struct StoreCalls(SessionService service, Runner runner)
                 runner.Token
             );
 
+    /// <summary>For changes that no client sees. They need no fence, and a doubt about them needs no answer.</summary>
+    public async ValueTask<WriteResult> CommitOwnAsync(Change[] changes) =>
+        (Obstacle ?? await Store.CommitAsync(changes, runner.Token)) with
+        {
+            Resolve = null,
+        };
+
     private static void ThrowIfFailed(in WriteResult result, in SessionKey key)
     {
         if (result.Status != StoreStatus.Ok)

@@ -3,6 +3,6 @@ namespace Holdfast.Values.Paging;
 /// <summary>Reads the stored pages of one collection.</summary>
 internal interface IPageSource
 {
-    /// <summary>Returns the page with each number, in one round trip. A missing page is empty. The caller checks the stamps.</summary>
+    /// <summary>Returns the page at each address. It throws if one is missing, or has another stamp.</summary>
     ValueTask<ReadOnlyMemory<byte>[]> ReadAsync(IReadOnlyList<PageAddress> addresses);
 }

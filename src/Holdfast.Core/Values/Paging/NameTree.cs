@@ -11,30 +11,49 @@ namespace Holdfast.Values.Paging;
 internal sealed class NameTree(PageTree tree)
 {
     /// <summary>JavaScript and Lua clients hold a cursor in a double.</summary>
-    private const int CursorBytes = 6;
+    public const int CursorBytes = 6;
 
     private const int UnusedBits = 8 * (sizeof(long) - CursorBytes);
 
     public int Count => tree.Count;
 
-    /// <summary>Returns the value of each name, or null.</summary>
-    public async ValueTask<List<ReadOnlyMemory<byte>?>> FindAsync(IEnumerable<ReadOnlyMemory<byte>> names)
+    /// <summary>Turns a row of the tree into a row with a name.</summary>
+    public static Row Named(Row row) => row with { Key = row.Key[CursorBytes..] };
+
+    /// <summary>Returns the rows that the tree would have for some items, in the order of the tree.</summary>
+    public static IEnumerable<Row> Sort<T>(IEnumerable<T> items, int count, Func<T, Row> named)
+    {
+        var (cursors, sorted) = (new long[count], new T[count]);
+        foreach (var (index, item) in items.Index())
+        {
+            (cursors[index], sorted[index]) = (CursorOf(Keyed(named(item))), item);
+        }
+
+        Array.Sort(cursors, sorted);
+        return sorted.Select(item => Keyed(named(item)));
+    }
+
+    /// <summary>Returns the rows of those names that exist.</summary>
+    public async ValueTask<List<Row>> FindAsync(IEnumerable<ReadOnlyMemory<byte>> names)
     {
         var keys = names.Select(KeyOf).ToList();
         await tree.PrefetchAsync(keys);
-        List<ReadOnlyMemory<byte>?> values = [];
+        List<Row> found = [];
         foreach (var key in keys)
         {
-            values.Add((await tree.FindAsync(key)).Row?.Value);
+            if (await tree.FindAsync(key) is { } row)
+            {
+                found.Add(Named(row));
+            }
         }
 
-        return values;
+        return found;
     }
 
     /// <summary>Returns the value that each row has replaced, or null.</summary>
     public async ValueTask<List<ReadOnlyMemory<byte>?>> PutAsync(IEnumerable<Row> named)
     {
-        var rows = named.Select(row => row with { Key = KeyOf(row.Key) }).ToList();
+        var rows = named.Select(Keyed).ToList();
         await tree.PrefetchAsync(rows.ConvertAll(row => row.Key));
         List<ReadOnlyMemory<byte>?> replaced = [];
         foreach (var row in rows)
@@ -63,7 +82,7 @@ internal sealed class NameTree(PageTree tree)
     private static ReadOnlyMemory<byte> KeyOf(ReadOnlyMemory<byte> name) =>
         (byte[])[.. SHA256.HashData(name.Span).AsSpan(0, CursorBytes), .. name.Span];
 
-    private static Row Named(Row row) => row with { Key = row.Key[CursorBytes..] };
+    private static Row Keyed(Row named) => named with { Key = KeyOf(named.Key) };
 
     private static long CursorOf(Row row) => BinaryPrimitives.ReadInt64BigEndian([0, 0, .. row.Key.Span[..CursorBytes]]);
 
@@ -71,6 +90,6 @@ internal sealed class NameTree(PageTree tree)
     {
         var key = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64BigEndian(key, cursor << UnusedBits);
-        return long.LeadingZeroCount(cursor) < UnusedBits ? Count : (await tree.FindAsync(key.AsMemory(0, CursorBytes))).Rank;
+        return long.LeadingZeroCount(cursor) < UnusedBits ? Count : await tree.CountBelowAsync(key.AsMemory(0, CursorBytes));
     }
 }

@@ -5,7 +5,8 @@ namespace Holdfast.Values.Paging;
 /// <summary>The stored form of a page and of a root: <see cref="PackedItems"/> with a number, and then the key and value of each row.</summary>
 /// <remarks>
 /// A page begins with its stamp. A branch has a row for each child: the low key, and as the value the child's number, stamp, count and
-/// size. A root begins with the last number that a page has got, and has a row for each tree: its height, and its top page. Numbers have
+/// size. A root begins with the last number that a page has got. Its first row has the <see cref="FreeNumbers"/>: as the key the address
+/// of a page with another such row, and as the value the numbers. Then each tree has a row: its height, and its top page. Numbers have
 /// eight bytes, the lowest first. Damage is a <see cref="DamagedValueException"/>.
 /// </remarks>
 internal static class PageFormat
@@ -15,27 +16,41 @@ internal static class PageFormat
 
     public static byte[] Encode(Page page, long stamp) => Pack(stamp, page.IsLeaf ? page.Rows : page.Children.ConvertAll(RowOf));
 
-    public static byte[] EncodeRoot(long lastNumber, IEnumerable<Page> tops) =>
-        Pack(lastNumber, [.. tops.Select(top => new Row(Numbers(top.Height), Encode(top, stamp: 0)))]);
+    public static byte[] EncodeRoot(long lastNumber, FreeNumbers free, IEnumerable<Page> tops) =>
+        Pack(lastNumber, [RowOf(free), .. tops.Select(top => new Row(Numbers(top.Height), Encode(top, stamp: 0)))]);
 
-    public static (long LastNumber, List<Page> Tops) DecodeRoot(ReadOnlyMemory<byte> bytes)
-    {
-        var (lastNumber, rows) = Unpack(bytes);
-        return (lastNumber, rows.ConvertAll(TopOf));
-    }
+    public static (long LastNumber, FreeNumbers Free, List<Page> Tops) DecodeRoot(ReadOnlyMemory<byte> bytes) =>
+        Unpack(bytes) is (var lastNumber, [var free, .. var tops])
+            ? (lastNumber, FreeOf(free), tops.ConvertAll(TopOf))
+            : throw new DamagedValueException();
 
-    /// <summary>Fills a page. The stamp, count and size must match the parent's row.</summary>
-    /// <exception cref="StalePageException">The bytes are not those of the page's address.</exception>
+    public static byte[] Encode(FreeNumbers free, long stamp) => Pack(stamp, [RowOf(free)]);
+
+    public static FreeNumbers DecodeFree(ReadOnlyMemory<byte> bytes) =>
+        Unpack(bytes).Rows is [var row] ? FreeOf(row) : throw new DamagedValueException();
+
+    public static long StampOf(ReadOnlyMemory<byte> page) =>
+        NumberAt(new PackedItems(page, IMemoryMeter.None)[PackedItems.FirstHandle], 0);
+
+    /// <summary>Fills a page. The count and size must match the parent's row.</summary>
     public static void Decode(ReadOnlyMemory<byte> bytes, Page page)
     {
-        var (stamp, rows) = bytes.IsEmpty ? throw new StalePageException() : Unpack(bytes);
-        var expected = stamp == page.Address!.Value.Stamp ? (page.Count, page.Bytes) : throw new StalePageException();
-        Fill(page, rows);
+        var expected = (page.Count, page.Bytes);
+        Fill(page, Unpack(bytes).Rows);
         if ((page.Count, page.Bytes) != expected)
         {
             throw new DamagedValueException();
         }
     }
+
+    private static Row RowOf(FreeNumbers free) =>
+        new(free.More is { } more ? Numbers(more.Number, more.Stamp) : [], Numbers([.. free.Numbers]));
+
+    private static FreeNumbers FreeOf(Row row) =>
+        new(
+            [.. Enumerable.Range(0, row.Value.Length / sizeof(long)).Select(index => NumberAt(row.Value, index))],
+            row.Key.IsEmpty ? null : new(NumberAt(row.Key, 0), NumberAt(row.Key, 1))
+        );
 
     private static Page TopOf(Row row)
     {

@@ -5,12 +5,20 @@ namespace Holdfast.Values.Paging;
 /// <param name="Children">The most children of a branch, at least 4. Each edit rewrites a branch on each level, so branches are small.</param>
 internal sealed record PageLimits(int LeafBytes, int Children)
 {
-    public static PageLimits Default { get; } = new(LeafBytes: 4096, Children: 64);
+    public static PageLimits Default { get; } = Of(leafBytes: 4096);
+
+    public static PageLimits Of(int leafBytes) => new(leafBytes, Math.Clamp(leafBytes / 64, 4, 64));
+
+    /// <summary>A session with a few large fields is read whole by each request, so it stays one entry for longer.</summary>
+    public bool IsLarge(int count, long bytes) => bytes > LeafBytes * (count > LeafBytes / 32 ? 4L : 32L);
+
+    /// <summary>Far below <see cref="IsLarge"/>, so that a collection does not change its form with each edit.</summary>
+    public bool IsSmall(long bytes) => bytes < LeafBytes;
 
     public bool IsOverfull(Page page) => page.IsLeaf ? page.Bytes > LeafBytes && page.Count > 1 : page.Children.Count > Children;
 
     /// <summary>Far below one half, so that one item that comes and goes does not split and merge a page each time.</summary>
-    public bool IsUnderfull(Page page) => page.IsLeaf ? page.Bytes < LeafBytes / 4 : page.Children.Count <= Children / 4;
+    public bool IsUnderfull(Page page) => page.IsLeaf ? 4 * page.Bytes < LeafBytes : page.Children.Count <= Children / 4;
 
     /// <summary>Leaves merge only if they fit, so a huge row is never rewritten for its neighbour. Branches split again.</summary>
     public bool MayMerge(Page one, Page other) => !one.IsLeaf || one.Bytes + other.Bytes <= LeafBytes;

@@ -7,7 +7,7 @@ internal sealed partial class PageTree
     public async ValueTask<Row?> PutAsync(Row row)
     {
         pager.Hold(row);
-        var (path, _) = await DescendAsync(row.Key);
+        var path = await DescendAsync(row.Key);
         var (rows, index) = (path[^1].Rows, path[^1].RowOf(row.Key.Span));
         Row? replaced = null;
         if (index >= 0)
@@ -19,7 +19,7 @@ internal sealed partial class PageTree
             rows.Insert(~index, row);
         }
 
-        await BalanceAsync(path);
+        await BalanceAsync(path, replaced is null ? 1 : 0, row.Bytes - (replaced?.Bytes ?? 0));
         return replaced;
     }
 
@@ -31,7 +31,7 @@ internal sealed partial class PageTree
         var (path, index) = await DescendAsync(rank);
         await pager.LoadAsync(path[^1]);
         path[^1].Rows.Insert(index, row);
-        await BalanceAsync(path);
+        await BalanceAsync(path, addedRows: 1, row.Bytes);
     }
 
     /// <summary>Returns the removed rows.</summary>
@@ -41,10 +41,12 @@ internal sealed partial class PageTree
         List<Row> removed = [];
         foreach (var key in keys)
         {
-            if (await FindAsync(key) is (var rank, { } row))
+            var path = await DescendAsync(key);
+            if (path[^1].RowOf(key.Span) is >= 0 and var index)
             {
-                removed.Add(row);
-                await RemoveAsync(new Ranks(rank, 1));
+                removed.Add(path[^1].Rows[index]);
+                path[^1].Rows.RemoveAt(index);
+                await BalanceAsync(path, addedRows: -1, -removed[^1].Bytes);
             }
         }
 
@@ -80,8 +82,24 @@ internal sealed partial class PageTree
         await BalanceAsync(page);
     }
 
-    private async ValueTask BalanceAsync(List<Page> path)
+    private async ValueTask BalanceAsync(List<Page> path, int addedRows, long addedBytes)
     {
+        foreach (var page in path)
+        {
+            (page.IsEdited, page.Count, page.Bytes) = (true, page.Count + addedRows, page.Bytes + addedBytes);
+        }
+
+        if (!pager.Limits.IsOverfull(path[^1]) && !pager.Limits.IsUnderfull(path[^1]))
+        {
+            return;
+        }
+
+        if (path is [.., var parent, { Count: 0 } empty])
+        {
+            parent.Children.Remove(empty);
+            pager.Free(empty);
+        }
+
         for (var depth = path.Count - 1; depth >= 0; depth--)
         {
             await BalanceAsync(path[depth]);

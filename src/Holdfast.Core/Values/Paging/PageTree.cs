@@ -13,19 +13,36 @@ internal sealed partial class PageTree(Page top, Pager pager)
 
     public int Count => Top.Count;
 
-    /// <summary>Returns the number of rows with a lower key, and the row with this key, if there is one.</summary>
-    public async ValueTask<(int Rank, Row? Row)> FindAsync(ReadOnlyMemory<byte> key)
+    /// <summary>Returns the row with a key, or null.</summary>
+    public async ValueTask<Row?> FindAsync(ReadOnlyMemory<byte> key)
     {
-        var (path, rank) = await DescendAsync(key);
-        var index = path[^1].RowOf(key.Span);
-        return index >= 0 ? (rank + index, path[^1].Rows[index]) : (rank + ~index, null);
+        var leaf = (await DescendAsync(key))[^1];
+        return leaf.RowOf(key.Span) is >= 0 and var index ? leaf.Rows[index] : null;
+    }
+
+    public ValueTask<int> CountBelowAsync(ReadOnlyMemory<byte> key) =>
+        CountWhileAsync(other => other.Span.SequenceCompareTo(key.Span) < 0);
+
+    /// <summary>The number of rows from the left for whose keys something holds.</summary>
+    /// <param name="holds">It also gets the low keys of pages, which may be cut short. It must fail for all keys above one that fails.</param>
+    public async ValueTask<int> CountWhileAsync(Func<ReadOnlyMemory<byte>, bool> holds)
+    {
+        var (page, before) = (Top, 0);
+        while (!page.IsLeaf)
+        {
+            var index = page.Children.Skip(1).TakeWhile(child => holds(child.LowKey)).Count();
+            before += page.Children.Take(index).Sum(child => child.Count);
+            await pager.LoadAsync(page = page.Children[index]);
+        }
+
+        return before + page.Rows.TakeWhile(row => holds(row.Key)).Count();
     }
 
     /// <summary>Loads the pages of many keys, with one round trip for each level.</summary>
     public async ValueTask PrefetchAsync(IReadOnlyList<ReadOnlyMemory<byte>> keys)
     {
         var pages = Enumerable.Repeat(Top, keys.Count).ToArray();
-        for (var height = Top.Height; height > 0; height--)
+        for (var height = Top.Height; height > 0 && keys.Count > 1; height--)
         {
             pages = [.. pages.Select((page, index) => page.Children[page.ChildOf(keys[index].Span)])];
             await pager.LoadAsync(pages);
@@ -69,19 +86,17 @@ internal sealed partial class PageTree(Page top, Pager pager)
         }
     }
 
-    /// <summary>Returns the loaded pages from the top to the leaf of a key, and the number of rows before that leaf.</summary>
-    private async ValueTask<(List<Page> Path, int Before)> DescendAsync(ReadOnlyMemory<byte> key)
+    /// <summary>Returns the loaded pages from the top to the leaf of a key.</summary>
+    private async ValueTask<List<Page>> DescendAsync(ReadOnlyMemory<byte> key)
     {
-        (List<Page> path, var before) = ([Top], 0);
+        List<Page> path = [Top];
         while (path[^1] is { IsLeaf: false } branch)
         {
-            var index = branch.ChildOf(key.Span);
-            before += branch.Children.Take(index).Sum(child => child.Count);
-            path.Add(branch.Children[index]);
+            path.Add(branch.Children[branch.ChildOf(key.Span)]);
             await pager.LoadAsync(path[^1]);
         }
 
-        return (path, before);
+        return path;
     }
 
     /// <summary>Returns the pages from the top to the leaf of a rank, and the index there. That leaf may not be loaded.</summary>

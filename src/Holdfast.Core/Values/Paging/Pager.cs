@@ -3,14 +3,24 @@ namespace Holdfast.Values.Paging;
 /// <summary>Loads the pages of one collection for one transaction, counts their memory, and collects the edited pages for the commit.</summary>
 internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits limits)
 {
-    /// <summary>A row's place in a list, which doubles when it grows.</summary>
-    private const int RowBytes = 64;
+    /// <summary>A row's place in a list.</summary>
+    private const int RowBytes = 32;
 
     /// <summary>A <see cref="Page"/> without its content.</summary>
     private const int ChildBytes = 112;
 
     private readonly List<long> _freed = [];
-    private long _lastNumber;
+    private FreeNumbers _free = new([], More: null);
+
+    /// <summary>No page has a higher number.</summary>
+    public long LastNumber { get; private set; }
+
+    /// <summary>Whether the save has raised <see cref="LastNumber"/>.</summary>
+    public bool HasGrown { get; private set; }
+
+    public IPageSource Source => source;
+
+    public IMemoryMeter Meter => meter;
 
     public PageLimits Limits => limits;
 
@@ -23,7 +33,7 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
             return [.. Enumerable.Range(0, trees).Select(_ => new Page(height: 0) { Rows = [] })];
         }
 
-        (_lastNumber, var tops) = PageFormat.DecodeRoot(root);
+        (LastNumber, _free, var tops) = PageFormat.DecodeRoot(root);
         return tops.Count == trees ? tops : throw new DamagedValueException();
     }
 
@@ -35,7 +45,9 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
     public async ValueTask LoadAsync(IEnumerable<Page> pages)
     {
         var missing = pages.Where(page => !page.IsLoaded).Distinct().ToList();
-        meter.Hold(missing.Sum(page => page.IsLeaf ? page.Bytes + ((long)page.Count * RowBytes) : 0));
+        var bytes = missing.Sum(page => page.IsLeaf ? page.Bytes + ((long)page.Count * RowBytes) : 0);
+        meter.DemandRoom(bytes);
+        meter.Hold(bytes);
         await ReadAsync(missing);
     }
 
@@ -80,23 +92,54 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
 
     /// <summary>Ends the use of the trees.</summary>
     /// <param name="stamp">Random, and new for each attempt to commit.</param>
-    public PageWrites Save(long stamp, params Page[] tops)
+    public async ValueTask<PageWrites> SaveAsync(long stamp, params Page[] tops)
     {
-        List<(PageAddress, byte[])> puts = [];
-        Array.ForEach(tops, SaveChildren);
-        return new(PageFormat.EncodeRoot(_lastNumber, tops), puts, _freed);
-
-        void SaveChildren(Page parent)
+        List<(PageAddress Address, byte[] Bytes)> puts = [];
+        _free.Numbers.AddRange(_freed);
+        foreach (var page in tops.SelectMany(EditedBelow))
         {
-            foreach (var child in parent.IsLeaf ? [] : parent.Children.Where(child => child.IsEdited))
-            {
-                SaveChildren(child);
-                var bytes = PageFormat.Encode(child, stamp);
-                meter.Hold(bytes.Length);
-                child.Address = new(child.Address?.Number ?? ++_lastNumber, stamp);
-                puts.Add((child.Address.Value, bytes));
-            }
+            var bytes = PageFormat.Encode(page, stamp);
+            meter.Hold(bytes.Length);
+            page.Address = new(page.Address?.Number ?? await TakeNumberAsync(), stamp);
+            puts.Add((page.Address.Value, bytes));
         }
+
+        // Each edit rewrites the root, so it keeps only a few free numbers.
+        for (var spilled = limits.Children / 2; _free.Numbers.Count > 2 * spilled; )
+        {
+            PageAddress address = new(await TakeNumberAsync(), stamp);
+            puts.Add((address, PageFormat.Encode(_free with { Numbers = _free.Numbers[^spilled..] }, stamp)));
+            _free.Numbers.RemoveRange(_free.Numbers.Count - spilled, spilled);
+            _free = _free with { More = address };
+        }
+
+        return new(
+            PageFormat.EncodeRoot(LastNumber, _free, tops),
+            puts,
+            [.. _freed.Except(puts.Select(put => put.Address.Number))]
+        );
+    }
+
+    /// <summary>Children come before their parents, which store their addresses.</summary>
+    private static IEnumerable<Page> EditedBelow(Page parent) =>
+        parent.IsLeaf ? [] : parent.Children.Where(child => child.IsEdited).SelectMany(child => EditedBelow(child).Append(child));
+
+    private async ValueTask<long> TakeNumberAsync()
+    {
+        if (_free.Numbers is [.., var number])
+        {
+            _free.Numbers.RemoveAt(_free.Numbers.Count - 1);
+            return number;
+        }
+
+        if (_free.More is not { } more)
+        {
+            HasGrown = true;
+            return ++LastNumber;
+        }
+
+        _free = PageFormat.DecodeFree((await source.ReadAsync([more]))[0]);
+        return more.Number;
     }
 
     private async ValueTask ReadAsync(List<Page> pages)

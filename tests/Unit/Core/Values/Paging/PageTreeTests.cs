@@ -16,35 +16,40 @@ public sealed class PageTreeTests
     {
         Random random = new(seed);
         SortedList<string, string> model = new(StringComparer.Ordinal);
-        await RunAsync(random, treeCount: 1, async trees =>
-        {
-            var (tree, key, value) = (trees[0], DrawText(random), DrawText(random));
-            var (rank, row) = await tree.FindAsync(Bytes(key));
-            Assert.Equal(model.Keys.Count(other => string.CompareOrdinal(other, key) < 0), rank);
-            Assert.Equal(model.GetValueOrDefault(key), Text(row?.Value));
-
-            var ranks = DrawRanks(random, model.Count);
-            var within = model.Keys.Skip(ranks.Start).Take(ranks.Count).ToList();
-            switch (random.Next(100))
+        await RunAsync(
+            random,
+            treeCount: 1,
+            stored => stored.Begin(),
+            async trees =>
             {
-                case < 2:
-                    await tree.RemoveAsync(ranks);
-                    within.ForEach(one => model.Remove(one));
-                    break;
-                case < 10:
-                    Assert.Equal(within, (await tree.ReadAsync(ranks)).Select(one => Text(one.Key)));
-                    break;
-                case < 30:
-                    Assert.Equal(model.Remove(key) ? 1 : 0, (await tree.RemoveAsync([Bytes(key), Bytes(key)])).Count);
-                    break;
-                default:
-                    Assert.Equal(Text(row?.Value), Text((await tree.PutAsync(new(Bytes(key), Bytes(value))))?.Value));
-                    model[key] = value;
-                    break;
-            }
+                var (tree, key, value) = (trees[0], DrawText(random), DrawText(random));
+                var (rank, row) = (await tree.CountBelowAsync(Bytes(key)), await tree.FindAsync(Bytes(key)));
+                Assert.Equal(model.Keys.Count(other => string.CompareOrdinal(other, key) < 0), rank);
+                Assert.Equal(model.GetValueOrDefault(key), Text(row?.Value));
 
-            Assert.Equal(model.Count, tree.Count);
-        });
+                var ranks = DrawRanks(random, model.Count);
+                var within = model.Keys.Skip(ranks.Start).Take(ranks.Count).ToList();
+                switch (random.Next(100))
+                {
+                    case < 2:
+                        await tree.RemoveAsync(ranks);
+                        within.ForEach(one => model.Remove(one));
+                        break;
+                    case < 10:
+                        Assert.Equal(within, (await tree.ReadAsync(ranks)).Select(one => Text(one.Key)));
+                        break;
+                    case < 30:
+                        Assert.Equal(model.Remove(key) ? 1 : 0, (await tree.RemoveAsync([Bytes(key), Bytes(key)])).Count);
+                        break;
+                    default:
+                        Assert.Equal(Text(row?.Value), Text((await tree.PutAsync(new(Bytes(key), Bytes(value))))?.Value));
+                        model[key] = value;
+                        break;
+                }
+
+                Assert.Equal(model.Count, tree.Count);
+            }
+        );
     }
 
     [Theory]
@@ -53,26 +58,31 @@ public sealed class PageTreeTests
     {
         Random random = new(seed);
         List<string?> model = [];
-        await RunAsync(random, treeCount: 1, async trees =>
-        {
-            var (tree, value, ranks) = (trees[0], DrawText(random), DrawRanks(random, model.Count));
-            switch (random.Next(100))
+        await RunAsync(
+            random,
+            treeCount: 1,
+            stored => stored.Begin(),
+            async trees =>
             {
-                case < 25 and var dice:
-                    ranks = dice < 2 ? ranks : ranks.Page(skipped: 0, limit: 1, Side.Left);
-                    await tree.RemoveAsync(ranks);
-                    model.RemoveRange(ranks.Start, ranks.Count);
-                    break;
-                case < 30:
-                    Assert.Equal(model, await WalkAsync(tree, Side.Left));
-                    Assert.Equal(Enumerable.Reverse(model), await WalkAsync(tree, Side.Right));
-                    break;
-                default:
-                    await tree.InsertAsync(ranks.Start, Bytes(value));
-                    model.Insert(ranks.Start, value);
-                    break;
+                var (tree, value, ranks) = (trees[0], DrawText(random), DrawRanks(random, model.Count));
+                switch (random.Next(100))
+                {
+                    case < 25 and var dice:
+                        ranks = dice < 2 ? ranks : ranks.Page(skipped: 0, limit: 1, Side.Left);
+                        await tree.RemoveAsync(ranks);
+                        model.RemoveRange(ranks.Start, ranks.Count);
+                        break;
+                    case < 30:
+                        Assert.Equal(model, await WalkAsync(tree, Side.Left));
+                        Assert.Equal(Enumerable.Reverse(model), await WalkAsync(tree, Side.Right));
+                        break;
+                    default:
+                        await tree.InsertAsync(ranks.Start, Bytes(value));
+                        model.Insert(ranks.Start, value);
+                        break;
+                }
             }
-        });
+        );
 
         static ValueTask<List<string?>> WalkAsync(PageTree tree, Side from) =>
             tree.WalkAsync(from).Select(row => Text(row.Value)).ToListAsync();
@@ -85,34 +95,45 @@ public sealed class PageTreeTests
         Random random = new(seed);
         double[] scores = [double.NegativeInfinity, -2.5, -1, -0.0, 0, double.Epsilon, 1, 1e300, double.PositiveInfinity];
         SortedSetValue model = new(default, IMemoryMeter.None);
-        await RunAsync(random, treeCount: 2, async trees =>
-        {
-            ScoreTrees set = new(new(trees[0]), trees[1]);
-            var given = Array.ConvertAll(random.GetItems(scores, 3), score => new ScoredMember(Bytes(DrawText(random)), score));
-            var (members, ranks) = (Array.ConvertAll(given, one => one.Member), DrawRanks(random, model.Count));
-            Assert.Equal(members.Select(model.ScoreOf), await set.FindScoresAsync(members));
-            Assert.Equal(model.RankOf(members[0]), await set.FindRankAsync(members[0]));
-            Assert.Equal(model.CountWhile(one => ScoredMember.Compare(one, given[0]) < 0), await set.CountBelowAsync(given[0]));
-            switch (random.Next(100))
+        await RunAsync(
+            random,
+            treeCount: 2,
+            stored => stored.BeginSortedSet(),
+            async set =>
             {
-                case < 5:
-                    Assert.Equal(model.Range(ranks, Side.Left), await set.ReadAsync(ranks), (a, b) =>
-                        ScoredMember.Compare(a, b) == 0
-                    );
-                    model.Remove(ranks);
-                    await set.RemoveAsync(ranks);
-                    break;
-                case < 30:
-                    Assert.Equal(members.Count(model.Remove), await set.RemoveAsync(members));
-                    break;
-                default:
-                    Array.ForEach(given, one => model.Set(one.Member, one.Score));
-                    await set.SetAsync(given);
-                    break;
-            }
+                var given = Array.ConvertAll(random.GetItems(scores, 3), score => new ScoredMember(
+                    Bytes(DrawText(random)),
+                    score
+                ));
+                var (members, ranks) = (Array.ConvertAll(given, one => one.Member), DrawRanks(random, model.Count));
+                Assert.Equal(members.Select(model.ScoreOf), members.Select((await set.SelectAsync(members)).ScoreOf));
+                Assert.Equal(model.RankOf(members[0]), await set.FindRankAsync(members[0]));
+                Assert.Equal(
+                    model.CountWhile(one => ScoredMember.Compare(one, given[0]) < 0),
+                    await set.CountWhileAsync(one => ScoredMember.Compare(one, given[0]) < 0)
+                );
+                switch (random.Next(100))
+                {
+                    case < 5:
+                        Assert.Equal(model.Range(ranks, Side.Left), await set.ReadAsync(ranks, Side.Left), (a, b) =>
+                            ScoredMember.Compare(a, b) == 0
+                        );
+                        Assert.Equal(model.Encode().ToArray(), (await set.SelectAllAsync(0)).Encode().ToArray());
+                        model.Remove(ranks);
+                        await set.RemoveAsync(ranks);
+                        break;
+                    case < 30:
+                        Assert.Equal(members.Count(model.Remove), await set.RemoveAsync(members));
+                        break;
+                    default:
+                        Array.ForEach(given, one => model.Set(one.Member, one.Score));
+                        await set.SetAsync(given);
+                        break;
+                }
 
-            Assert.Equal((model.Count, model.Count), (trees[0].Count, set.Count));
-        });
+                Assert.Equal((model.Count, model.Count), (set.Trees[0].Count, set.Count));
+            }
+        );
     }
 
     [Theory]
@@ -139,18 +160,18 @@ public sealed class PageTreeTests
         Assert.Empty((await names.ScanAsync(long.MaxValue, int.MaxValue)).Rows);
     }
 
-    private static async Task RunAsync(Random random, int treeCount, Func<PageTree[], Task> step)
+    private static async Task RunAsync<T>(Random random, int treeCount, Func<StoredPages, T> begin, Func<T, Task> step)
     {
         StoredPages stored = new(StoredPages.Tiny with { Children = random.Next(4, 10) }, treeCount);
         for (var commits = 0; commits < 200; commits++)
         {
-            var trees = stored.Begin();
+            var trees = begin(stored);
             for (var steps = random.Next(12); steps > 0; steps--)
             {
                 await step(trees);
             }
 
-            stored.Commit();
+            await stored.CommitAsync();
             await stored.CheckAsync();
         }
     }

@@ -23,7 +23,7 @@ public sealed class PagerTests
             foreach (var row in RowsOf(count, 100))
             {
                 await new NameTree(stored.Begin()[0]).PutAsync([row]);
-                bytes += stored.Commit();
+                bytes += await stored.CommitAsync();
             }
 
             return bytes / 100;
@@ -36,7 +36,7 @@ public sealed class PagerTests
         var stored = await FillAsync();
         var tree = stored.Begin()[0];
 
-        Assert.DoesNotContain(null, await new NameTree(tree).FindAsync(RowsOf(0, 500).Select(row => row.Key)));
+        Assert.Equal(500, (await new NameTree(tree).FindAsync(RowsOf(0, 500).Select(row => row.Key))).Count);
         Assert.Equal((2, 2), (tree.Top.Height, stored.RoundTrips));
     }
 
@@ -52,22 +52,23 @@ public sealed class PagerTests
         Assert.Equal(tree.Count, await stored.Begin()[0].WalkAsync(Side.Left).CountAsync(TestContext.Current.CancellationToken));
 
         await stored.Begin()[0].RemoveAsync(new Ranks(1, tree.Count - 2));
-        stored.Commit();
-        Assert.Empty(stored.Pages);
+        await stored.CommitAsync();
+        Assert.True(stored.Begin()[0].Top.IsLeaf);
+        await stored.CheckAsync();
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(10_000)]
-    public async Task An_outdated_root_gets_no_page_of_a_later_commit(int removed)
+    [Fact]
+    public async Task A_collection_that_empties_and_fills_again_gets_its_old_numbers()
     {
         var stored = await FillAsync();
-        var outdated = stored.Begin()[0];
+        var numbers = stored.Pages.Keys.Order().ToList();
 
-        await stored.Begin()[0].RemoveAsync(new Ranks(0, removed));
-        stored.Commit();
+        await stored.Begin()[0].RemoveAsync(new Ranks(0, 10_000));
+        await stored.CommitAsync();
+        await new NameTree(stored.Begin()[0]).PutAsync(RowsOf(0, 10_000));
+        await stored.CommitAsync();
 
-        await Assert.ThrowsAsync<StalePageException>(() => outdated.ReadAsync(new Ranks(0, 1)).AsTask());
+        Assert.Equal(numbers, stored.Pages.Keys.Order());
     }
 
     [Fact]
@@ -87,7 +88,7 @@ public sealed class PagerTests
     {
         StoredPages stored = new(PageLimits.Default);
         await new NameTree(stored.Begin()[0]).PutAsync(RowsOf(0, count));
-        stored.Commit();
+        await stored.CommitAsync();
         return stored;
     }
 }

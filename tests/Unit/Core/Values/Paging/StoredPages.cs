@@ -30,10 +30,17 @@ internal sealed class StoredPages(PageLimits limits, int treeCount = 1) : IPageS
         return _trees = [.. _pager.Open(_root, treeCount).Select(top => new PageTree(top, _pager))];
     }
 
-    /// <summary>Returns the written bytes.</summary>
-    public long Commit()
+    public PagedSortedSet BeginSortedSet()
     {
-        (_root, var puts, var deletes) = _pager.Save(++_stamp, [.. _trees.Select(tree => tree.Top)]);
+        PagedSortedSet set = new(_pager = new(this, this, limits), _root);
+        _trees = [.. set.Trees];
+        return set;
+    }
+
+    /// <summary>Returns the written bytes.</summary>
+    public async Task<long> CommitAsync()
+    {
+        (_root, var puts, var deletes) = await _pager.SaveAsync(++_stamp, [.. _trees.Select(tree => tree.Top)]);
         Assert.Distinct(puts.Select(put => put.Address.Number).Concat(deletes));
         Assert.All(deletes, number => Assert.True(Pages.Remove(number)));
         foreach (var (address, bytes) in puts)
@@ -44,7 +51,7 @@ internal sealed class StoredPages(PageLimits limits, int treeCount = 1) : IPageS
         return _root.Length + puts.Sum(put => put.Bytes.Length);
     }
 
-    /// <summary>Checks that the stored pages are exactly those of the trees, and that each is within the limits.</summary>
+    /// <summary>Checks that the stored pages are exactly those of the trees and the free numbers, and that each is within the limits.</summary>
     public async Task CheckAsync()
     {
         foreach (var tree in Begin())
@@ -53,12 +60,22 @@ internal sealed class StoredPages(PageLimits limits, int treeCount = 1) : IPageS
             Check(tree.Top);
         }
 
+        var (lastNumber, free, _) = PageFormat.DecodeRoot(_root);
+        List<long> numbers = [.. Pages.Keys, .. free.Numbers];
+        while (free.More is { } more)
+        {
+            free = PageFormat.DecodeFree((await ReadAsync([more]))[0]);
+            numbers.AddRange(free.Numbers);
+        }
+
         Assert.Equal(Pages.Count, ReadPages);
+        Assert.Equal(Enumerable.Range(1, (int)lastNumber).Select(number => (long)number), numbers.Order());
     }
 
     public ValueTask<ReadOnlyMemory<byte>[]> ReadAsync(IReadOnlyList<PageAddress> addresses)
     {
         (RoundTrips, ReadPages) = (RoundTrips + 1, ReadPages + addresses.Count);
+        Assert.All(addresses, address => Assert.Equal(address.Stamp, PageFormat.StampOf(Pages[address.Number])));
         return new([.. addresses.Select(address => new ReadOnlyMemory<byte>(Pages.GetValueOrDefault(address.Number)))]);
     }
 

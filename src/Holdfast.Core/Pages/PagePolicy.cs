@@ -1,0 +1,72 @@
+using Holdfast.Configuration;
+using Holdfast.Limiting;
+using Holdfast.Operations;
+using Holdfast.Sessions;
+using Holdfast.Values;
+using Holdfast.Values.Paging;
+
+namespace Holdfast.Pages;
+
+/// <summary>Decides which collections lie in pages, and how large one may grow. Thread-safe.</summary>
+internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits limits)
+{
+    private static readonly Limitation s_noPages = new(
+        "this storage keeps a collection in one entry",
+        "Raise that setting, or choose a storage with large collections (docs/redis.md#large-collections)."
+    );
+    private static readonly Limitation s_turnedOff = new(
+        "redis.page_bytes is 0",
+        "Remove redis.page_bytes to allow large collections."
+    );
+    private static readonly Limitation s_olderPeer = new(
+        "an instance of version 0.4 may share the storage",
+        "Upgrade all instances to allow large collections."
+    );
+
+    public PageLimits Limits { get; } = options.PageBytes > 0 ? PageLimits.Of(options.PageBytes) : PageLimits.Default;
+
+    public PageCache Cache { get; } = new();
+
+    /// <summary>Whether all instances on the storage are known to read pages.</summary>
+    public Func<bool> AllPeersReadPages { get; set; } = static () => true;
+
+    private Limitation? WhyNoNewPages =>
+        store.Capabilities.PageOwners is null ? s_noPages
+        : options.PageBytes == 0 ? s_turnedOff
+        : AllPeersReadPages() ? null
+        : s_olderPeer;
+
+    /// <summary>Whether the next write of a value stores it in pages.</summary>
+    public bool WantsPages(EntryValue? value) =>
+        value switch
+        {
+            PagedCollection when options.PageBytes == 0 => value.TotalSize > limits.CommandValueBytes.Most,
+            PagedCollection => !Limits.IsSmall(value.TotalSize),
+            CollectionValue packed => Limits.IsLarge(packed.Count, packed.Size)
+                && packed.Kind != EntryKind.Bytes
+                && WhyNoNewPages is null,
+            _ => false,
+        };
+
+    /// <exception cref="OperationException">The value is too large to be stored.</exception>
+    public void CheckSize(EntryValue value)
+    {
+        var limit = limits.CommandValueBytes;
+        if (value.TotalSize <= limit.Most || (value.TotalSize <= options.MaxCollectionBytes && WantsPages(value)))
+        {
+            return;
+        }
+
+        limit.CountRefusal();
+        if (value.Kind == EntryKind.Bytes || options.MaxCollectionBytes == limit.Most)
+        {
+            throw OperationException.TooLong("value", limit, Outcome.ValueTooLarge);
+        }
+
+        var (cause, remedy) =
+            value is not PagedCollection && WhyNoNewPages is { } reason
+                ? ($"the value is longer than {limit.Setting} ({limit.Most}), and {reason.Cause}", reason.Remedy)
+                : ($"a collection may have at most {options.MaxCollectionBytes} bytes", "Let the application remove old items.");
+        throw new OperationException(cause, Outcome.ValueTooLarge, new(RefusalKind.Limit, cause, remedy));
+    }
+}

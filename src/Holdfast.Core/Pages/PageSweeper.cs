@@ -1,0 +1,142 @@
+using System.Diagnostics.Metrics;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+
+namespace Holdfast.Pages;
+
+/// <summary>
+/// Removes the pages of each collection whose root is gone: deleted, replaced, expired, flushed, or never written. The owner's record goes
+/// last, so a sweep that is cut off is done again. Several instances may sweep at once.
+/// </summary>
+internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners, TimeProvider time, ILogger logger)
+{
+    private const int PagesPerCommit = 256;
+
+    /// <summary>After a long sweep, the sweeper rests so many times as long.</summary>
+    private const int RestFactor = 20;
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
+
+    private readonly OnceAMinute _warning = new(time);
+
+    /// <summary>The paged collections that the last whole sweep has left; null before the first.</summary>
+    public int? Collections { get; private set; }
+
+    /// <summary>Returns none for a store without pages.</summary>
+    public static IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops(
+        IEntryStore store,
+        IMeterFactory meters,
+        TimeProvider time,
+        ILogger logger
+    )
+    {
+        if (store.Capabilities.PageOwners is not { } owners)
+        {
+            return [];
+        }
+
+        PageSweeper sweeper = new(store, owners, time, logger);
+        _ = meters
+            .Create(RequestMetrics.MeterName)
+            .CreateObservableGauge(
+                "holdfast_paged_collections",
+                () => sweeper.Collections ?? double.NaN,
+                null,
+                "Large collections that lie in pages, which version 0.4 cannot read. NaN until they are counted."
+            );
+        return [("pages", sweeper.RunAsync)];
+    }
+
+    /// <summary>Looks at each collection once. An outage ends the sweep, and the status reports it.</summary>
+    public async Task SweepAsync(CancellationToken stopping)
+    {
+        var (cursor, kept) = (0L, 0);
+        do
+        {
+            (var listed, var collections, cursor) = await owners.ListAsync(cursor, stopping);
+            Report(listed);
+            if (listed.Status != StoreStatus.Ok)
+            {
+                return;
+            }
+
+            foreach (var collection in collections)
+            {
+                var result = await SweepAsync(collection, stopping);
+                await Task.Yield(); // an answer comes on a thread that serves clients
+                Report(result);
+                if (result.IsOutage())
+                {
+                    return;
+                }
+
+                kept += result.Status is StoreStatus.Ok or StoreStatus.NotFound ? 0 : 1;
+            }
+        } while (cursor != 0);
+
+        Collections = kept;
+    }
+
+    [LoggerMessage(
+        880,
+        LogLevel.Warning,
+        "The space of deleted collections cannot be given back: {Reason}. Holdfast keeps trying; check the storage"
+    )]
+    private static partial void SweepFailed(ILogger logger, string? reason);
+
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        for (var rest = s_interval; ; )
+        {
+            await Task.Delay(rest, time, stopping);
+            var began = time.GetTimestamp();
+            await SweepAsync(stopping);
+            rest = s_interval + (RestFactor * time.GetElapsedTime(began));
+        }
+    }
+
+    /// <summary>Returns <see cref="WriteResult.Exists"/> for a collection in use.</summary>
+    /// <remarks>A rename and the end of an upload rewrite the owner's record. So while the record is unchanged, a missing root stays missing.</remarks>
+    private async Task<WriteResult> SweepAsync(long collection, CancellationToken stopping)
+    {
+        var read = await store.ReadAsync(OwnerKey.Of(collection), stopping);
+        using var value = read.Entry?.Value;
+        if (value is null)
+        {
+            return read.Result;
+        }
+
+        var owner = PageOwner.Decode(value.ToMemory().Span);
+        var (result, rooted) = await owners.FindCollectionAsync(owner.Database, owner.Name, stopping);
+        if (rooted == collection)
+        {
+            return WriteResult.Exists;
+        }
+
+        for (var first = 0L; first <= owner.LastNumber && result.Status == StoreStatus.Ok; first += PagesPerCommit)
+        {
+            var last = Math.Min(first + PagesPerCommit - 1, owner.LastNumber);
+            Change[] changes =
+            [
+                new(last == owner.LastNumber ? ChangeKind.Delete : ChangeKind.Check, OwnerKey.Of(collection), Condition.SameValue)
+                {
+                    Basis = read.Entry!.Value,
+                },
+                new(ChangeKind.Check, PageKeys.Upload(collection), Condition.Absent),
+                .. from number in Enumerable.Sequence(first, last, 1)
+                select new Change(ChangeKind.Delete, PageKeys.Page(collection, number)) { IsRecord = true },
+            ];
+            result = await store.CommitAsync(changes, stopping);
+        }
+
+        return result;
+    }
+
+    private void Report(WriteResult result)
+    {
+        if (result.Status != StoreStatus.Ok && !result.IsConflict() && !result.IsOutage() && _warning.TryTake())
+        {
+            SweepFailed(logger, result.Reason);
+        }
+    }
+}

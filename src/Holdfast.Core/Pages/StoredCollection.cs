@@ -1,0 +1,99 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Holdfast.Sessions;
+using Holdfast.Values;
+using Holdfast.Values.Paging;
+
+namespace Holdfast.Pages;
+
+/// <summary>Connects a <see cref="PagedCollection"/> to the entries of a store. docs/internals/decisions/collections.md has the reasons.</summary>
+/// <remarks>The entry of its key has the collection's id, the secret of its pages, and then the root of <see cref="PageFormat"/>.</remarks>
+internal sealed class StoredCollection : IPageSource
+{
+    private const int HeadBytes = EntryKinds.CollectionIdBytes + PageCipher.SecretBytes;
+
+    /// <summary>A larger read would hold up those of other clients.</summary>
+    private const int PagesPerRead = 128;
+
+    /// <summary>A larger read would push the pages of the usual commands out of the cache.</summary>
+    private const int MaxCachedRead = 16;
+
+    private readonly SessionKey _key;
+    private readonly ReadOnlyMemory<byte> _head;
+    private readonly PageContext _context;
+
+    /// <param name="entry">The value of the key. It must not change while the collection is in use.</param>
+    public StoredCollection(SessionKey key, EntryKind kind, ReadOnlyMemory<byte> entry, PageContext context)
+    {
+        (_key, _context) = (key, context);
+        _head = entry.Length >= HeadBytes ? entry[..HeadBytes] : throw new DamagedValueException();
+        Id = BinaryPrimitives.ReadInt64LittleEndian(_head.Span);
+        Value = PagedCollection.Open(kind, entry[HeadBytes..], new(this, context.Meter, context.Limits));
+    }
+
+    public long Id { get; }
+
+    public PagedCollection Value { get; }
+
+    public static StoredCollection Create(SessionKey key, EntryKind kind, PageContext context) =>
+        new(key, kind, RandomNumberGenerator.GetBytes(HeadBytes), context);
+
+    public static StoredCollection Of(PagedCollection value) => (StoredCollection)value.Pager.Source;
+
+    /// <summary>Ends the use of the value. The commit must demand that the root is still the one that was read.</summary>
+    /// <param name="key">Another one after a rename.</param>
+    /// <param name="writesOwner">True to write the owner's record even if it stays the same.</param>
+    public async ValueTask<PagedPut> SaveAsync(SessionKey key, bool writesOwner = false)
+    {
+        var writes = await Value.SaveAsync(stamp: BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
+        using var cipher = CreateCipher();
+        List<Change> changes = [.. writes.Deletes.Select(number => ChangeOf(ChangeKind.Delete, number))];
+        foreach (var ((number, _), page) in writes.Puts)
+        {
+            _context.Meter.Hold(page.Length);
+            changes.Add(ChangeOf(ChangeKind.Put, number) with { Value = new(cipher.Encrypt(number, page)) });
+        }
+
+        if (writesOwner || key != _key || Value.Pager.HasGrown)
+        {
+            changes.Add(PageOwner.Of(key, Value.Pager.LastNumber).ToPut(Id));
+        }
+
+        return new(Id, Value.Kind.ToPaged(), [.. _head.Span, .. writes.Root], changes, writes);
+    }
+
+    async ValueTask<ReadOnlyMemory<byte>[]> IPageSource.ReadAsync(IReadOnlyList<PageAddress> addresses)
+    {
+        ReadOnlyMemory<byte>[] pages = [.. addresses.Select(address => _context.Cache?.Find(Id, address))];
+        var cache = addresses.Count <= MaxCachedRead ? _context.Cache : null;
+        foreach (var missing in addresses.Index().Where(wanted => pages[wanted.Index].IsEmpty).Chunk(PagesPerRead))
+        {
+            var entries = await _context.Calls.ReadAsync([.. missing.Select(wanted => PageKeys.Page(Id, wanted.Item.Number))]);
+            try
+            {
+                using var cipher = CreateCipher();
+                foreach (var ((index, address), entry) in missing.Zip(entries))
+                {
+                    var page = entry is null ? null : cipher.Decrypt(address.Number, entry.Value.Value.ToMemory().Span);
+                    if (page is null || PageFormat.StampOf(page) != address.Stamp)
+                    {
+                        throw await _context.Calls.ExplainStalePageAsync(_key);
+                    }
+
+                    pages[index] = page;
+                    cache?.Add(Id, address, page);
+                }
+            }
+            finally
+            {
+                Array.ForEach(entries, entry => entry?.Value.Dispose());
+            }
+        }
+
+        return pages;
+    }
+
+    private PageCipher CreateCipher() => new(_head.Span[EntryKinds.CollectionIdBytes..]);
+
+    private Change ChangeOf(ChangeKind kind, long number) => new(kind, PageKeys.Page(Id, number)) { IsRecord = true };
+}

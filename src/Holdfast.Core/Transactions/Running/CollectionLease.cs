@@ -1,0 +1,85 @@
+using Holdfast.Pages;
+using Holdfast.Sessions;
+using Holdfast.Threading;
+
+namespace Holdfast.Transactions.Running;
+
+/// <summary>
+/// Makes other instances leave some paged collections alone for a moment. The last writer has their pages in its cache, and would
+/// otherwise win each race against another instance, and against a long read.
+/// </summary>
+/// <remarks>The lease only makes the race fair. Commits are correct without it, so it may expire or be lost at any time.</remarks>
+internal sealed class CollectionLease(SessionService service, Runner runner)
+{
+    /// <summary>The first conflict under the local lock can still come from a local write that was on its way.</summary>
+    private const int LossesWithout = 2;
+
+    private const int ShortestMs = 500;
+    private const int LongestMs = 16_000;
+    private const int LongestPauseMs = 20;
+
+    private List<long> _wanted = [];
+    private List<long> _held = [];
+    private int _losses;
+    private int _durationMs = ShortestMs;
+
+    /// <summary>For a conflict of a work that holds the local lock.</summary>
+    public void NoteLost(List<long> collections) => _wanted = ++_losses >= LossesWithout ? [.. collections.Distinct()] : [];
+
+    /// <summary>For the commit of a collection: it ends the own lease, or else yields to that of another work.</summary>
+    public Change ChangeFor(long collection) =>
+        _held.Contains(collection) ? EndOf(collection) : new(ChangeKind.Check, PageKeys.Lease(collection), Condition.Absent);
+
+    public void NoteCommitted(long collection) => _held.Remove(collection);
+
+    /// <exception cref="AttemptException">A read has failed.</exception>
+    public async ValueTask TakeIfNeededAsync()
+    {
+        if (_wanted.Count == 0)
+        {
+            return;
+        }
+
+        // A work that has lost despite its lease needs more time.
+        _durationMs = _held.Count > 0 ? Math.Min(4 * _durationMs, LongestMs) : _durationMs;
+        Release();
+        for (var pauseMs = 1; !await TryTakeAsync(); pauseMs = Math.Min(pauseMs + 1, LongestPauseMs))
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), service.Time, runner.Token)
+                .ConfigureAwait(Continuations.Quietly);
+        }
+
+        _wanted = [];
+        await Task.Yield(); // a commit ends on the store's writing thread
+    }
+
+    /// <summary>Does not wait for the store.</summary>
+    public void Release()
+    {
+        foreach (var collection in _held)
+        {
+            _ = service.CommitOnceAsync(EndOf(collection)).AsTask();
+        }
+
+        _held.Clear();
+    }
+
+    private static Change EndOf(long collection) => new(ChangeKind.Delete, PageKeys.Lease(collection));
+
+    /// <summary>Returns false while another work has a lease. If the store takes no writes, the work goes on without one.</summary>
+    private async ValueTask<bool> TryTakeAsync()
+    {
+        var keys = _wanted.ConvertAll(PageKeys.Lease);
+        if (Array.Exists((await runner.Calls.ReadManyAsync(keys, static (_, _) => false)).Entries, lease => lease is not null))
+        {
+            return false;
+        }
+
+        var endsAtMs = service.Store.NowMs + _durationMs;
+        var result = await runner.Calls.CommitOwnAsync([
+            .. keys.Select(key => new Change(ChangeKind.Put, key, Condition.Absent) { EndsAtMs = endsAtMs }),
+        ]);
+        _held = result.Status == StoreStatus.Ok ? _wanted : [];
+        return !result.IsConflict();
+    }
+}

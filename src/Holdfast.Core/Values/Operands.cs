@@ -1,0 +1,31 @@
+namespace Holdfast.Values;
+
+/// <summary>Reads the operands of a <see cref="Combination"/>. A small set against a large one costs only as much as the small one.</summary>
+internal static class Operands
+{
+    /// <summary>About what a member of the result takes while it is built, and then stored or sent.</summary>
+    private const int ResultBytesPerMember = 128;
+
+    /// <param name="operands">At least one set or sorted set.</param>
+    public static async ValueTask<ScoreSource[]> ReadAsync(List<ICollectionValue> operands, Combination combination)
+    {
+        // The result has no member that the leading operand lacks, unless it is a union. Its largest operand is refused soonest.
+        var leader = combination switch
+        {
+            Combination.Union => operands.MaxBy(operand => operand.Count)!,
+            Combination.Intersection => operands.MinBy(operand => operand.Count)!,
+            Combination.Difference => operands[0],
+        };
+        var led = await ScoreSource.ReadAsync(leader, candidates: null, ResultBytesPerMember);
+        var sources = new ScoreSource[operands.Count];
+        foreach (var (index, operand) in operands.Index())
+        {
+            sources[index] =
+                operand == leader
+                    ? led
+                    : await ScoreSource.ReadAsync(operand, combination == Combination.Union ? null : led, spareBytes: 0);
+        }
+
+        return sources;
+    }
+}
