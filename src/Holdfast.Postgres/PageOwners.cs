@@ -9,11 +9,10 @@ namespace Holdfast.Postgres;
 /// <summary>An expired root counts until the <see cref="Sweeper"/> has taken its value.</summary>
 internal sealed class PageOwners(KeyListing listing) : IPageOwners
 {
-    private const string ListSql =
-        "SELECT key FReadOnlyMemory<byte> holdfast_entries WHERE key >= $1 AND key < $2 ORDER BY key LIMIT $3";
+    private const string ListSql = "SELECT key FROM holdfast_entries WHERE key >= $1 AND key < $2 ORDER BY key LIMIT $3";
 
     private const string FindSql =
-        $"SELECT substring(entry FOR length({KeyListing.HeaderSql}) + $2) FReadOnlyMemory<byte> holdfast_entries WHERE key = $1";
+        $"SELECT substring(entry FOR length({KeyListing.HeaderSql}) + $2) FROM holdfast_entries WHERE key = $1";
 
     public async ValueTask<(WriteResult Result, List<long> Collections, long Cursor)> ListAsync(
         long cursor,

@@ -12,8 +12,10 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
 {
     private const int PagesPerCommit = 256;
 
-    /// <summary>After a long sweep, the sweeper rests so many times as long.</summary>
-    private const int RestFactor = 20;
+    private const int CollectionsAtOnce = 8;
+
+    /// <summary>A store with many collections in use is swept less often. Removals earn no rest, so that they keep up with the clients.</summary>
+    private static readonly TimeSpan s_restPerCollection = TimeSpan.FromMilliseconds(10);
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
 
@@ -60,17 +62,16 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
                 return;
             }
 
-            foreach (var collection in collections)
+            foreach (var some in collections.Chunk(CollectionsAtOnce))
             {
-                var result = await SweepAsync(collection, stopping);
-                await Task.Yield(); // an answer comes on a thread that serves clients
-                Report(result);
-                if (result.IsOutage())
+                var results = await Task.WhenAll(some.Select(collection => SweepAsync(collection, stopping)));
+                Array.ForEach(results, Report);
+                if (Array.Exists(results, result => result.IsOutage()))
                 {
                     return;
                 }
 
-                kept += result.Status is StoreStatus.Ok or StoreStatus.NotFound ? 0 : 1;
+                kept += results.Count(result => result.Status is not (StoreStatus.Ok or StoreStatus.NotFound));
             }
         } while (cursor != 0);
 
@@ -86,12 +87,10 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
 
     private async Task RunAsync(CancellationToken stopping)
     {
-        for (var rest = s_interval; ; )
+        while (true)
         {
-            await Task.Delay(rest, time, stopping);
-            var began = time.GetTimestamp();
+            await Task.Delay(s_interval + ((Collections ?? 0) * s_restPerCollection), time, stopping);
             await SweepAsync(stopping);
-            rest = s_interval + (RestFactor * time.GetElapsedTime(began));
         }
     }
 
@@ -127,6 +126,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
                 select new Change(ChangeKind.Delete, PageKeys.Page(collection, number)) { IsRecord = true },
             ];
             result = await store.CommitAsync(changes, stopping);
+            await Task.Yield(); // a commit ends on a thread that serves clients
         }
 
         return result;
