@@ -12,6 +12,7 @@ var comparisons = new Dictionary<string, Func<ComparisonRun, Task>>
     ["restart"] = run => new RestartWaits(run).RunAsync(),
     ["proxy"] = ProxyRounds.RunAsync,
     ["postgres"] = PostgresRounds.RunAsync,
+    ["collections"] = LargeCollections.RunAsync,
     ["messages"] = MessageDelays.RunAsync,
     ["cassandra"] = ClusterRounds.RunAsync,
 };

@@ -105,7 +105,7 @@ internal static class Settings
     [
         Create("limits.max_value_bytes", Bytes(1, 256 * Mebibyte),
             o => o.Limits.MaxValueBytes, (o, v) => o.Limits.MaxValueBytes = (int)v,
-            "The largest value; a larger body is answered 413. When it is not set, Redis clients may write 8 MiB."),
+            "The largest value; a larger body is answered 413. When it is not set, Redis clients may write 8 MiB, and [larger collections](redis.md#limits)."),
         Create("limits.max_key_bytes", Bytes(1, 2 * Kibibyte), o => o.Limits.MaxKeyBytes, (o, v) => o.Limits.MaxKeyBytes = (int)v,
             "The longest key, in bytes of UTF-8; a longer one is answered 400."),
         Create("limits.max_ttl", Seconds("no bound, and never expiring is allowed"), o => ref o.Limits.MaxTtl,

@@ -23,7 +23,7 @@ internal sealed class PageOwners(KeyListing listing, ExpiryClock clock) : IPageO
             snapshot.Walk(own, cursor, (key, _) => page.TryAdd(own.PositionOf(key), key), OwnerKey.EndPosition);
     }
 
-    /// <summary>It goes by the stored expiry, because a crash brings back the margin of a renewal.</summary>
+    /// <summary>It uses the expiry on the disk. That can be later than the exact one in memory, and holds after a crash.</summary>
     public ValueTask<(WriteResult Result, long? Collection)> FindCollectionAsync(
         int database,
         byte[] name,

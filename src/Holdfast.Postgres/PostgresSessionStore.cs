@@ -245,6 +245,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private ValueTask<WriteResult> CommitAsync(RowChange[] rows, CancellationToken cancellationToken)
     {
         TimeSpan patience = rows is [{ Kind: ChangeKind.Flush }, ..] ? s_flushPatience : _options.Timeout;
+        patience += TimeSpan.FromSeconds(rows.Length / 1000); // a removal of many items rewrites thousands of pages
         return SendAsync(new Commit(rows, WaitingFor(patience)), cancellationToken);
     }
 

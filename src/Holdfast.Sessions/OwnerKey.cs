@@ -24,7 +24,7 @@ internal static class OwnerKey
     }
 
     /// <summary>Replaces the hash of a key by its stored name, if it is the key of an owner.</summary>
-    public static void Rename(ReadOnlySpan<byte> key, Span<byte> name)
+    public static void ReplaceHash(ReadOnlySpan<byte> key, Span<byte> name)
     {
         if (key.Length == Prefix.Length + sizeof(long) && key.StartsWith(Prefix))
         {

@@ -50,6 +50,26 @@ internal sealed class BlockingRedis : IDisposable
         }
     }
 
+    /// <summary>Sends a command whose reply must be neither an error, nor null, nor empty.</summary>
+    public void Ask(string[] command)
+    {
+        Send([command]);
+        for (var replies = 1; replies > 0; replies--)
+        {
+            switch (ReadLine())
+            {
+                case (['-', ..] or [_, '-', ..] or "*0") and var line:
+                    throw new InvalidOperationException($"{command[0]} got the reply {line}");
+                case ['*', .. var count]:
+                    replies += int.Parse(count, CultureInfo.InvariantCulture);
+                    break;
+                case ['$', ..]:
+                    ReadLine();
+                    break;
+            }
+        }
+    }
+
     public void Subscribe(string channel)
     {
         Send([

@@ -54,7 +54,7 @@ internal sealed class RedisOptions
     /// <summary>Not a setting: <c>limits.max_value_bytes</c> if that is set.</summary>
     public int MaxValueBytes = 8 * 1024 * 1024;
 
-    /// <summary>The same for all items of a paged collection together. Up to this size, their number fits an <see cref="int"/>.</summary>
+    /// <summary>Not a setting: <c>limits.max_value_bytes</c> if that is set. Up to 4 GiB, the number of items fits an <see cref="int"/>.</summary>
     public long MaxCollectionBytes = 4L << 30;
 
     /// <summary>0 keeps each collection in one entry.</summary>

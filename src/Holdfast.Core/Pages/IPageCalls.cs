@@ -16,4 +16,7 @@ internal interface IPageCalls
 
     /// <summary>Returns what to throw for a page that does not fit its root: a conflict if the key has changed since, and else damage.</summary>
     ValueTask<Exception> ExplainStalePageAsync(SessionKey key);
+
+    /// <summary>Is called with the size of the pages of each read, cached or not. A long work can then leave its thread.</summary>
+    ValueTask PauseAsync(long pageBytes) => default;
 }

@@ -14,5 +14,8 @@ internal static class PageKeys
     /// <summary>While it exists, only its holder changes the collection.</summary>
     public static SessionKey Lease(long collection) => Of($"\0holdfast-lease/{collection:x}");
 
+    /// <summary>Written after the sweeper has missed the root. A failover that brings the root back loses this entry too.</summary>
+    public static SessionKey Orphan(long collection) => Of($"\0holdfast-orphan/{collection:x}");
+
     private static SessionKey Of(string name) => new(Encoding.ASCII.GetBytes(name));
 }

@@ -14,7 +14,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
 
     private const int CollectionsAtOnce = 8;
 
-    /// <summary>A store with many collections in use is swept less often. Removals earn no rest, so that they keep up with the clients.</summary>
+    /// <summary>A store with many collections in use is swept less often. </summary>
     private static readonly TimeSpan s_restPerCollection = TimeSpan.FromMilliseconds(10);
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
@@ -107,6 +107,13 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
 
         var owner = PageOwner.Decode(value.ToMemory().Span);
         var (result, rooted) = await owners.FindCollectionAsync(owner.Database, owner.Name, stopping);
+        Change[] guard = [];
+        if (rooted != collection && result.Status == StoreStatus.Ok && store.Capabilities.MayReadUnconfirmed)
+        {
+            guard = await MarkOrphanAsync(collection, stopping);
+            (result, rooted) = await owners.FindCollectionAsync(owner.Database, owner.Name, stopping);
+        }
+
         if (rooted == collection)
         {
             return WriteResult.Exists;
@@ -121,7 +128,8 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
                 {
                     Basis = read.Entry!.Value,
                 },
-                new(ChangeKind.Check, PageKeys.Upload(collection), Condition.Absent),
+                new(ChangeKind.Delete, PageKeys.Upload(collection), Condition.Absent), // no slower clock may still find it alive
+                .. guard.Select(mark => last == owner.LastNumber ? mark with { Kind = ChangeKind.Delete } : mark),
                 .. from number in Enumerable.Sequence(first, last, 1)
                 select new Change(ChangeKind.Delete, PageKeys.Page(collection, number)) { IsRecord = true },
             ];
@@ -130,6 +138,15 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
         }
 
         return result;
+    }
+
+    /// <summary>Returns the check of the mark. A full disk is swept without one.</summary>
+    private async Task<Change[]> MarkOrphanAsync(long collection, CancellationToken stopping)
+    {
+        Change mark = new(ChangeKind.Put, PageKeys.Orphan(collection)) { EndsAtMs = store.NowMs + TimeSpan.MillisecondsPerHour };
+        return (await store.CommitOneAsync(mark, stopping)).Status == StoreStatus.OutOfSpace
+            ? []
+            : [new(ChangeKind.Check, mark.Key, Condition.Present)];
     }
 
     private void Report(WriteResult result)

@@ -18,6 +18,9 @@ internal sealed class StoredCollection : IPageSource
     /// <summary>A larger read would push the pages of the usual commands out of the cache.</summary>
     private const int MaxCachedRead = 16;
 
+    /// <summary>Further pages of a commit stay in memory only in their encrypted form.</summary>
+    private const int MaxCachedWrite = 1024;
+
     private readonly SessionKey _key;
     private readonly ReadOnlyMemory<byte> _head;
     private readonly PageContext _context;
@@ -48,10 +51,18 @@ internal sealed class StoredCollection : IPageSource
         var writes = await Value.SaveAsync(stamp: BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
         using var cipher = CreateCipher();
         List<Change> changes = [.. writes.Deletes.Select(number => ChangeOf(ChangeKind.Delete, number))];
-        foreach (var ((number, _), page) in writes.Puts)
+        for (var index = writes.Puts.Count - 1; index >= 0; index--)
         {
-            _context.Meter.Hold(page.Length);
+            var ((number, _), page) = writes.Puts[index];
             changes.Add(ChangeOf(ChangeKind.Put, number) with { Value = new(cipher.Encrypt(number, page)) });
+            if (index < MaxCachedWrite)
+            {
+                _context.Meter.Hold(page.Length);
+            }
+            else
+            {
+                writes.Puts.RemoveAt(index);
+            }
         }
 
         if (writesOwner || key != _key || Value.Pager.HasGrown)
@@ -90,6 +101,7 @@ internal sealed class StoredCollection : IPageSource
             }
         }
 
+        await _context.Calls.PauseAsync(pages.Sum(page => (long)page.Length));
         return pages;
     }
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Pages;
 using Holdfast.Sessions;
 using Holdfast.Values;
+using Holdfast.Values.Paging;
 
 namespace Holdfast.Transactions;
 
@@ -85,6 +86,9 @@ internal sealed class KeySlot(SessionKey key)
 
     /// <summary>Whether its change needs space.</summary>
     public bool Stores => Change is ChangeKind.Put or ChangeKind.Renew && DroppedBy is null;
+
+    /// <summary>The id of the stored, paged collection that the commit edits or renews; null for none.</summary>
+    public long? ChangedCollection => Value is PagedCollection paged && Stores ? StoredCollection.Of(paged).Id : null;
 
     /// <summary>Whether the key has an entry after the commands so far.</summary>
     public bool Exists => Change == ChangeKind.Check ? Basis is not null : Change != ChangeKind.Delete;

@@ -38,9 +38,11 @@ internal sealed partial class Transaction : IPageCalls
         var entries = keys is [var only]
             ? [Calls.EntryOf(await Calls.ReadAsync(only), only)]
             : (await Calls.ReadManyAsync(keys, static (_, _) => true)).Entries;
-        await YieldIfLongAsync(hasWaited: true, _pageBytes += entries.Sum(entry => entry?.Value.Length ?? 0L));
+        await YieldIfLongAsync(hasWaited: true, _pageBytes + entries.Sum(entry => entry?.Value.Length ?? 0L));
         return entries;
     }
+
+    async ValueTask IPageCalls.PauseAsync(long pageBytes) => await YieldIfLongAsync(hasWaited: false, _pageBytes += pageBytes);
 
     async ValueTask IPageCalls.UploadAsync(Change[] changes)
     {
@@ -81,7 +83,7 @@ internal sealed partial class Transaction : IPageCalls
             {
                 case (PagedCollection paged, true):
                     slot.Paged = await StoredCollection.Of(paged).SaveAsync(slot.Key);
-                    slot.Paged.Changes.Add(runner.Lease.ChangeFor(slot.Paged.Collection));
+
                     break;
                 case (PagedCollection paged, false):
                     slot.Value = await paged.PackAsync(spareBytes: 0);
@@ -108,9 +110,13 @@ internal sealed partial class Transaction : IPageCalls
     {
         foreach (var slot in slots)
         {
+            if (slot.ChangedCollection is { } collection)
+            {
+                runner.Lease.NoteCommitted(collection);
+            }
+
             if (slot is { Paged: { } put, Stores: true })
             {
-                runner.Lease.NoteCommitted(put.Collection);
                 foreach (var (address, page) in put.Writes.Puts)
                 {
                     service.Pages.Cache.Add(put.Collection, address, page);

@@ -6,16 +6,23 @@ internal static class Operands
     /// <summary>About what a member of the result takes while it is built, and then stored or sent.</summary>
     private const int ResultBytesPerMember = 128;
 
+    private const int UnitedBytesPerMember = 192;
+    private const int LargeOperandBytes = 8 * 1024 * 1024;
+
     /// <param name="operands">At least one set or sorted set.</param>
-    public static async ValueTask<ScoreSource[]> ReadAsync(List<ICollectionValue> operands, Combination combination)
+    public static async ValueTask<ScoreSource[]> ReadAsync(
+        List<ICollectionValue> operands,
+        Combination combination,
+        IMemoryMeter meter
+    )
     {
-        // The result has no member that the leading operand lacks, unless it is a union. Its largest operand is refused soonest.
-        var leader = combination switch
+        if (combination == Combination.Union)
         {
-            Combination.Union => operands.MaxBy(operand => operand.Count)!,
-            Combination.Intersection => operands.MinBy(operand => operand.Count)!,
-            Combination.Difference => operands[0],
-        };
+            meter.DemandRoom(operands.Distinct().Sum(BytesInUnion));
+        }
+
+        // The result has no member that the leading operand lacks, unless it is a union.
+        var leader = combination == Combination.Intersection ? operands.MinBy(operand => operand.Count)! : operands[0];
         var led = await ScoreSource.ReadAsync(leader, candidates: null, ResultBytesPerMember);
         var sources = new ScoreSource[operands.Count];
         foreach (var (index, operand) in operands.Index())
@@ -28,4 +35,10 @@ internal static class Operands
 
         return sources;
     }
+
+    /// <summary>Assumes that large operands share no member, so that a refusal comes before the work. Smaller operands get their try.</summary>
+    private static long BytesInUnion(ICollectionValue operand) =>
+        ((EntryValue)operand).TotalSize is > LargeOperandBytes and var bytes
+            ? bytes + ((long)operand.Count * UnitedBytesPerMember)
+            : 0;
 }

@@ -13,7 +13,7 @@ internal sealed class StoreSnapshot(Generations generations, int count, RocksDat
             : database.Get(key, merged);
 
     /// <summary>Visits the entries from a position on, in the order of their keys.</summary>
-    /// <param name="toPosition">Behind it, entries may be left out.</param>
+    /// <param name="toPosition">From this position on, entries may be left out.</param>
     public void Walk(KeyRange range, long fromPosition, EntryVisitor visit, long toPosition = KeyRange.Positions)
     {
         Overlay(generations.Active, count, WalkPrevious, visit);

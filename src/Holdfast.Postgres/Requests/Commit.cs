@@ -6,10 +6,13 @@ namespace Holdfast.Postgres.Requests;
 internal sealed class Commit(RowChange[] changes, Waiting waiting)
     : Request<WriteResult>(
         waiting,
-        changes.Count(change => change.NeedsLock),
+        Math.Max(changes.Count(change => change.NeedsLock), changes.Length / RowsPerKey),
         changes.Sum(change => (long)change.Key.Length + change.Entry.Length)
     )
 {
+    /// <summary>A key brings its tombstone and its record along. Many more rows are pages, which count as further keys.</summary>
+    private const int RowsPerKey = 4;
+
     private readonly Lock _lock = new();
     private bool _isWithdrawn;
 

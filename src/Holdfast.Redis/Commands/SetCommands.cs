@@ -131,7 +131,11 @@ internal static class SetCommands
             sets.Add(await ReadAsync(call, key));
         }
 
-        SortedSetAlgebra algebra = new(await Operands.ReadAsync(sets, combination), Aggregate.Max, call.Transaction);
+        SortedSetAlgebra algebra = new(
+            await Operands.ReadAsync(sets, combination, call.Transaction),
+            Aggregate.Max,
+            call.Transaction
+        );
         return algebra.Combine(combination).Select(scored => scored.Member);
     }
 

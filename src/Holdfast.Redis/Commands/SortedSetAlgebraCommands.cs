@@ -57,7 +57,10 @@ internal static class SortedSetAlgebraCommands
     /// <summary>As in Redis, a key of the wrong type is refused before a wrong option.</summary>
     private static async ValueTask<Query> ParseAsync(Call call, Combination combination, Options options)
     {
-        var (arguments, sources) = (call.Arguments, await Operands.ReadAsync([.. await ReadOperandsAsync(call)], combination));
+        var (arguments, sources) = (
+            call.Arguments,
+            await Operands.ReadAsync([.. await ReadOperandsAsync(call)], combination, call.Transaction)
+        );
         var (aggregate, withScores, limit) = (Aggregate.Sum, false, 0L);
         for (var index = call.Command!.Keys.From + sources.Length; index < arguments.Count; index++)
         {

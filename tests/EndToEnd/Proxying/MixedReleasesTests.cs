@@ -10,33 +10,28 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
 {
     private const string Variable = "HOLDFAST_TEST_RELEASED_PROGRAM";
 
+    private static readonly (string, string)[] s_common =
+    [
+        ("HOLDFAST__ADMIN__LISTEN_PORT", "0"),
+        ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
+        Waits.Longest,
+    ];
+
     [Fact]
     public async Task Each_proxy_serves_from_an_instance_of_the_other_release_and_nothing_is_refused()
     {
-        var released = Environment.GetEnvironmentVariable(Variable);
-        Assert.SkipUnless(File.Exists(released), $"{Variable} names no holdfast of version 0.4.0");
+        var released = FindReleased();
         using TemporaryFolder folder = new();
         var (url, _) = await postgres.NewSchemaAsync();
-        (string, string)[] common = [("HOLDFAST__ADMIN__LISTEN_PORT", "0"), ("HOLDFAST__REDIS__LISTEN_PORT", "0"), Waits.Longest];
-        await using var oldInstance = Testing.HoldfastProcess.StartLine(
-            [released, "serve"],
-            folder.Path,
-            [
-                .. common,
-                ("HOLDFAST__LISTEN_ADDRESS", "127.0.0.1"),
-                ("HOLDFAST__LISTEN_PORT", "0"),
-                ("HOLDFAST__ADMIN__SOCKET", "admin.sock"),
-                ("HOLDFAST__POSTGRES__URL", url),
-                HoldfastProcess.LongPostgresTimeout,
-            ]
-        );
+
+        await using var oldInstance = StartReleased(url, folder);
         var (_, oldAdmin) = await oldInstance.ServingAsync();
         await using var newProxy = await ProxyProcess.StartAsync([oldInstance.Redis!], Waits.Longest);
         await using var newInstance = await HoldfastProcess.StartOnPostgresAsync(url, HoldfastProcess.LongPostgresTimeout);
         await using var oldProxy = Testing.HoldfastProcess.StartLine(
             [released, "proxy", "--to", newInstance.Redis!.Authority],
             folder.Path,
-            common
+            s_common
         );
         await using var proxyToBoth = await ProxyProcess.StartAsync([newInstance.Redis, oldInstance.Redis!], Waits.Longest);
         Uri[] proxies = [newProxy.Redis, (await oldProxy.ServingAsync()).Main, proxyToBoth.Redis];
@@ -67,4 +62,63 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
             Assert.DoesNotMatch(@"holdfast_refusals_total\S* [1-9]", metrics);
         }
     }
+
+    [Fact]
+    public async Task A_collection_gets_pages_only_without_an_old_instance_and_can_go_back()
+    {
+        using TemporaryFolder folder = new();
+        var (url, _) = await postgres.NewSchemaAsync();
+        await using var current = await HoldfastProcess.StartOnPostgresAsync(url, HoldfastProcess.LongPostgresTimeout);
+        await using var client = await RedisSocket.ConnectAsync(current.Redis!);
+        await Eventually.TrueAsync(() => CreateAsync("paged"), "pages");
+
+        await using var old = StartReleased(url, folder);
+        await old.ServingAsync();
+        await using var oldClient = await RedisSocket.ConnectAsync(old.Redis!);
+        await Eventually.TrueAsync(async () => !await CreateAsync("packed"), "one entry");
+
+        Assert.Equal([":1000"], await oldClient.PipelineAsync("SCARD packed"));
+        foreach (var command in (string[])["SCARD paged", "SADD paged new", "GET paged"])
+        {
+            Assert.StartsWith("-LOADING", await oldClient.AskAsync(command.Split(' ')));
+        }
+
+        await using var back = await HoldfastProcess.StartOnPostgresAsync(
+            url,
+            HoldfastProcess.LongPostgresTimeout,
+            ("HOLDFAST__REDIS__PAGE_BYTES", "0")
+        );
+        await using var backClient = await RedisSocket.ConnectAsync(back.Redis!);
+        await backClient.PipelineAsync("MULTI", "COPY paged copy", "COPY copy paged REPLACE", "DEL copy", "EXEC");
+        Assert.Equal([":1000"], await oldClient.PipelineAsync("SCARD paged"));
+
+        // Returns whether the new set lies in pages.
+        async Task<bool> CreateAsync(string key)
+        {
+            await client.AskAsync("DEL", key);
+            await client.AskAsync(["SADD", key, .. Enumerable.Range(0, 1000).Select(number => $"{number:D36}")]);
+            return await client.TellAsync($"SSCAN {key} 0") is not ['0', ..];
+        }
+    }
+
+    private static string FindReleased()
+    {
+        var released = Environment.GetEnvironmentVariable(Variable);
+        Assert.SkipUnless(File.Exists(released), $"{Variable} names no holdfast of version 0.4.0");
+        return released;
+    }
+
+    private static Testing.HoldfastProcess StartReleased(string url, TemporaryFolder folder) =>
+        Testing.HoldfastProcess.StartLine(
+            [FindReleased(), "serve"],
+            folder.Path,
+            [
+                .. s_common,
+                ("HOLDFAST__LISTEN_ADDRESS", "127.0.0.1"),
+                ("HOLDFAST__LISTEN_PORT", "0"),
+                ("HOLDFAST__ADMIN__SOCKET", "admin.sock"),
+                ("HOLDFAST__POSTGRES__URL", url),
+                HoldfastProcess.LongPostgresTimeout,
+            ]
+        );
 }

@@ -73,9 +73,14 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
             changes[^index] = Tombstones[^index].ToChange(Service.Tombstones.FinalTtl);
         }
 
-        if (Array.Exists(Slots, static slot => slot.Paged is not null))
+        if (Array.Exists(Slots, static slot => slot.Paged is not null || slot.ChangedCollection is not null))
         {
-            changes = [.. changes, .. Slots.Where(slot => slot.Stores).SelectMany(slot => slot.Paged?.Changes ?? [])];
+            changes =
+            [
+                .. changes,
+                .. Slots.Where(slot => slot.Stores).SelectMany(slot => slot.Paged?.Changes ?? []),
+                .. Slots.Select(slot => slot.ChangedCollection).OfType<long>().Select(Runner.Lease.ChangeFor),
+            ];
         }
 
         return Runner.Calls.CommitAsync(changes);

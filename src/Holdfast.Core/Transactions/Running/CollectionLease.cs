@@ -14,6 +14,9 @@ internal sealed class CollectionLease(SessionService service, Runner runner)
     /// <summary>The first conflict under the local lock can still come from a local write that was on its way.</summary>
     private const int LossesWithout = 2;
 
+    /// <summary>A lease lasts so many times as long as the lost attempt, which may have been cut short.</summary>
+    private const int AttemptsPerLease = 4;
+
     private const int ShortestMs = 500;
     private const int LongestMs = 16_000;
     private const int LongestPauseMs = 20;
@@ -21,27 +24,38 @@ internal sealed class CollectionLease(SessionService service, Runner runner)
     private List<long> _wanted = [];
     private List<long> _held = [];
     private int _losses;
-    private int _durationMs = ShortestMs;
+    private long _durationMs = ShortestMs;
+    private long _attemptBeganMs;
+    private long _endsAtMs;
+
+    /// <summary>After its expiry, the entry of a lease may be that of another work.</summary>
+    private List<long> Held => _held.Count == 0 || service.Store.NowMs < _endsAtMs ? _held : [];
 
     /// <summary>For a conflict of a work that holds the local lock.</summary>
-    public void NoteLost(List<long> collections) => _wanted = ++_losses >= LossesWithout ? [.. collections.Distinct()] : [];
+    public void NoteLost(List<long> collections)
+    {
+        if (++_losses >= LossesWithout)
+        {
+            _wanted = [.. collections.Distinct()];
+            _durationMs = Math.Clamp(AttemptsPerLease * (service.Store.NowMs - _attemptBeganMs), _durationMs, LongestMs);
+        }
+    }
 
     /// <summary>For the commit of a collection: it ends the own lease, or else yields to that of another work.</summary>
     public Change ChangeFor(long collection) =>
-        _held.Contains(collection) ? EndOf(collection) : new(ChangeKind.Check, PageKeys.Lease(collection), Condition.Absent);
+        Held.Contains(collection) ? EndOf(collection) : new(ChangeKind.Check, PageKeys.Lease(collection), Condition.Absent);
 
     public void NoteCommitted(long collection) => _held.Remove(collection);
 
     /// <exception cref="AttemptException">A read has failed.</exception>
     public async ValueTask TakeIfNeededAsync()
     {
+        _attemptBeganMs = service.Store.NowMs;
         if (_wanted.Count == 0)
         {
             return;
         }
 
-        // A work that has lost despite its lease needs more time.
-        _durationMs = _held.Count > 0 ? Math.Min(4 * _durationMs, LongestMs) : _durationMs;
         Release();
         for (var pauseMs = 1; !await TryTakeAsync(); pauseMs = Math.Min(pauseMs + 1, LongestPauseMs))
         {
@@ -49,14 +63,14 @@ internal sealed class CollectionLease(SessionService service, Runner runner)
                 .ConfigureAwait(Continuations.Quietly);
         }
 
-        _wanted = [];
+        (_wanted, _attemptBeganMs) = ([], service.Store.NowMs);
         await Task.Yield(); // a commit ends on the store's writing thread
     }
 
     /// <summary>Does not wait for the store.</summary>
     public void Release()
     {
-        foreach (var collection in _held)
+        foreach (var collection in Held)
         {
             _ = service.CommitOnceAsync(EndOf(collection)).AsTask();
         }
@@ -75,9 +89,9 @@ internal sealed class CollectionLease(SessionService service, Runner runner)
             return false;
         }
 
-        var endsAtMs = service.Store.NowMs + _durationMs;
+        _endsAtMs = service.Store.NowMs + _durationMs;
         var result = await runner.Calls.CommitOwnAsync([
-            .. keys.Select(key => new Change(ChangeKind.Put, key, Condition.Absent) { EndsAtMs = endsAtMs }),
+            .. keys.Select(key => new Change(ChangeKind.Put, key, Condition.Absent) { EndsAtMs = _endsAtMs }),
         ]);
         _held = result.Status == StoreStatus.Ok ? _wanted : [];
         return !result.IsConflict();

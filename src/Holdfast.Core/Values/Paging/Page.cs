@@ -62,6 +62,8 @@ internal sealed class Page(int height)
         }
     }
 
+    public void Unload() => (_rows, _children) = (null, null);
+
     /// <summary>Sums up the content.</summary>
     public void Recount() =>
         (Count, Bytes) = IsLeaf

@@ -3,6 +3,9 @@ namespace Holdfast.Values.Paging;
 /// <content>The edits, with their splits and merges. Each edit leaves the tree balanced.</content>
 internal sealed partial class PageTree
 {
+    /// <summary>Rises with each edit.</summary>
+    public long Edits { get; private set; }
+
     /// <summary>Adds a row, or replaces the row with its key. Returns the replaced row.</summary>
     public async ValueTask<Row?> PutAsync(Row row)
     {
@@ -56,6 +59,7 @@ internal sealed partial class PageTree
     /// <summary>Of the leaves in the range, only the first and the last are read.</summary>
     public async ValueTask RemoveAsync(Ranks ranks)
     {
+        Edits++;
         await RemoveAsync(Top, ranks);
         await BalanceTopAsync();
     }
@@ -84,6 +88,7 @@ internal sealed partial class PageTree
 
     private async ValueTask BalanceAsync(List<Page> path, int addedRows, long addedBytes)
     {
+        Edits++;
         foreach (var page in path)
         {
             (page.IsEdited, page.Count, page.Bytes) = (true, page.Count + addedRows, page.Bytes + addedBytes);

@@ -9,6 +9,13 @@ internal sealed partial class PageTree(Page top, Pager pager)
     /// <summary>A walk reads up to so many full leaves at once.</summary>
     private const int MaxLeavesAhead = 64;
 
+    /// <summary>After so many single loads, a small tree loads siblings together. A script that visits all items would otherwise run out of time.</summary>
+    private const int MaxSingleLoads = 256;
+
+    private const int SmallTreeBytes = 12 * 1024 * 1024;
+
+    private int _singleLoads;
+
     public Page Top { get; private set; } = top;
 
     public int Count => Top.Count;
@@ -93,6 +100,11 @@ internal sealed partial class PageTree(Page top, Pager pager)
         while (path[^1] is { IsLeaf: false } branch)
         {
             path.Add(branch.Children[branch.ChildOf(key.Span)]);
+            if (!path[^1].IsLoaded && ++_singleLoads > MaxSingleLoads && Top.Bytes <= SmallTreeBytes)
+            {
+                await pager.LoadAsync(branch.Children);
+            }
+
             await pager.LoadAsync(path[^1]);
         }
 

@@ -6,8 +6,11 @@ internal abstract class PagedNames<TPart>(Pager pager, ReadOnlyMemory<byte> root
         INamedItems<TPart>
     where TPart : CollectionValue
 {
-    /// <summary>With a name for each so many items, the searches take more memory than all items do when packed.</summary>
+    /// <summary>To search for more than an eighth of the items takes more memory than to pack them all.</summary>
     private const int ItemsPerSearch = 8;
+
+    /// <summary>The last result of <see cref="SelectAllAsync"/>. A script may ask for it many times.</summary>
+    private (TPart Part, long Edits)? _all;
 
     protected NameTree Names => field ??= new(Trees[0]);
 
@@ -16,7 +19,11 @@ internal abstract class PagedNames<TPart>(Pager pager, ReadOnlyMemory<byte> root
             ? await SelectAllAsync(spareBytes: 0)
             : PartOf(await Names.FindAsync(names));
 
-    public async ValueTask<TPart> SelectAllAsync(int spareBytes) => (TPart)await PackAsync(spareBytes);
+    public async ValueTask<TPart> SelectAllAsync(int spareBytes)
+    {
+        _all = _all?.Edits == Ordered.Edits ? _all : ((TPart)await PackAsync(spareBytes), Ordered.Edits);
+        return _all.Value.Part;
+    }
 
     public async ValueTask<(TPart Part, long Cursor)> ScanAsync(long cursor, int count)
     {

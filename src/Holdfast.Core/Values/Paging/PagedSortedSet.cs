@@ -48,7 +48,7 @@ internal sealed class PagedSortedSet(Pager pager, ReadOnlyMemory<byte> root)
     public override async ValueTask<int> RemoveAsync(IEnumerable<ReadOnlyMemory<byte>> names) =>
         (await Ordered.RemoveAsync((await Names.RemoveAsync(names)).ConvertAll(KeyOf))).Count;
 
-    /// <summary>The names of a range lie on all pages. So if most members go, it is cheaper to name the others anew.</summary>
+    /// <summary>The names of a range lie on all pages. So if most members go, it is cheaper to rebuild the name tree from the others.</summary>
     public async ValueTask RemoveAsync(Ranks ranks)
     {
         if (ranks.Count <= Count / 2)

@@ -99,7 +99,7 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
         foreach (var page in tops.SelectMany(EditedBelow))
         {
             var bytes = PageFormat.Encode(page, stamp);
-            meter.Hold(bytes.Length);
+            page.Unload(); // the bytes take the place of the content in the budget
             page.Address = new(page.Address?.Number ?? await TakeNumberAsync(), stamp);
             puts.Add((page.Address.Value, bytes));
         }

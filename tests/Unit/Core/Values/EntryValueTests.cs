@@ -22,8 +22,9 @@ public sealed class EntryValueTests
         ReadOnlyMemory<byte>[] items = [Bytes("a"), Bytes("bc")];
         var cacheEntry = HashValue.Of([.. "absexp -1 sldexp 5 data v".Split(' ').Select(Bytes)], s_meter);
 
-        Assert.All<EntryValue>([HashValue.Of(items, s_meter), SetValue.Of(items, s_meter), ListValue.Of(items, s_meter)], value =>
-            Assert.Equal(Packed, Text(value.Encode()))
+        Assert.All<PackedValue>(
+            [HashValue.Of(items, s_meter), SetValue.Of(items, s_meter), ListValue.Of(items, s_meter)],
+            value => Assert.Equal(Packed, Text(value.Encode()))
         );
         Assert.Equal(
             (EntryKind.Bytes, "$6\r\nabsexp\r\n$2\r\n-1\r\n$6\r\nsldexp\r\n$1\r\n5\r\n$4\r\ndata\r\n$1\r\nv\r\n"),
