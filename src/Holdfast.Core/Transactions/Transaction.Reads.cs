@@ -143,13 +143,22 @@ internal sealed partial class Transaction
     {
         _moments += Take(slot, entry, keepsValue) ? 1 : 0;
         var bytes = slot.Value?.Size ?? 0;
-        if (bytes >= LargeValueBytes && MayWrite && !runner.HoldsLock && service.Store.Supports(slot.Key, Need.Conditions))
+        LockIfLarge(slot);
+        Hold(bytes);
+        return bytes;
+    }
+
+    private void LockIfLarge(KeySlot slot)
+    {
+        if (
+            MayWrite
+            && !runner.HoldsLock
+            && slot.Value?.TotalSize >= LargeValueBytes
+            && service.Store.Supports(slot.Key, Need.Conditions)
+        )
         {
             runner.Lock(slot.Key);
         }
-
-        Hold(bytes);
-        return bytes;
     }
 
     private bool Take(KeySlot slot, Entry? entry, bool keepsValue)
@@ -187,6 +196,7 @@ internal sealed partial class Transaction
         }
 
         _moments += snapshot.IsPiecemeal ? news : Math.Min(news, 1);
+        slots.ForEach(LockIfLarge);
         Hold(keptBytes);
         await YieldIfLongAsync(hasWaited: true, keptBytes);
     }

@@ -175,7 +175,7 @@ public sealed class CommandLimitTests
     }
 
     private static Task<EmbeddedServer> StartWithSmallValuesAsync() =>
-        EmbeddedServer.StartAsync(options => options.Redis.MaxValueBytes = MaxValueBytes);
+        EmbeddedServer.StartAsync(options => options.Redis.MaxCollectionBytes = options.Redis.MaxValueBytes = MaxValueBytes);
 
     private static Task<string> AskAsync(RedisSocket client, string command) =>
         client.AskAsync(command.Replace("HALF", new string('x', MaxValueBytes * 6 / 10), StringComparison.Ordinal).Split(' '));
