@@ -58,7 +58,7 @@ internal sealed class RedisOptions
     public long MaxCollectionBytes = 4L << 30;
 
     /// <summary>0 keeps each collection in one entry.</summary>
-    public int PageBytes = 4096;
+    public int PageBytes = 2048;
 
     /// <summary>Not a setting: <c>limits.max_ttl</c> if that is set.</summary>
     public SessionTtl MaxTtl = SessionTtl.Never;

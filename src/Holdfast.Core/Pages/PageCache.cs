@@ -6,8 +6,8 @@ namespace Holdfast.Pages;
 /// <remarks>An address comes from a root that was just read, and names one version. So the cache is never outdated, also across instances.</remarks>
 internal sealed class PageCache
 {
-    private const int Places = 8192;
-    private const int MaxPageBytes = 6 * 1024;
+    private const int Places = 16 * 1024;
+    private const int MaxPageBytes = 4 * 1024;
 
     private readonly Cached?[] _pages = new Cached?[Places];
 

@@ -13,13 +13,13 @@ internal sealed class StoredCollection : IPageSource
     private const int HeadBytes = EntryKinds.CollectionIdBytes + PageCipher.SecretBytes;
 
     /// <summary>A larger read would hold up those of other clients.</summary>
-    private const int PagesPerRead = 128;
+    private const int PagesPerRead = 256;
 
     /// <summary>A larger read would push the pages of the usual commands out of the cache.</summary>
     private const int MaxCachedRead = 16;
 
     /// <summary>Further pages of a commit stay in memory only in their encrypted form.</summary>
-    private const int MaxCachedWrite = 1024;
+    private const int MaxCachedWrite = 2048;
 
     private readonly SessionKey _key;
     private readonly ReadOnlyMemory<byte> _head;

@@ -189,7 +189,9 @@ public sealed class LargeCollectionTests
     [Fact]
     public async Task A_final_logout_drops_a_large_collection_with_its_pages()
     {
-        await using var server = await StartAsync(options => options.FinalLogout.Time = TimeSpan.FromHours(1));
+        await using var server = await StartAsync(options =>
+            (options.FinalLogout.Time, options.FinalLogout.Prefixes) = (TimeSpan.FromHours(1), ["k"])
+        );
         await using var client = await server.ConnectAsync();
         await FillAsync(client, "HSET", "# v", count: 1000);
         await client.AskAsync("DEL", "k");

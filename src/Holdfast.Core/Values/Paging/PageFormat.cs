@@ -1,135 +1,189 @@
-using System.Buffers.Binary;
-
 namespace Holdfast.Values.Paging;
 
-/// <summary>The stored form of a page and of a root: <see cref="PackedItems"/> with a number, and then the key and value of each row.</summary>
+/// <summary>The stored form of a page and of a root, in the stamps, numbers and bytes of <see cref="PageWriter"/>.</summary>
 /// <remarks>
-/// A page begins with its stamp. A branch has a row for each child: the low key, and as the value the child's number, stamp, count and
-/// size. A root begins with the last number that a page has got. Its first row has the <see cref="FreeNumbers"/>: as the key the address
-/// of a page with another such row, and as the value the numbers. Then each tree has a row: its height, and its top page. Numbers have
-/// eight bytes, the lowest first. Damage is a <see cref="DamagedValueException"/>.
+/// <code>
+/// root    the last page number, free, a count of trees, and the top node of each
+/// page    its stamp, and then a node or free
+/// node    its height + 1, a count, and so many rows (key, value) or children (low key, number, stamp, count, size)
+/// free    0, a count, so many <see cref="FreeNumbers"/>, and the number and stamp of the page with more; 0 for none
+/// </code>
+/// Each edit rewrites a branch on each level, so children take few bytes. Damage is a <see cref="DamagedValueException"/>.
 /// </remarks>
 internal static class PageFormat
 {
     private const int MaxHeight = 32;
     private const long MaxBytes = 1L << 40;
 
-    public static byte[] Encode(Page page, long stamp) => Pack(stamp, page.IsLeaf ? page.Rows : page.Children.ConvertAll(RowOf));
+    public static byte[] Encode(Page page, long stamp)
+    {
+        PageWriter writer = new();
+        writer.WriteStamp(stamp);
+        Write(ref writer, page);
+        return writer.Finish();
+    }
 
-    public static byte[] EncodeRoot(long lastNumber, FreeNumbers free, IEnumerable<Page> tops) =>
-        Pack(lastNumber, [RowOf(free), .. tops.Select(top => new Row(Numbers(top.Height), Encode(top, stamp: 0)))]);
+    public static byte[] Encode(FreeNumbers free, long stamp)
+    {
+        PageWriter writer = new();
+        writer.WriteStamp(stamp);
+        Write(ref writer, free);
+        return writer.Finish();
+    }
 
-    public static (long LastNumber, FreeNumbers Free, List<Page> Tops) DecodeRoot(ReadOnlyMemory<byte> bytes) =>
-        Unpack(bytes) is (var lastNumber, [var free, .. var tops])
-            ? (lastNumber, FreeOf(free), tops.ConvertAll(TopOf))
-            : throw new DamagedValueException();
+    public static byte[] EncodeRoot(long lastNumber, FreeNumbers free, Page[] tops)
+    {
+        PageWriter writer = new();
+        writer.WriteNumber(lastNumber);
+        Write(ref writer, free);
+        writer.WriteNumber(tops.Length);
+        foreach (var top in tops)
+        {
+            Write(ref writer, top);
+        }
 
-    public static byte[] Encode(FreeNumbers free, long stamp) => Pack(stamp, [RowOf(free)]);
+        return writer.Finish();
+    }
 
-    public static FreeNumbers DecodeFree(ReadOnlyMemory<byte> bytes) =>
-        Unpack(bytes).Rows is [var row] ? FreeOf(row) : throw new DamagedValueException();
+    public static (long LastNumber, FreeNumbers Free, List<Page> Tops) DecodeRoot(ReadOnlyMemory<byte> bytes)
+    {
+        PageReader reader = new(bytes);
+        (var lastNumber, var free, List<Page> tops) = (reader.ReadNumber(), ReadFree(ref reader), []);
+        for (var trees = reader.ReadCount(); trees > 0; trees--)
+        {
+            tops.Add(ReadNode(ref reader));
+        }
 
-    public static long StampOf(ReadOnlyMemory<byte> page) =>
-        NumberAt(new PackedItems(page, IMemoryMeter.None)[PackedItems.FirstHandle], 0);
+        return (lastNumber, free, tops);
+    }
 
-    /// <summary>Fills a page. The count and size must match the parent's row.</summary>
+    public static FreeNumbers DecodeFree(ReadOnlyMemory<byte> page)
+    {
+        var reader = AfterStamp(page);
+        return ReadFree(ref reader);
+    }
+
+    public static long StampOf(ReadOnlyMemory<byte> page) => new PageReader(page).ReadStamp();
+
+    /// <summary>Null for a page of free numbers.</summary>
+    public static int? HeightOf(ReadOnlyMemory<byte> page)
+    {
+        var reader = AfterStamp(page);
+        return ReadHeight(ref reader);
+    }
+
+    /// <summary>Fills a page. Its height, count and size must be those that its parent has.</summary>
     public static void Decode(ReadOnlyMemory<byte> bytes, Page page)
     {
-        var expected = (page.Count, page.Bytes);
-        Fill(page, Unpack(bytes).Rows);
-        if ((page.Count, page.Bytes) != expected)
+        var reader = AfterStamp(bytes);
+        if (ReadHeight(ref reader) != page.Height || Fill(ref reader, page) != (page.Count, page.Bytes))
         {
             throw new DamagedValueException();
         }
     }
 
-    private static Row RowOf(FreeNumbers free) =>
-        new(free.More is { } more ? Numbers(more.Number, more.Stamp) : [], Numbers([.. free.Numbers]));
-
-    private static FreeNumbers FreeOf(Row row) =>
-        new(
-            [.. Enumerable.Range(0, row.Value.Length / sizeof(long)).Select(index => NumberAt(row.Value, index))],
-            row.Key.IsEmpty ? null : new(NumberAt(row.Key, 0), NumberAt(row.Key, 1))
-        );
-
-    private static Page TopOf(Row row)
+    /// <summary>For a page whose parent is lost.</summary>
+    public static Page Decode(ReadOnlyMemory<byte> bytes)
     {
-        Page top = new((int)NumberAt(row.Key, 0, MaxHeight));
-        Fill(top, Unpack(row.Value).Rows);
-        return top;
+        var reader = AfterStamp(bytes);
+        return ReadNode(ref reader);
     }
 
-    private static void Fill(Page page, List<Row> rows)
+    private static void Write(ref PageWriter writer, Page page)
     {
+        writer.WriteNumber(page.Height + 1);
         if (page.IsLeaf)
         {
-            page.Rows = rows;
-        }
-        else
-        {
-            page.Children = rows.ConvertAll(row => ChildOf(row, page.Height - 1));
-            if (page.Children.Sum(child => (long)child.Count) is 0 or > int.MaxValue)
+            writer.WriteNumber(page.Rows.Count);
+            foreach (var (key, value) in page.Rows)
             {
-                throw new DamagedValueException();
+                writer.WriteBytes(key.Span);
+                writer.WriteBytes(value.Span);
             }
+
+            return;
         }
 
-        page.Recount();
+        writer.WriteNumber(page.Children.Count);
+        foreach (var child in page.Children)
+        {
+            writer.WriteBytes(child.LowKey.Span);
+            writer.WriteNumber(child.Address!.Value.Number);
+            writer.WriteStamp(child.Address.Value.Stamp);
+            writer.WriteNumber(child.Count);
+            writer.WriteNumber(child.Bytes);
+        }
     }
 
-    private static Row RowOf(Page child) =>
-        new(child.LowKey, Numbers(child.Address!.Value.Number, child.Address.Value.Stamp, child.Count, child.Bytes));
-
-    private static Page ChildOf(Row row, int height) =>
-        new(height)
-        {
-            LowKey = row.Key,
-            Address = new(NumberAt(row.Value, 0), NumberAt(row.Value, 1)),
-            Count = (int)NumberAt(row.Value, 2, int.MaxValue),
-            Bytes = NumberAt(row.Value, 3, MaxBytes),
-        };
-
-    private static byte[] Pack(long number, List<Row> rows)
+    private static void Write(ref PageWriter writer, FreeNumbers free)
     {
-        ItemPacker packer = new(1 + (2 * rows.Count), (2 * PackedItems.NumberBytes) + sizeof(long) + rows.Sum(row => row.Bytes));
-        packer.Add(Numbers(number));
-        foreach (var (key, value) in rows)
+        writer.WriteNumber(0);
+        writer.WriteNumber(free.Numbers.Count);
+        foreach (var number in free.Numbers)
         {
-            packer.Add(key.Span);
-            packer.Add(value.Span);
+            writer.WriteNumber(number);
         }
 
-        return packer.Packed;
+        writer.WriteNumber(free.More?.Number ?? 0);
+        writer.WriteStamp(free.More?.Stamp ?? 0);
     }
 
-    private static (long Number, List<Row> Rows) Unpack(ReadOnlyMemory<byte> bytes)
+    private static PageReader AfterStamp(ReadOnlyMemory<byte> page)
     {
-        PackedItems items = new(bytes, IMemoryMeter.None);
-        var handles = items.Count % 2 == 1 ? items.Unpack(room: 0) : throw new DamagedValueException();
-        List<Row> rows = new((handles.Length / 2) + 1);
-        for (var index = 1; index < handles.Length; index += 2)
-        {
-            rows.Add(new(items[handles[index]], items[handles[index + 1]]));
-        }
-
-        return (NumberAt(items[handles[0]], 0), rows);
+        PageReader reader = new(page);
+        reader.ReadStamp();
+        return reader;
     }
 
-    private static byte[] Numbers(params ReadOnlySpan<long> numbers)
+    private static int? ReadHeight(ref PageReader reader) =>
+        reader.ReadNumber(MaxHeight) is > 0 and var number ? (int)number - 1 : null;
+
+    private static FreeNumbers ReadFree(ref PageReader reader)
     {
-        var bytes = new byte[numbers.Length * sizeof(long)];
-        for (var index = 0; index < numbers.Length; index++)
+        List<long> numbers = ReadHeight(ref reader) is null ? [] : throw new DamagedValueException();
+        for (var left = reader.ReadCount(); left > 0; left--)
         {
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(index * sizeof(long)), numbers[index]);
+            numbers.Add(reader.ReadNumber());
         }
 
-        return bytes;
+        PageAddress more = new(reader.ReadNumber(), reader.ReadStamp());
+        return new(numbers, more.Number == 0 ? null : more);
     }
 
-    private static long NumberAt(ReadOnlyMemory<byte> bytes, int index, ulong most = ulong.MaxValue) =>
-        bytes.Length >= (index + 1) * sizeof(long)
-        && BinaryPrimitives.ReadUInt64LittleEndian(bytes.Span[(index * sizeof(long))..]) is var number
-        && number <= most
-            ? unchecked((long)number)
-            : throw new DamagedValueException();
+    private static Page ReadNode(ref PageReader reader)
+    {
+        Page page = new(ReadHeight(ref reader) ?? throw new DamagedValueException());
+        (page.Count, page.Bytes) = Fill(ref reader, page);
+        return page;
+    }
+
+    /// <summary>Returns the number and the size of the rows below the page.</summary>
+    private static (int Count, long Bytes) Fill(ref PageReader reader, Page page)
+    {
+        var (length, count, bytes) = (reader.ReadCount(), 0L, 0L);
+        if (page.IsLeaf)
+        {
+            for (var rows = page.Rows = new(length + 1); rows.Count < length; bytes += rows[^1].Bytes)
+            {
+                rows.Add(new(reader.ReadBytes(), reader.ReadBytes()));
+            }
+
+            return (length, bytes);
+        }
+
+        for (var children = page.Children = new(length); children.Count < length; )
+        {
+            Page child = new(page.Height - 1)
+            {
+                LowKey = reader.ReadBytes(),
+                Address = new(reader.ReadNumber(), reader.ReadStamp()),
+                Count = (int)reader.ReadNumber(int.MaxValue),
+                Bytes = reader.ReadNumber(MaxBytes),
+            };
+            children.Add(child);
+            (count, bytes) = (count + child.Count, bytes + child.Bytes);
+        }
+
+        return count is > 0 and <= int.MaxValue ? ((int)count, bytes) : throw new DamagedValueException();
+    }
 }

@@ -5,15 +5,19 @@ namespace Holdfast.Values.Paging;
 /// <param name="Children">The most children of a branch, at least 4. Each edit rewrites a branch on each level, so branches are small.</param>
 internal sealed record PageLimits(int LeafBytes, int Children)
 {
-    public static PageLimits Default { get; } = Of(leafBytes: 4096);
+    /// <summary>PostgreSQL keeps a row of up to about 2 KiB in its table. A larger one costs it further rows and an index.</summary>
+    public static PageLimits Default { get; } = Of(leafBytes: 2048);
 
-    public static PageLimits Of(int leafBytes) => new(leafBytes, Math.Clamp(leafBytes / 64, 4, 64));
+    /// <summary>With the tiny pages of tests, tiny collections have pages too.</summary>
+    private int SmallBytes => LeafBytes > 1024 ? 4096 : LeafBytes;
+
+    public static PageLimits Of(int leafBytes) => new(leafBytes, Math.Clamp(leafBytes / 32, 4, 64));
 
     /// <summary>A session with a few large fields is read whole by each request, so it stays one entry for longer.</summary>
-    public bool IsLarge(int count, long bytes) => bytes > LeafBytes * (count > LeafBytes / 32 ? 4L : 32L);
+    public bool IsLarge(int count, long bytes) => bytes > SmallBytes * (count > SmallBytes / 32 ? 4L : 32L);
 
     /// <summary>Far below <see cref="IsLarge"/>, so that a collection does not change its form with each edit.</summary>
-    public bool IsSmall(long bytes) => bytes < LeafBytes;
+    public bool IsSmall(long bytes) => bytes < SmallBytes;
 
     public bool IsOverfull(Page page) => page.IsLeaf ? page.Bytes > LeafBytes && page.Count > 1 : page.Children.Count > Children;
 

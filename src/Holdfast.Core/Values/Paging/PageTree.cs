@@ -7,7 +7,7 @@ namespace Holdfast.Values.Paging;
 internal sealed partial class PageTree(Page top, Pager pager)
 {
     /// <summary>A walk reads up to so many full leaves at once.</summary>
-    private const int MaxLeavesAhead = 64;
+    private const int MaxLeavesAhead = 128;
 
     /// <summary>After so many single loads, a small tree loads siblings together. A script that visits all items would otherwise run out of time.</summary>
     private const int MaxSingleLoads = 256;

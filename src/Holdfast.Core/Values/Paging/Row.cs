@@ -5,6 +5,6 @@ internal readonly record struct Row(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byt
 {
     public const int OverheadBytes = 2 * PackedItems.NumberBytes;
 
-    /// <summary>Its size in a page.</summary>
+    /// <summary>Its size as two <see cref="PackedItems"/>. A page needs a little less.</summary>
     public long Bytes => (long)OverheadBytes + Key.Length + Value.Length;
 }
