@@ -82,10 +82,10 @@ internal static class LargeCollections
 
     private static string NameOf(int item) => $"{item:D36}";
 
-    /// <summary>Holdfast orders names by their SHA-256. Names with the same first byte of it go together, which makes the fill quick.</summary>
+    /// <summary>Holdfast orders names by their SHA-512. Names with the same first byte of it go together, which makes the fill quick.</summary>
     private static void Fill(List<Contestant> all, int size)
     {
-        var order = Enumerable.Range(0, size).OrderBy(item => SHA256.HashData(Encoding.ASCII.GetBytes(NameOf(item)))[0]).ToList();
+        var order = Enumerable.Range(0, size).OrderBy(item => SHA512.HashData(Encoding.ASCII.GetBytes(NameOf(item)))[0]).ToList();
         foreach (var contestant in all)
         {
             ComparisonRun.Say($"filling {contestant.Name} with {size:N0} items");

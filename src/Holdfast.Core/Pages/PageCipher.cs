@@ -1,30 +1,29 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
+using Holdfast.Sealing;
 using Holdfast.Values;
 
 namespace Holdfast.Pages;
 
 /// <summary>Encrypts pages with the secret in their root. The store's own encryption cannot hide them, because their keys are no secret.</summary>
 /// <remarks>A stored page has a nonce, the text in AES-256-GCM, and a tag. The tag also covers the page's number.</remarks>
-internal sealed class PageCipher(ReadOnlySpan<byte> secret) : IDisposable
+internal readonly struct PageCipher(ReadOnlyMemory<byte> secret)
 {
     public const int SecretBytes = 32;
 
-    private const int NonceBytes = 12;
-    private const int TagBytes = 16;
-
-    private readonly AesGcm _aes = new(secret, TagBytes);
+    private const int NonceBytes = Cipher.NonceBytes;
+    private const int TagBytes = Cipher.TagBytes;
 
     public byte[] Encrypt(long number, ReadOnlySpan<byte> page)
     {
         var stored = GC.AllocateUninitializedArray<byte>(NonceBytes + page.Length + TagBytes);
-        RandomNumberGenerator.Fill(stored.AsSpan(..NonceBytes));
-        _aes.Encrypt(
+        Nonces.Draw(stored.AsSpan(..NonceBytes));
+        page.CopyTo(stored.AsSpan(NonceBytes));
+        Cipher.Fastest.Encrypt(
+            secret.Span,
             stored.AsSpan(..NonceBytes),
-            page,
+            BytesOf(number),
             stored.AsSpan(NonceBytes..^TagBytes),
-            stored.AsSpan(^TagBytes..),
-            BytesOf(number)
+            stored.AsSpan(^TagBytes..)
         );
         return stored;
     }
@@ -34,18 +33,17 @@ internal sealed class PageCipher(ReadOnlySpan<byte> secret) : IDisposable
     {
         var length = stored.Length - NonceBytes - TagBytes;
         var page = length > 0 ? GC.AllocateUninitializedArray<byte>(length) : throw new DamagedValueException();
-        try
-        {
-            _aes.Decrypt(stored[..NonceBytes], stored[NonceBytes..^TagBytes], stored[^TagBytes..], page, BytesOf(number));
-            return page;
-        }
-        catch (AuthenticationTagMismatchException)
-        {
-            throw new DamagedValueException();
-        }
+        return Cipher.Fastest.TryDecrypt(
+            secret.Span,
+            stored[..NonceBytes],
+            BytesOf(number),
+            stored[NonceBytes..^TagBytes],
+            stored[^TagBytes..],
+            page
+        )
+            ? page
+            : throw new DamagedValueException();
     }
-
-    public void Dispose() => _aes.Dispose();
 
     private static byte[] BytesOf(long number)
     {

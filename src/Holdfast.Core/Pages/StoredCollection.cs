@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -48,8 +49,10 @@ internal sealed class StoredCollection : IPageSource
     /// <param name="writesOwner">True to write the owner's record even if it stays the same.</param>
     public async ValueTask<PagedPut> SaveAsync(SessionKey key, bool writesOwner = false)
     {
-        var writes = await Value.SaveAsync(stamp: BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
-        using var cipher = CreateCipher();
+        var random = new byte[Cipher.NonceBytes];
+        Nonces.Draw(random);
+        var writes = await Value.SaveAsync(stamp: BitConverter.ToInt64(random));
+        var cipher = CreateCipher();
         List<Change> changes = [.. writes.Deletes.Select(number => ChangeOf(ChangeKind.Delete, number))];
         for (var index = writes.Puts.Count - 1; index >= 0; index--)
         {
@@ -75,14 +78,27 @@ internal sealed class StoredCollection : IPageSource
 
     async ValueTask<ReadOnlyMemory<byte>[]> IPageSource.ReadAsync(IReadOnlyList<PageAddress> addresses)
     {
-        ReadOnlyMemory<byte>[] pages = [.. addresses.Select(address => _context.Cache?.Find(Id, address))];
+        var (pages, isComplete) = (new ReadOnlyMemory<byte>[addresses.Count], true);
+        for (var index = 0; index < pages.Length; index++)
+        {
+            pages[index] = _context.Cache?.Find(Id, addresses[index]);
+            isComplete &= !pages[index].IsEmpty;
+        }
+
+        await (isComplete ? default : ReadMissingAsync(addresses, pages));
+        await _context.Calls.PauseAsync(pages.Sum(page => (long)page.Length));
+        return pages;
+    }
+
+    private async ValueTask ReadMissingAsync(IReadOnlyList<PageAddress> addresses, ReadOnlyMemory<byte>[] pages)
+    {
         var cache = addresses.Count <= MaxCachedRead ? _context.Cache : null;
         foreach (var missing in addresses.Index().Where(wanted => pages[wanted.Index].IsEmpty).Chunk(PagesPerRead))
         {
             var entries = await _context.Calls.ReadAsync([.. missing.Select(wanted => PageKeys.Page(Id, wanted.Item.Number))]);
             try
             {
-                using var cipher = CreateCipher();
+                var cipher = CreateCipher();
                 foreach (var ((index, address), entry) in missing.Zip(entries))
                 {
                     var page = entry is null ? null : cipher.Decrypt(address.Number, entry.Value.Value.ToMemory().Span);
@@ -100,12 +116,9 @@ internal sealed class StoredCollection : IPageSource
                 Array.ForEach(entries, entry => entry?.Value.Dispose());
             }
         }
-
-        await _context.Calls.PauseAsync(pages.Sum(page => (long)page.Length));
-        return pages;
     }
 
-    private PageCipher CreateCipher() => new(_head.Span[EntryKinds.CollectionIdBytes..]);
+    private PageCipher CreateCipher() => new(_head[EntryKinds.CollectionIdBytes..]);
 
     private Change ChangeOf(ChangeKind kind, long number) => new(kind, PageKeys.Page(Id, number)) { IsRecord = true };
 }

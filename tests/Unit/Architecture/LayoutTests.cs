@@ -17,7 +17,7 @@ public sealed class LayoutTests
         ["Holdfast.Cql"] = ["Holdfast.Systems"],
         ["Holdfast.Cassandra"] = ["Holdfast.Sessions", "Holdfast.Cql"],
         ["Holdfast.Aspire"] = [],
-        ["Holdfast.Core"] = ["Holdfast.Sessions", "Holdfast.Systems"],
+        ["Holdfast.Core"] = ["Holdfast.Sealing", "Holdfast.Sessions", "Holdfast.Systems"],
         ["Holdfast.Resp"] = ["Holdfast.Core"],
         ["Holdfast.Scripting"] = ["Holdfast.Core"],
         ["Holdfast.Redis"] = ["Holdfast.Core", "Holdfast.Resp", "Holdfast.Scripting"],

@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Holdfast.Sealing;
 
 namespace Holdfast.Values.Paging;
 
 /// <summary>Names with values: the fields of a hash, or the members of a set or sorted set. The key of a returned row is its name.</summary>
 /// <remarks>
-/// The tree sorts by the start of each name's SHA-256. That number is the cursor of a scan, so no edit can move a name past a cursor, and
+/// The tree sorts by the start of each name's SHA-512. That number is the cursor of a scan, so no edit can move a name past a cursor, and
 /// no client can choose many names with one cursor.
 /// </remarks>
 internal sealed class NameTree(PageTree tree)
@@ -79,8 +80,12 @@ internal sealed class NameTree(PageTree tree)
         return ((await tree.ReadAsync(new Ranks(start, end - start))).ConvertAll(Named), end < Count ? next : 0);
     }
 
-    private static ReadOnlyMemory<byte> KeyOf(ReadOnlyMemory<byte> name) =>
-        (byte[])[.. SHA256.HashData(name.Span).AsSpan(0, CursorBytes), .. name.Span];
+    private static ReadOnlyMemory<byte> KeyOf(ReadOnlyMemory<byte> name)
+    {
+        Span<byte> digest = stackalloc byte[SHA512.HashSizeInBytes];
+        Cipher.Fastest.Hash(name.Span, digest);
+        return (byte[])[.. digest[..CursorBytes], .. name.Span];
+    }
 
     private static Row Keyed(Row named) => named with { Key = KeyOf(named.Key) };
 

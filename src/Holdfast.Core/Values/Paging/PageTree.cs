@@ -37,8 +37,12 @@ internal sealed partial class PageTree(Page top, Pager pager)
         var (page, before) = (Top, 0);
         while (!page.IsLeaf)
         {
-            var index = page.Children.Skip(1).TakeWhile(child => holds(child.LowKey)).Count();
-            before += page.Children.Take(index).Sum(child => child.Count);
+            var index = 0;
+            for (; index + 1 < page.Children.Count && holds(page.Children[index + 1].LowKey); index++)
+            {
+                before += page.Children[index].Count;
+            }
+
             await pager.LoadAsync(page = page.Children[index]);
         }
 

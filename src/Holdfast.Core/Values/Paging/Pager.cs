@@ -39,13 +39,20 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
 
     public void Hold(Row added) => meter.Hold(RowBytes + added.Bytes);
 
-    public ValueTask LoadAsync(Page page) => page.IsLoaded ? default : LoadAsync([page]);
+    public async ValueTask LoadAsync(Page page)
+    {
+        if (!page.IsLoaded)
+        {
+            meter.Hold(LeafCostOf(page));
+            Take(page, (await source.ReadAsync([page.Address!.Value]))[0]);
+        }
+    }
 
     /// <summary>Takes one round trip. Parents know the sizes of leaves, so the meter refuses too many before any is read.</summary>
     public async ValueTask LoadAsync(IEnumerable<Page> pages)
     {
         var missing = pages.Where(page => !page.IsLoaded).Distinct().ToList();
-        var bytes = missing.Sum(page => page.IsLeaf ? page.Bytes + ((long)page.Count * RowBytes) : 0);
+        var bytes = missing.Sum(LeafCostOf);
         meter.DemandRoom(bytes);
         meter.Hold(bytes);
         await ReadAsync(missing);
@@ -120,6 +127,8 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
         );
     }
 
+    private static long LeafCostOf(Page page) => page.IsLeaf ? page.Bytes + ((long)page.Count * RowBytes) : 0;
+
     /// <summary>Children come before their parents, which store their addresses.</summary>
     private static IEnumerable<Page> EditedBelow(Page parent) =>
         parent.IsLeaf ? [] : parent.Children.Where(child => child.IsEdited).SelectMany(child => EditedBelow(child).Append(child));
@@ -147,8 +156,13 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
         var stored = pages.Count == 0 ? [] : await source.ReadAsync(pages.ConvertAll(page => page.Address!.Value));
         foreach (var (index, page) in pages.Index())
         {
-            PageFormat.Decode(stored[index], page);
-            meter.Hold(page.IsLeaf ? 0 : stored[index].Length + ((long)page.Children.Count * ChildBytes));
+            Take(page, stored[index]);
         }
+    }
+
+    private void Take(Page page, ReadOnlyMemory<byte> stored)
+    {
+        PageFormat.Decode(stored, page);
+        meter.Hold(page.IsLeaf ? 0 : stored.Length + ((long)page.Children.Count * ChildBytes));
     }
 }
