@@ -5,7 +5,7 @@ namespace Holdfast.Sealing;
 
 /// <summary>
 /// An entry of version 3: a sealed <see cref="ValueEdit"/>, followed by the whole entry that it edits. Only the id opens either, so a store
-/// cannot apply the edit without a client.
+/// cannot apply the edit without a client. Only Holdfast 0.4 has written such entries.
 /// </summary>
 /// <remarks>
 /// The edit has the header, a nonce, the length of the new value (4 bytes), the length of the edit (4), the write id of the edited entry (8),
@@ -32,31 +32,6 @@ internal static class EditedEntry
     public static bool IsEditOf(ReadOnlySpan<byte> part, ReadOnlySpan<byte> entry) =>
         EntryHeader.TryRead(part, out EntryHeader header)
         && EntrySeal.WriteIdOf(entry) == BinaryPrimitives.ReadInt64LittleEndian(part[(header.Bytes + EditedAt)..]);
-
-    /// <param name="part">Has its header and its nonce, and is <see cref="PartBytes"/> long.</param>
-    public static void Encrypt(
-        ReadOnlySpan<byte> secret,
-        EntryHeader header,
-        long editedWriteId,
-        ValueEdit edit,
-        ReadOnlySpan<byte> value,
-        Span<byte> part
-    )
-    {
-        Span<byte> body = part[header.Bytes..];
-        Span<byte> text = body[TextAt..^Cipher.TagBytes];
-        BinaryPrimitives.WriteInt32LittleEndian(body[ValueLengthAt..], value.Length);
-        BinaryPrimitives.WriteInt32LittleEndian(body[EditLengthAt..], text.Length);
-        BinaryPrimitives.WriteInt64LittleEndian(body[EditedAt..], editedWriteId);
-        edit.Write(value, text);
-        Cipher.Fastest.Encrypt(
-            secret,
-            body[..Cipher.NonceBytes],
-            part[..(header.Bytes + TextAt)],
-            text,
-            part[^Cipher.TagBytes..]
-        );
-    }
 
     /// <summary>Returns false if a bit of any part has changed.</summary>
     public static bool TryDecrypt(EntrySeal seal, ReadOnlySpan<byte> secret, ReadOnlySpan<byte> entry, Span<byte> value)

@@ -18,8 +18,8 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
 
     private const int SealedIdAt = Length + 1 + sizeof(ushort);
 
-    /// <summary>True for version 3, which only a collection can have.</summary>
-    public bool IsEdit { get; init; }
+    /// <summary>True for version 3, which is no longer written.</summary>
+    public bool IsEdit { get; private init; }
 
     /// <summary>It is stored behind the header, as a <see cref="TtlStamp"/>. 0 if it is unknown.</summary>
     public int TtlSeconds { get; init; }
@@ -76,11 +76,7 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <summary>Writes all but the sealed id.</summary>
     public void Write(Span<byte> destination)
     {
-        destination[0] = (byte)(
-            IsEdit ? 3
-            : NeedsVersion2 ? 2
-            : 1
-        );
+        destination[0] = (byte)(NeedsVersion2 ? 2 : 1);
         BinaryPrimitives.WriteInt64LittleEndian(destination[1..], ExpiresAtMs);
         if (NeedsVersion2)
         {

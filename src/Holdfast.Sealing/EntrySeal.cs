@@ -81,21 +81,6 @@ internal readonly ref struct EntrySeal
         EncryptInPlace(header, entry);
     }
 
-    /// <summary>Writes what stands before an entry to give it another value.</summary>
-    /// <param name="part">Exactly <see cref="EditedEntry.PartBytes"/> long.</param>
-    public void EncryptEdit(
-        EntryHeader header,
-        long editedWriteId,
-        ValueEdit edit,
-        ReadOnlySpan<byte> value,
-        Span<byte> part,
-        IdSeal? ids
-    )
-    {
-        WriteStart(header, part, ids);
-        EditedEntry.Encrypt(Secret, header, editedWriteId, edit, value, part);
-    }
-
     /// <summary>Returns false if a bit of the entry has changed.</summary>
     /// <param name="value">Gets the value. Exactly <see cref="ValueLength"/> long.</param>
     public bool TryDecrypt(ReadOnlySpan<byte> entry, Span<byte> value)

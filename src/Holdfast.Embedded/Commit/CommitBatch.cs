@@ -17,6 +17,8 @@ namespace Holdfast.Embedded.Commit;
 internal sealed class CommitBatch(
     CurrentDatabase databases, RecentWrites recent, ValueCache cache, RenewalTable renewals, IdSeal? seal, FormatFile format)
 {
+    private const int LargeCollectionBytes = 16 * 1024;
+
     /// <summary>Each key that this batch has read or changed.</summary>
     private readonly Dictionary<SessionKey, Known> _entries = [];
     private readonly List<SessionKey> _changed = [];
@@ -200,12 +202,12 @@ internal sealed class CommitBatch(
     }
 
     /// <summary>
-    /// Each change of a collection reads it first. So a collection that is in the cache stays there. A large one always goes there, because
-    /// its next change can then be an edit.
+    /// Each change of a collection reads it first. So a collection that is in the cache stays there. A large one and the root of a paged
+    /// one always go there, because many sessions share them.
     /// </summary>
     private EntryState PutAndCache(SessionKey key, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, bool isImmutable)
     {
-        bool isWanted = CollectionEdits.Suits(kind, value.Length) || (kind != EntryKind.Bytes && _entries.GetValueOrDefault(key).IsCached);
+        bool isWanted = kind != EntryKind.Bytes && (kind.IsPaged() || value.Length >= LargeCollectionBytes || _entries.GetValueOrDefault(key).IsCached);
         EntryState written = Put(key, kind, value, endsAtMs, ttlSeconds);
         if (isWanted && value.Length < cache.EntryMaxBytes)
         {
@@ -295,21 +297,8 @@ internal sealed class CommitBatch(
         EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds };
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
         _needsExtendedFormat |= KeyRange.Of(key.Stored).IsHigh || kind.IsPaged();
-        JournalRecord? record = null;
-        if (CollectionEdits.Suits(kind, value.Length))
-        {
-            bool isFirstWrite = !HasFlush && !_entries.GetValueOrDefault(id).IsWritten; // the cache and the journal have what was before this batch
-            record = isFirstWrite && value.IsSingleSegment && cache.ShardOf(id).Find(id, out _) is { } cached
-                ? CollectionEdits.TryCreate(recent.Active, key, cached, header, value.FirstSpan, seal)
-                : null;
-        }
-
-        if (record is null)
-        {
-            record = JournalRecord.Create(recent.Active, RecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length, header));
-            key.Encrypt(header, value, record.Payload, seal);
-        }
-
+        JournalRecord record = JournalRecord.Create(recent.Active, RecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length, header));
+        key.Encrypt(header, value, record.Payload, seal);
         Records.Add(record);
         EntryState state = new(header, EntrySeal.WriteIdOf(record.Payload));
         Bytes += value.Length;

@@ -13,6 +13,7 @@ internal enum RecordKind : byte
     Flush = 3,
 
     /// <summary>Has only the first part of its entry. The entry of the key's record before it, in the same generation, is the rest.</summary>
+    /// <remarks>Only version 0.4 has written it.</remarks>
     Edit = 4,
 }
 

@@ -55,10 +55,6 @@ internal readonly ref struct EntryKey
     public void Encrypt(EntryHeader header, in ReadOnlySequence<byte> value, Span<byte> entry, IdSeal? ids = null) =>
         _seal.Encrypt(header, value, entry, ids);
 
-    /// <inheritdoc cref="EntrySeal.EncryptEdit"/>
-    public void EncryptEdit(EntryHeader header, long editedWriteId, ValueEdit edit, ReadOnlySpan<byte> value, Span<byte> part, IdSeal? ids) =>
-        _seal.EncryptEdit(header, editedWriteId, edit, value, part, ids);
-
     /// <inheritdoc cref="EntrySeal.WithSealedId"/>
     public byte[]? WithSealedId(ReadOnlySpan<byte> entry, IdSeal ids) => _seal.WithSealedId(entry, ids, keepsWriteId: true);
 

@@ -30,12 +30,14 @@ internal sealed class DataFolder : IDisposable
     public string NewestLog() => JournalFiles.Newest(Data);
 
     /// <summary>A copy of the files of an open store, as a kill would leave them. No merge may run meanwhile.</summary>
-    public DataFolder Copy()
+    public DataFolder Copy() => CopyOf(Data);
+
+    public static DataFolder CopyOf(string data)
     {
         DataFolder copy = new();
-        foreach (string file in Directory.GetFiles(Data, "*", SearchOption.AllDirectories))
+        foreach (string file in Directory.GetFiles(data, "*", SearchOption.AllDirectories))
         {
-            string target = System.IO.Path.Combine(copy.Data, System.IO.Path.GetRelativePath(Data, file));
+            string target = System.IO.Path.Combine(copy.Data, System.IO.Path.GetRelativePath(data, file));
             Directory.CreateDirectory(System.IO.Path.GetDirectoryName(target)!);
             if (System.IO.Path.GetFileName(file) is not ("LOCK" or "RESERVE" or "CLOCK.tmp"))
             {

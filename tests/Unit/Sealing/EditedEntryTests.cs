@@ -1,5 +1,6 @@
 using Holdfast.Sessions;
 using Xunit;
+using static System.BitConverter;
 
 namespace Holdfast.Sealing.Tests;
 
@@ -24,7 +25,6 @@ public sealed class EditedEntryTests
             byte[] next = [(byte)step, .. value[1..start], .. random.GetItems<byte>([0, 1], random.Next(20)), .. value[end..]];
             var edited = Edit(entry, value, next);
 
-            Assert.InRange(edited.Length - entry.Length, 1, 90);
             Assert.NotEqual(EntrySeal.WriteIdOf(entry), EntrySeal.WriteIdOf(edited));
             Assert.Equal(next, Open(edited));
             (value, entry) = (next, edited);
@@ -73,12 +73,17 @@ public sealed class EditedEntryTests
         return entry;
     }
 
+    /// <summary>Writes the layout of version 0.4.</summary>
     private byte[] Edit(byte[] entry, byte[] old, byte[] value)
     {
-        var (header, edit) = (s_header with { IsEdit = true }, ValueEdit.Between(old, value));
-        var part = new byte[EditedEntry.PartBytes(header, edit.BytesFor(value.Length))];
-        Seal.EncryptEdit(header, EntrySeal.WriteIdOf(entry), edit, value, part, ids: null);
-        return [.. part, .. entry];
+        var start = 4 + old.AsSpan(4).CommonPrefixLength(value.AsSpan(4));
+        var keptAtEnd = old.Skip(start).Reverse().Zip(value.Skip(start).Reverse()).TakeWhile(pair => pair.First == pair.Second).Count();
+        byte[] text = [.. GetBytes(start), .. GetBytes(keptAtEnd), .. value[..4], .. value[start..^keptAtEnd]];
+        var (nonce, tag) = (new byte[Cipher.NonceBytes], new byte[Cipher.TagBytes]);
+        Nonces.Draw(nonce);
+        byte[] head = [3, .. entry[1..s_header.Bytes], .. nonce, .. GetBytes(value.Length), .. GetBytes(text.Length), .. GetBytes(EntrySeal.WriteIdOf(entry))];
+        Cipher.Fastest.Encrypt(_digest.AsSpan(EntrySeal.NameBytes), nonce, head, text, tag);
+        return [.. head, .. text, .. tag, .. entry];
     }
 
     private byte[]? Open(byte[] entry) =>

@@ -50,6 +50,19 @@ public sealed class CachedCollectionTests : IDisposable
     }
 
     [Theory]
+    [InlineData(EntryKind.PagedSet, 100)]
+    [InlineData(EntryKind.Set, 100_000)]
+    public async Task A_root_and_a_large_collection_are_in_the_cache_after_their_write(EntryKind kind, int length)
+    {
+        await using var store = _folder.Open();
+        var put = Put(s_key, new('x', length), kind: kind) with { IsValueImmutable = true };
+
+        await store.Commit(put);
+
+        Assert.True(put.Value.First.Equals(await ReadMemoryAsync(store)));
+    }
+
+    [Theory]
     [InlineData(ChangeKind.Delete)]
     [InlineData(ChangeKind.Flush)]
     public async Task A_logout_in_the_same_commit_holds(ChangeKind kind)

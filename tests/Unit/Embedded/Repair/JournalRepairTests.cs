@@ -106,25 +106,6 @@ public sealed class JournalRepairTests : IDisposable
         );
     }
 
-    [Fact]
-    public async Task An_edit_whose_base_is_lost_leaves_a_readable_value()
-    {
-        var large = new string('x', 20_000);
-        await using (var store = _folder.Open())
-        {
-            for (var version = 0; version < 5; version++)
-            {
-                await store.Commit(Put(Key("set"), large + version, kind: EntryKind.Set) with { IsValueImmutable = true });
-            }
-        }
-
-        Spoil(_folder.NewestLog(), SectorsOf(File.ReadAllBytes(_folder.NewestLog()))[^3]);
-
-        Assert.Contains("2 later changes", Assert.Single(_folder.RepairRefused()).What);
-        await using var repaired = _folder.Open();
-        Assert.Equal(large + 1, await repaired.Text(Key("set")));
-    }
-
     [Theory]
     [InlineData("header", Count)]
     [InlineData("older file", Count)]
