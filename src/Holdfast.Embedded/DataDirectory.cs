@@ -51,6 +51,9 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// <inheritdoc cref="OwnEntries.MarkAsNew"/>
     public bool IsMarkedAsNew { get; private set; }
 
+    /// <inheritdoc cref="Sessions.Capabilities.RepairedCollections"/>
+    public HashSet<long>? RepairedCollections { get; private set; }
+
     public string Database => DatabaseOf(FormatFile.Encrypted);
 
     private string Creating => System.IO.Path.Combine(Path, CreatingName);
@@ -231,6 +234,13 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         try
         {
             IsMarkedAsNew = OwnEntries.IsMarkedAsNew(database);
+            OwnEntries.ReadOwners(database, (collection, owner) =>
+            {
+                if (owner.NeedsCheck)
+                {
+                    (RepairedCollections ??= []).Add(collection);
+                }
+            });
         }
         catch (RocksDbException error)
         {

@@ -66,6 +66,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             KeepsDefaultTtl = !folder.IsMarkedAsNew,
             KeepsExpired = true,
             IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file
+            RepairedCollections = folder.RepairedCollections,
             Listing = listing,
             HighDatabases = listing,
             PageOwners = new PageOwners(listing, folder.Clock),

@@ -36,7 +36,7 @@ internal readonly ref struct EntrySeal
     public static EntrySeal Of(ReadOnlySpan<byte> id, Span<byte> digest)
     {
         Cipher.Fastest.Hash(id, digest);
-        OwnerKey.ReplaceHash(id, digest[..NameBytes]);
+        SealedEntry.ReplaceHash(id, digest[..NameBytes]);
         return new EntrySeal(digest, id);
     }
 

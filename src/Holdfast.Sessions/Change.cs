@@ -63,7 +63,7 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True if <see cref="Value"/> is a whole array that nobody changes any more. A store may then keep it.</summary>
     internal bool IsValueImmutable { get; init; }
 
-    /// <summary>True for a small put without which a delete would not hold. A store that keeps space for deletes takes it from there.</summary>
+    /// <summary>True for a small put without which a delete would not hold, or a read would fail. A store that keeps space for deletes takes it from there.</summary>
     internal bool IsTombstone { get; init; }
 
     /// <summary>True for a record or a page, which only goes with another key of the same commit. That key's lock covers it.</summary>

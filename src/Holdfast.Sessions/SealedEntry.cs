@@ -9,7 +9,19 @@ namespace Holdfast.Sessions;
 public sealed record SealedEntry(byte[] Name, long EndsAtMs, byte[] Bytes)
 {
     /// <summary>The public half of a key's hash.</summary>
-    public static byte[] NameOf(SessionKey key) => SHA512.HashData(key.Utf8.Span)[..(SHA512.HashSizeInBytes / 2)];
+    public static byte[] NameOf(SessionKey key)
+    {
+        byte[] name = SHA512.HashData(key.Utf8.Span)[..(SHA512.HashSizeInBytes / 2)];
+        ReplaceHash(key.Utf8.Span, name);
+        return name;
+    }
+
+    /// <summary>Turns the hash of a key into its stored name. They differ only for the parts of a paged collection.</summary>
+    internal static void ReplaceHash(ReadOnlySpan<byte> key, Span<byte> name)
+    {
+        OwnerKey.ReplaceHash(key, name);
+        PageKey.ReplaceHash(key, name);
+    }
 }
 
 /// <summary>Some sealed entries of a database.</summary>

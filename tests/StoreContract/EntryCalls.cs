@@ -1,4 +1,6 @@
 using System.Text;
+using Holdfast.Pages;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Holdfast.Sessions.Contract;
@@ -40,6 +42,14 @@ internal static class EntryCalls
                 EndsAtMs = store.NowMs + lifeMs,
             }
         );
+
+    /// <summary>Returns how many paged collections are left; null after an outage.</summary>
+    public static async Task<int?> SweepPagesAsync(this IEntryStore store)
+    {
+        PageSweeper sweeper = new(store, store.Capabilities.PageOwners!, TimeProvider.System, NullLogger.Instance);
+        await sweeper.SweepAsync(CancellationToken.None);
+        return sweeper.Collections;
+    }
 
     public static async Task<long> Count(this IEntryStore store, int database) =>
         (await store.GetFeature<IKeyListing>()!.CountAsync(database, CancellationToken.None)).Keys;

@@ -1,5 +1,6 @@
 using Holdfast.Sessions;
 using Holdfast.Values;
+using Holdfast.Values.Paging;
 
 namespace Holdfast.Pages;
 
@@ -31,12 +32,7 @@ internal sealed class CollectionBuilder : IMemoryMeter
         {
             foreach (var row in rows)
             {
-                if (_heldBytes >= PageUpload.BytesPerCommit)
-                {
-                    await UploadAsync();
-                }
-
-                var tree = _collection.Value.Trees[index];
+                var tree = await TreeAsync(index);
                 if (row.Key.IsEmpty)
                 {
                     await tree.InsertAsync(tree.Count, row.Value);
@@ -47,6 +43,17 @@ internal sealed class CollectionBuilder : IMemoryMeter
                 }
             }
         }
+    }
+
+    /// <summary>Returns a tree for one edit.</summary>
+    public async ValueTask<PageTree> TreeAsync(int index)
+    {
+        if (_heldBytes >= PageUpload.BytesPerCommit)
+        {
+            await UploadAsync();
+        }
+
+        return _collection.Value.Trees[index];
     }
 
     /// <summary>Returns what is left for the commit that gives the collection to its key.</summary>

@@ -6,7 +6,7 @@ namespace Holdfast.Pages;
 /// <summary>The service's own entries that belong to a paged collection, beside its <see cref="OwnerKey"/>. Its id is no secret.</summary>
 internal static class PageKeys
 {
-    public static SessionKey Page(long collection, long number) => Of($"\0holdfast-page/{collection:x}/{number:x}");
+    public static SessionKey Page(long collection, long number) => PageKey.Of(collection, number);
 
     /// <summary>Keeps the pages of a <see cref="PageUpload"/>, which have no root yet.</summary>
     public static SessionKey Upload(long collection) => Of($"\0holdfast-upload/{collection:x}");

@@ -76,6 +76,14 @@ internal sealed class StoredCollection : IPageSource
         return new(Id, Value.Kind.ToPaged(), [.. _head.Span, .. writes.Root], changes, writes);
     }
 
+    /// <summary>Returns whichever version of a page is stored; null for none.</summary>
+    public async ValueTask<byte[]?> ReadAnyVersionAsync(long number)
+    {
+        using var stored = (await _context.Calls.ReadAsync([PageKeys.Page(Id, number)]))[0]?.Value;
+        var cipher = CreateCipher();
+        return stored is null ? null : cipher.Decrypt(number, stored.ToMemory().Span);
+    }
+
     async ValueTask<ReadOnlyMemory<byte>[]> IPageSource.ReadAsync(IReadOnlyList<PageAddress> addresses)
     {
         var (pages, isComplete) = (new ReadOnlyMemory<byte>[addresses.Count], true);

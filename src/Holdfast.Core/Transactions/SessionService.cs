@@ -7,6 +7,7 @@ using Holdfast.Limiting;
 using Holdfast.Messaging;
 using Holdfast.Operations;
 using Holdfast.Pages;
+using Holdfast.Pages.Repair;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
@@ -89,6 +90,8 @@ internal sealed class SessionService(
 
     /// <remarks>The start asks for it first, before any request can.</remarks>
     public PagePolicy Pages => field ??= new(options.Redis, store, Limits);
+
+    public RepairedCollections Repaired { get; } = new(store, logger);
 
     public KeyLocks Locks { get; } = new();
 

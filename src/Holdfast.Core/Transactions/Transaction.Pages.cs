@@ -29,6 +29,11 @@ internal sealed partial class Transaction : IPageCalls
         }
 
         StoredCollection collection = new(key, entry.Kind, entry.Value.ToMemory(), PageContext);
+        if (service.Repaired.NeedsCheck(collection.Id))
+        {
+            throw new AttemptException(new Attempt.Unchecked(key, collection.Id));
+        }
+
         (_collections ??= []).Add(collection.Id);
         return collection.Value;
     }

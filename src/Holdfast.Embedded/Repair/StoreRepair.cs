@@ -103,12 +103,14 @@ internal sealed class StoreRepair : IDisposable
         string tables = Path.Combine(target, DataDirectory.DatabaseName);
         AtomicFile.MakePrivateFolder(tables);
         using RocksDatabase database = RocksDatabase.Open(tables, certainMs: () => 0, create: true);
-        MergeMark mark = new(Generation: -1, CopyEntries(database, cancellationToken));
+        OwnerRepair owners = new(Generations);
+        MergeMark mark = new(Generation: -1, CopyEntries(database, owners, cancellationToken));
         foreach (Generation generation in Generations)
         {
             mark = Merge.Run(generation, database, mark);
         }
 
+        owners.Apply(database, cancellationToken);
         using Journal journal = Journal.Empty(
             new(Path.Combine(target, DataDirectory.JournalName)),
             RocksDatabaseSettings.GenerationBytes(target),
@@ -119,7 +121,7 @@ internal sealed class StoreRepair : IDisposable
     }
 
     /// <summary>Returns the oldest format that can hold the entries.</summary>
-    private int CopyEntries(RocksDatabase database, CancellationToken cancellationToken)
+    private int CopyEntries(RocksDatabase database, OwnerRepair owners, CancellationToken cancellationToken)
     {
         using WriteBatch batch = new();
         (int format, long bytes) = (FormatFile.Encrypted, 0);
@@ -127,6 +129,7 @@ internal sealed class StoreRepair : IDisposable
         {
             cancellationToken.ThrowIfCancellationRequested();
             batch.Put(row.Key.Span, row.Value.Span);
+            owners.Note(row);
             if (EntryHeader.TryRead(row.Value.Span, out _))
             {
                 format = Math.Max(format, FormatFile.NeededBy(KeyRange.Of(row.Key.Span), row.Value.Span));

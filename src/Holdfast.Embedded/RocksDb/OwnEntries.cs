@@ -1,4 +1,6 @@
 using System.Buffers;
+using Holdfast.Sealing;
+using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.RocksDb;
 
@@ -29,6 +31,20 @@ internal static class OwnEntries
         using PinnedEntry mark = database.Get(new EntryKey(EndlessByDefault, stackalloc byte[EntryKey.DigestBytes]));
         return !mark.Bytes.IsEmpty;
     }
+
+    /// <summary>The records of all paged collections, without the changes in the journal.</summary>
+    /// <exception cref="RocksDbException">The database cannot be read.</exception>
+    public static void ReadOwners(RocksDatabase database, Action<long, PageOwner> visit) =>
+        database.ReadRange(new(Database: null), 0, OwnerKey.EndPosition, (storedKey, entry) =>
+        {
+            if (OwnerKey.CollectionOf(storedKey[^EntrySeal.NameBytes..]) is { } collection)
+            {
+                EntryKey key = new(OwnerKey.Of(collection).Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+                visit(collection, PageOwner.Decode(key.Decrypt(entry)));
+            }
+
+            return true;
+        });
 
     /// <summary>
     /// Version 0.2 keeps the service's own entries among those of database 0, where they would be counted and flushed. All of them expire

@@ -77,11 +77,23 @@ public sealed class EditedEntryTests
     private byte[] Edit(byte[] entry, byte[] old, byte[] value)
     {
         var start = 4 + old.AsSpan(4).CommonPrefixLength(value.AsSpan(4));
-        var keptAtEnd = old.Skip(start).Reverse().Zip(value.Skip(start).Reverse()).TakeWhile(pair => pair.First == pair.Second).Count();
+        var keptAtEnd = old.Skip(start)
+            .Reverse()
+            .Zip(value.Skip(start).Reverse())
+            .TakeWhile(pair => pair.First == pair.Second)
+            .Count();
         byte[] text = [.. GetBytes(start), .. GetBytes(keptAtEnd), .. value[..4], .. value[start..^keptAtEnd]];
         var (nonce, tag) = (new byte[Cipher.NonceBytes], new byte[Cipher.TagBytes]);
         Nonces.Draw(nonce);
-        byte[] head = [3, .. entry[1..s_header.Bytes], .. nonce, .. GetBytes(value.Length), .. GetBytes(text.Length), .. GetBytes(EntrySeal.WriteIdOf(entry))];
+        byte[] head =
+        [
+            3,
+            .. entry[1..s_header.Bytes],
+            .. nonce,
+            .. GetBytes(value.Length),
+            .. GetBytes(text.Length),
+            .. GetBytes(EntrySeal.WriteIdOf(entry)),
+        ];
         Cipher.Fastest.Encrypt(_digest.AsSpan(EntrySeal.NameBytes), nonce, head, text, tag);
         return [.. head, .. text, .. tag, .. entry];
     }

@@ -23,6 +23,9 @@ internal abstract record Attempt
     /// <summary>The attempt needs the locks of these keys first. Nothing was applied.</summary>
     public sealed record Locked(SessionKey[] Keys) : Attempt;
 
+    /// <summary>The attempt is the first use of a paged collection since a repair of the store. Nothing was applied.</summary>
+    public sealed record Unchecked(SessionKey Key, long Collection) : Attempt;
+
     /// <summary>A call of the store has failed.</summary>
     public abstract record StorageFailed(StorageError Error) : Attempt;
 

@@ -219,9 +219,23 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 hasSentCommit,
                 IsPermanent: error.Outcome != Outcome.Unavailable
             ),
+            Attempt.Unchecked first => await CheckAsync(first, transaction),
             Attempt.MustSplit => new RunResult.Split(),
             _ => throw new UnreachableException(),
         };
+    }
+
+    private async Task<RunResult?> CheckAsync(Attempt.Unchecked first, Transaction transaction)
+    {
+        try
+        {
+            await service.Repaired.CheckAsync(first.Key, first.Collection, service.Pages.Limits).WaitAsync(Token);
+            return null;
+        }
+        catch (Exception exception)
+        {
+            return await RecoverAsync(AttemptOf(exception, transaction), transaction);
+        }
     }
 
     private Attempt AttemptOf(Exception exception, Transaction transaction)

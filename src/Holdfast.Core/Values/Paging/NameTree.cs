@@ -21,6 +21,9 @@ internal sealed class NameTree(PageTree tree)
     /// <summary>Turns a row of the tree into a row with a name.</summary>
     public static Row Named(Row row) => row with { Key = row.Key[CursorBytes..] };
 
+    /// <summary>The reverse of <see cref="Named"/>.</summary>
+    public static Row Keyed(Row named) => named with { Key = KeyOf(named.Key) };
+
     /// <summary>Returns the rows that the tree would have for some items, in the order of the tree.</summary>
     public static IEnumerable<Row> Sort<T>(IEnumerable<T> items, int count, Func<T, Row> named)
     {
@@ -86,8 +89,6 @@ internal sealed class NameTree(PageTree tree)
         Cipher.Fastest.Hash(name.Span, digest);
         return (byte[])[.. digest[..CursorBytes], .. name.Span];
     }
-
-    private static Row Keyed(Row named) => named with { Key = KeyOf(named.Key) };
 
     private static long CursorOf(Row row) => BinaryPrimitives.ReadInt64BigEndian([0, 0, .. row.Key.Span[..CursorBytes]]);
 

@@ -14,6 +14,12 @@ internal sealed class PagedSortedSet(Pager pager, ReadOnlyMemory<byte> root)
 
     protected override (int Items, int SavedBytes) PackedRow => (1, PackedItems.NumberBytes);
 
+    /// <summary>Turns a row of the first tree into the member's row in the second.</summary>
+    public static Row ToScoreRow(Row row) => new(KeyOf(NameTree.Named(row)), Value: default);
+
+    /// <summary>The reverse of <see cref="ToScoreRow"/>.</summary>
+    public static Row ToNameRow(Row row) => NameTree.Keyed(RowOf(MemberOf(row.Key)));
+
     public async ValueTask<int?> FindRankAsync(ReadOnlyMemory<byte> member) =>
         await Names.FindAsync([member]) is [var named] ? await Ordered.CountBelowAsync(KeyOf(named)) : null;
 

@@ -18,6 +18,8 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
     /// <summary>Whether the save has raised <see cref="LastNumber"/>.</summary>
     public bool HasGrown { get; private set; }
 
+    public FreeNumbers FreeNumbers => _free;
+
     public IPageSource Source => source;
 
     public IMemoryMeter Meter => meter;

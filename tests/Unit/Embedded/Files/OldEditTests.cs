@@ -77,6 +77,9 @@ public sealed class OldEditTests : IDisposable
     private static async Task AssertListAsync(EmbeddedSessionStore store, string digits)
     {
         ListValue list = new((await store.Read(s_key))!.Value.Value.ToMemory(), IMemoryMeter.None);
-        Assert.Equal([new('x', 17_000), .. digits.Select(digit => $"{digit}")], list.Items.Select(item => Encoding.ASCII.GetString(item.Span)));
+        Assert.Equal(
+            [new('x', 17_000), .. digits.Select(digit => $"{digit}")],
+            list.Items.Select(item => Encoding.ASCII.GetString(item.Span))
+        );
     }
 }

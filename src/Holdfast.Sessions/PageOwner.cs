@@ -1,16 +1,17 @@
 using System.Buffers.Binary;
-using Holdfast.Sessions;
-using Holdfast.Values;
 
-namespace Holdfast.Pages;
+namespace Holdfast.Sessions;
 
-/// <summary>The record of a paged collection that outlives its root, and lets the <see cref="PageSweeper"/> find its pages.</summary>
-/// <remarks>It is stored as the last number (8 bytes), the database (4), and the name. The lowest byte comes first.</remarks>
+/// <summary>The record of a paged collection that outlives its root, and lets the sweeper find its pages.</summary>
+/// <remarks>It is stored as the last number (8 bytes), the database (4), <see cref="NeedsCheck"/> (1), and the name. The lowest byte comes first.</remarks>
 /// <param name="Name">The <see cref="SealedEntry.Name"/> of the key with the root.</param>
 /// <param name="LastNumber">No page has a higher number.</param>
 internal sealed record PageOwner(int Database, byte[] Name, long LastNumber)
 {
-    private const int NameAt = sizeof(long) + sizeof(int);
+    private const int NameAt = sizeof(long) + sizeof(int) + 1;
+
+    /// <summary>True from a repair until the collection's first use. Its pages may be missing or outdated.</summary>
+    public bool NeedsCheck { get; init; }
 
     public static PageOwner Of(SessionKey key, long lastNumber) =>
         new(Databases.DatabaseOf(key.Utf8.Span)!.Value, SealedEntry.NameOf(key), lastNumber);
@@ -22,13 +23,17 @@ internal sealed record PageOwner(int Database, byte[] Name, long LastNumber)
                 bytes[NameAt..].ToArray(),
                 BinaryPrimitives.ReadInt64LittleEndian(bytes)
             )
-            : throw new DamagedValueException();
+            {
+                NeedsCheck = bytes[NameAt - 1] != 0,
+            }
+            : throw new InvalidDataException("The record of a collection's owner is too short.");
 
     public Change ToPut(long collection)
     {
         byte[] bytes = [.. new byte[NameAt], .. Name];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, LastNumber);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(sizeof(long)), Database);
+        bytes[NameAt - 1] = Convert.ToByte(NeedsCheck);
         return new(ChangeKind.Put, OwnerKey.Of(collection)) { Value = new(bytes) };
     }
 }

@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using Holdfast.Sessions;
+using Holdfast.Threading;
+using Holdfast.Values;
+using Holdfast.Values.Paging;
+
+namespace Holdfast.Pages.Repair;
+
+/// <summary>
+/// Checks each paged collection at its first use after <c>holdfast repair</c>, and rebuilds it if it has lost pages. The repair itself
+/// cannot, because only the collection's key opens them. Thread-safe.
+/// </summary>
+internal sealed partial class RepairedCollections(IEntryStore store, ILogger logger)
+{
+    private readonly DirectPageCalls _calls = new(store);
+
+    /// <summary>The last check of each collection.</summary>
+    private readonly ConcurrentDictionary<long, Task> _checks = [];
+    private readonly Lock _lock = new();
+    private Task _last = Task.CompletedTask;
+
+    public bool NeedsCheck(long collection) =>
+        store.Capabilities.RepairedCollections?.Contains(collection) is true
+        && _checks.GetValueOrDefault(collection) is not { IsCompletedSuccessfully: true };
+
+    /// <summary>Requests share the check, and it goes on if they give up. One check runs at a time, which bounds their memory.</summary>
+    public Task CheckAsync(SessionKey key, long collection, PageLimits limits)
+    {
+        lock (_lock)
+        {
+            return _checks.GetValueOrDefault(collection) is { IsFaulted: false, IsCanceled: false } check
+                ? check
+                : _last = _checks[collection] =
+                    RunAsync(_last, new(key.Utf8.ToArray()), collection, new(_calls, IMemoryMeter.None, limits));
+        }
+    }
+
+    [LoggerMessage(
+        890,
+        LogLevel.Warning,
+        "A large {Type} in database {Database} had lost pages before the repair, and was rebuilt with {Saved} items in place of {Before}. "
+            + "Some may be missing or outdated. If it is an index of sessions, let the application rebuild it (docs/repair.md#large-collections)"
+    )]
+    private static partial void Rebuilt(ILogger logger, string type, int database, int saved, int before);
+
+    private async Task RunAsync(Task previous, SessionKey key, long id, PageContext context)
+    {
+        await previous.ConfigureAwait(Continuations.Quietly | ConfigureAwaitOptions.ForceYielding);
+        var entries = await _calls.ReadAsync([key, OwnerKey.Of(id)]);
+        using var rootValue = entries[0]?.Value;
+        using var ownerValue = entries[1]?.Value;
+        if (
+            entries is [{ } root, { } owner]
+            && root.Kind.IsPaged()
+            && new StoredCollection(key, root.Kind, root.Value.ToMemory(), context) is var collection
+            && collection.Id == id
+        )
+        {
+            Change unchanged = new(ChangeKind.Check, key, Condition.Unchanged) { Basis = root };
+            await MendAsync(collection, PageOwner.Decode(owner.Value.ToMemory().Span), unchanged, context);
+        }
+    }
+
+    private async Task MendAsync(StoredCollection collection, PageOwner owner, Change unchanged, PageContext context)
+    {
+        var (key, value) = (unchanged.Key, collection.Value);
+        CollectionSalvage salvage = new(value, collection.ReadAnyVersionAsync, owner.LastNumber);
+        if (await salvage.SurveyAsync())
+        {
+            // The old files of the repair may have filled the disk, and a whole collection must be readable all the same.
+            await _calls.UploadAsync([
+                unchanged,
+                PageOwner.Of(key, value.Pager.LastNumber).ToPut(collection.Id) with
+                {
+                    IsTombstone = true,
+                },
+            ]);
+            return;
+        }
+
+        CollectionBuilder builder = new(key, value.Kind, context);
+        var saved = await salvage.CopyToAsync(builder);
+        var put = await builder.FinishAsync();
+        var root = unchanged with
+        {
+            Kind = ChangeKind.Put,
+            EntryKind = put.Kind,
+            Value = new(put.Root),
+            EndsAtMs = unchanged.Basis.EndsAtMs,
+        };
+        await _calls.UploadAsync(saved == 0 ? [unchanged with { Kind = ChangeKind.Delete }] : [root, .. put.Changes]);
+        Rebuilt(logger, value.TypeName, owner.Database, saved, value.Count);
+    }
+}
