@@ -51,7 +51,7 @@ public static class StoreBackup
         string staging = FreeStagingPath(storeFolder);
         try
         {
-            int format = Link(current, store.Journal, staging);
+            int format = BackupFormat.Lower(staging, Link(current, store.Journal, staging), now.ToUnixTimeMilliseconds(), cancellationToken);
             BackupTime.Write(staging, now);
             FileInfo[] files =
                 [.. new DirectoryInfo(staging).EnumerateFiles().OrderBy(file => file.Name, StringComparer.Ordinal)];
@@ -127,10 +127,10 @@ public static class StoreBackup
     {
         < FormatFile.WithSortedSets => null,
         FormatFile.WithSortedSets =>
-            "Holdfast 0.3 and earlier cannot restore this backup, because the store has held sorted sets, or collections of 16 KiB or more. "
+            "Holdfast 0.3 and earlier cannot restore this backup, because the store has held sorted sets, collections of 16 KiB or more, or other newer entries. "
             + "Restore it with 0.4 or later.",
-        _ => "Holdfast 0.4 and earlier cannot restore this backup, because the store has held keys in a database above 15, "
-            + "or TTLs from 'holdfast sessions expire-unlisted'.",
+        _ => "Holdfast 0.4 and earlier cannot restore this backup, because it has large collections in pages, keys in a database above 15, "
+            + "or TTLs from 'holdfast sessions expire-unlisted'. See docs/backup.md#formats.",
     };
 
     /// <summary>A restore undoes logouts, so the operator chooses the backup.</summary>

@@ -82,10 +82,10 @@ internal sealed class Generation(long number) : SharedResource
 
     /// <summary>The last record of each key from a position on, in the order of the keys. A later flush hides them.</summary>
     /// <inheritdoc cref="Find" path="/param"/>
-    public IEnumerable<JournalRecord> Walk(KeyRange range, long fromPosition, int count)
+    public IEnumerable<JournalRecord> Walk(KeyRange range, long fromPosition, int count, long toPosition = KeyRange.Positions)
     {
         int flushedAt = FindFlush(range, count)?.Sequence ?? -1;
-        int buckets = _usedRanges[range.Number] ? _buckets.Length : 0;
+        int buckets = _usedRanges[range.Number] ? BucketOf(toPosition - 1) + 1 : 0;
         for (int bucket = BucketOf(fromPosition); bucket < buckets; bucket++)
         {
             for (JournalRecord? last = Volatile.Read(ref _buckets[bucket]); last is not null; last = last.Next)

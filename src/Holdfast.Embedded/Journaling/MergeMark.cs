@@ -9,9 +9,7 @@ namespace Holdfast.Embedded.Journaling;
 /// <param name="TablesFormat">The oldest format that can hold its entries. A backup has no journal, so it has this format.</param>
 internal readonly record struct MergeMark(long Generation, int TablesFormat)
 {
-    public static ReadOnlyMemory<byte> StoredKey { get; } = new EntryKey(Id, new byte[EntryKey.DigestBytes]).Stored.ToArray();
-
-    private static ReadOnlySpan<byte> Id => "\0holdfast-journal"u8;
+    private static ReadOnlySpan<byte> Id => OwnEntries.MergeMarkId;
 
     /// <summary>Returns null if there is none.</summary>
     /// <exception cref="RocksDbException">The database cannot be read.</exception>

@@ -24,7 +24,7 @@ internal sealed class StoreSnapshot(Generations generations, int count, RocksDat
 
         void Overlay(Generation generation, int seen, Action<EntryVisitor> walkOlder, EntryVisitor visit)
         {
-            using IEnumerator<JournalRecord> newer = generation.Walk(range, fromPosition, seen).GetEnumerator();
+            using IEnumerator<JournalRecord> newer = generation.Walk(range, fromPosition, seen, toPosition).GetEnumerator();
             (bool hasNewer, bool goesOn) = (newer.MoveNext(), true);
             if (generation.FindFlush(range, seen) is null)
             {

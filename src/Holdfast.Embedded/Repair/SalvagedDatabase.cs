@@ -178,7 +178,11 @@ internal sealed class SalvagedDatabase
         {
             _flushes.Add(row with { Value = row.Value.ToArray() });
         }
-        else if (row.Kind == RowKind.Put && row.Sequence > _markSequence && row.Key.Span.SequenceEqual(MergeMark.StoredKey.Span))
+        else if (
+            row.Kind == RowKind.Put
+            && row.Sequence > _markSequence
+            && row.Key.Span.SequenceEqual(OwnEntries.MergeMarkKey.Span)
+        )
         {
             (Merged, _markSequence) = (MergeMark.Parse(row.Value.Span).Generation, row.Sequence);
         }

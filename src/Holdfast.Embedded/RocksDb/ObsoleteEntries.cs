@@ -34,8 +34,8 @@ internal sealed class ObsoleteEntries : IDisposable
         try
         {
             // What replaces an entry may be only in RocksDB's memory. The journal restores it after a crash, except for the mark of
-            // a merge. So the service's own entries stay.
-            return KeyRange.Of(storedKey).Database is not null
+            // a merge.
+            return !storedKey.SequenceEqual(OwnEntries.MergeMarkKey.Span)
                 && !IsVisible(storedKey, entry, _oldest)
                 && !IsVisible(storedKey, entry, snapshot: null);
         }

@@ -12,6 +12,12 @@ internal static class OwnEntries
     public static ReadOnlyMemory<byte> NewMarkKey { get; } =
         new EntryKey(EndlessByDefault, new byte[EntryKey.DigestBytes]).Stored.ToArray();
 
+    /// <summary>The stored key of the entry that says how much of the journal the database has.</summary>
+    public static ReadOnlyMemory<byte> MergeMarkKey { get; } =
+        new EntryKey(MergeMarkId, new byte[EntryKey.DigestBytes]).Stored.ToArray();
+
+    public static ReadOnlySpan<byte> MergeMarkId => "\0holdfast-journal"u8;
+
     private static ReadOnlySpan<byte> EndlessByDefault => "\0holdfast-endless-by-default"u8;
 
     private static ReadOnlySpan<byte> LastBackup => "\0holdfast-backup"u8;

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using Holdfast.Embedded;
 using Holdfast.Sessions;
+using Holdfast.Sessions.Contract;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -122,6 +123,27 @@ public sealed class ExpiredDiskTests : IDisposable
             read.Value?.Dispose();
             Assert.Equal(i % 10 < keptOfTen ? StoreStatus.Ok : StoreStatus.NotFound, read.Status);
         }
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_deleted_collection_frees_its_pages_on_a_disk_without_a_free_byte()
+    {
+        LoopMount.SkipUnlessPossible();
+        using LoopMount disk = LoopMount.Make(_folder.FullName, mebibytes: 80);
+        EmbeddedStoreOptions options = new() { Path = Path.Combine(disk.Folder, "data"), MinFreeBytes = 4 * Mebibyte };
+        await using EmbeddedSessionStore store = EmbeddedSessionStore.Open(
+            options,
+            _time,
+            NullLogger<EmbeddedSessionStore>.Instance
+        );
+        await StoredList.CreateAsync(store, Key("index"), count: 6000, itemBytes: 4000);
+        disk.Fill();
+
+        Assert.Equal(StoreStatus.Ok, await store.Commit(new Change(ChangeKind.Delete, Key("index"))));
+        await Eventually.TrueAsync(async () => await store.SweepPagesAsync() == 0, "the sweep");
+
+        await LogInAsync(store, count: 1000);
     }
 
     /// <summary>A quarter of the manual's disk for 277 MiB of sessions. Compaction keeps up, however slow the machine is.</summary>

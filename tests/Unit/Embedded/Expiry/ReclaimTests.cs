@@ -1,3 +1,4 @@
+using Holdfast.Sessions.Contract;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -63,6 +64,31 @@ public sealed class ReclaimTests : IDisposable
         {
             Assert.Equal(i < Count / 2 ? null : Bulk, await store.Get($"bulk{i}"));
         }
+    }
+
+    [Fact]
+    public async Task The_pages_of_a_deleted_collection_free_their_space()
+    {
+        StoredList kept;
+        await using (EmbeddedSessionStore store = _folder.Open(_time))
+        {
+            kept = await StoredList.CreateAsync(store, EntryCalls.Key("kept"), count: 20);
+            await StoredList.CreateAsync(store, EntryCalls.Key("index"), count: Count, itemBytes: Bulk.Length);
+        }
+
+        await using EmbeddedSessionStore full = OpenShortOfSpace(_time);
+        await full.Delete("index");
+        Assert.Equal(1, await full.SweepPagesAsync());
+
+        await Eventually.TrueAsync(
+            () =>
+            {
+                _time.Advance(TimeSpan.FromSeconds(10));
+                return full.Property("rocksdb.live-sst-files-size") < Bulk.Length;
+            },
+            "smaller files"
+        );
+        await kept.AssertWholeAsync(full, EntryCalls.Key("kept"));
     }
 
     [Fact]
