@@ -41,6 +41,9 @@ public abstract partial class EntryStoreContract : IAsyncLifetime
     /// <summary>Lets so much time pass for the store: a fake clock moves, a real one is waited for.</summary>
     protected abstract ValueTask PassAsync(TimeSpan time);
 
+    /// <summary>For a store whose expired roots count until its own sweep has run.</summary>
+    protected virtual Task RemoveExpiredAsync() => Task.CompletedTask;
+
     /// <summary>A key of its own memory.</summary>
     private SessionKey Key(string name, int database = 0) => Databases.KeyOf(database, Encoding.UTF8.GetBytes(Prefix + name));
 

@@ -130,6 +130,27 @@ public abstract class KeyNamesContract : IAsyncDisposable
         Assert.Equal(["a", "b"], (await _store.List(0)).Names);
     }
 
+    [Fact]
+    public async Task A_root_keeps_its_pages_when_it_gets_an_expiry_and_a_name()
+    {
+        await RestartAsync(0);
+        var list = await StoredList.CreateAsync(_store, Key("a"), count: 20);
+        await RestartAsync(1);
+
+        Assert.Equal(
+            (WriteResult.Ok, 1),
+            await Names.ExpireAsync((await PageAsync(0)).UnlistedWithoutTtl!, _store.NowMs + 1000, default)
+        );
+        Assert.Equal(1, await _store.SweepPagesAsync());
+        await list.AssertWholeAsync(_store, Key("a"));
+
+        await Names.StoreAsync([Key("a")], default);
+        await RestartAsync(1);
+        Assert.Equal(["a"], (await _store.List(0)).Names);
+        Assert.Equal(1, await _store.SweepPagesAsync());
+        await list.AssertWholeAsync(_store, Key("a"));
+    }
+
     /// <summary>Opens the same data each time, with <see cref="Clock"/>.</summary>
     protected abstract Task<IEntryStore> OpenAsync(byte[] secret, byte[] previous);
 

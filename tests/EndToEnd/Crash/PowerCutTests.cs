@@ -97,6 +97,48 @@ public sealed class PowerCutTests
         }
     }
 
+    [Theory]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    [InlineData("sync")]
+    [InlineData("relaxed")]
+    public async Task Collections_in_tiny_pages_stay_whole(string durability)
+    {
+        Random random = new(TestRun.Seed);
+        (string, string)[] settings = [TinyPages.Setting, ("HOLDFAST__REDIS__LISTEN_PORT", "0"), HoldfastProcess.LongDeadline];
+        for (int left = Prepare(); left > 0; left--)
+        {
+            using TemporaryFolder folder = new();
+            SlidingIndex[] indexes = [new("a"), new("b"), new("c")];
+            long[] synced;
+            using (LoopMount disk = LoopMount.Make(folder.Path, mebibytes: 128))
+            {
+                await using HoldfastProcess victim = await HoldfastProcess.StartAsync(Path.Combine(disk.Folder, "data"), durability, environment: settings);
+                await TinyPages.WaitUntilUsedAsync(victim.Redis!);
+                Task[] loads = [.. indexes.Select(index => index.RunAsync(victim.Redis!))];
+                int goal = random.Next(100, 300);
+                await Eventually.TrueAsync(() => loads.Any(load => load.IsCompleted) || indexes.All(index => index.Acknowledged >= goal), "more items");
+                synced = [.. indexes.Select(index => index.Acknowledged)];
+                if (durability == "relaxed")
+                {
+                    await WaitForSyncsAsync(victim, 2);
+                }
+
+                victim.Signal(HoldfastProcess.SigStop);
+                File.Copy(disk.Image, folder.Combine("after.img"));
+                victim.Signal(HoldfastProcess.SigKill);
+                await Task.WhenAll(loads);
+                await victim.WaitForExitAsync();
+            }
+
+            using LoopMount survived = LoopMount.Mount(folder.Combine("after.img"), folder.Combine("after"));
+            await using HoldfastProcess reader = await HoldfastProcess.StartAsync(Path.Combine(survived.Folder, "data"), environment: settings);
+            foreach ((SlidingIndex index, long durable) in indexes.Zip(synced))
+            {
+                await index.CheckAsync(reader.Redis!, durability == "sync" ? index.Acknowledged : durable);
+            }
+        }
+    }
+
     private static int Prepare()
     {
         LoopMount.SkipUnlessPossible();

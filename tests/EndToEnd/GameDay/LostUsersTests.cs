@@ -60,7 +60,7 @@ public sealed class LostUsersTests
             Assert.Null((await instance.ReadStatusAsync()).Users!.Loss);
 
             await postgres.StopAsync();
-            Assert.DoesNotContain(Pages.LoggedIn, await Task.WhenAll(users.Select(user => user.LoadAsync())));
+            Assert.DoesNotContain(Users.Pages.LoggedIn, await Task.WhenAll(users.Select(user => user.LoadAsync())));
             using StallWatch watch = new();
             var lost = RunClock.Now;
             await postgres.StartAsync();
@@ -69,7 +69,7 @@ public sealed class LostUsersTests
             await Eventually.TrueAsync(
                 async () =>
                 {
-                    Assert.DoesNotContain(Pages.LoggedIn, await BrowseAsync(users));
+                    Assert.DoesNotContain(Users.Pages.LoggedIn, await BrowseAsync(users));
                     Assert.True(
                         watch.Stall is not null || RunClock.Now - lost < TimeSpan.FromMinutes(2),
                         "no alarm in two minutes"
@@ -107,7 +107,7 @@ public sealed class LostUsersTests
 
     private static Task LogInAsync(Browser user) =>
         Eventually.TrueAsync(
-            async () => await user.PressAsync("login") == Pages.LoggedIn && await user.LoadAsync() == Pages.LoggedIn,
+            async () => await user.PressAsync("login") == Users.Pages.LoggedIn && await user.LoadAsync() == Users.Pages.LoggedIn,
             "a login"
         );
 

@@ -1,11 +1,13 @@
+using Holdfast.Acceptance.Load;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Programs;
 using Holdfast.Acceptance.Proxying;
+using Holdfast.Values.Paging;
 using Xunit;
 
 namespace Holdfast.Acceptance.History;
 
-/// <summary>Clients race on registers, counters, transfers, pipelines, renewals and logouts while instances are killed. Their history must be possible.</summary>
+/// <summary>Clients race on registers, counters, transfers, pipelines, renewals, logouts and paged collections while instances are killed. Their history must be possible.</summary>
 /// <remarks>The seed decides the requests of each client and the kills. The machine decides how they interleave.</remarks>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
@@ -15,27 +17,29 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
     private static int Kills => TestRun.IsSoak ? 8 : 4;
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_history_holds_on_the_embedded_store(bool hasProxy)
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task The_history_holds_on_the_embedded_store(bool hasProxy, bool hasTinyPages)
     {
-        await using var instance = KillableHoldfast.OnEmbeddedStore();
-        await RaceAsync(hasProxy, instance);
+        await using var instance = KillableHoldfast.OnEmbeddedStore(PagesOf(hasTinyPages));
+        await RaceAsync(hasProxy, hasTinyPages, instance);
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_history_holds_through_two_instances_on_PostgreSQL(bool hasProxy)
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    public async Task The_history_holds_through_two_instances_on_PostgreSQL(bool hasProxy, bool hasTinyPages)
     {
         var (url, _) = await postgres.NewSchemaAsync();
         await using KillableHoldfast one = new(
-            (_, port) => HoldfastProcess.StartOnPostgresAsync(url, port, HoldfastProcess.LongPostgresTimeout)
+            (_, port) =>
+                HoldfastProcess.StartOnPostgresAsync(url, port, HoldfastProcess.LongPostgresTimeout, PagesOf(hasTinyPages))
         );
         await using KillableHoldfast other = new(
-            (_, port) => HoldfastProcess.StartOnPostgresAsync(url, port, HoldfastProcess.LongPostgresTimeout)
+            (_, port) =>
+                HoldfastProcess.StartOnPostgresAsync(url, port, HoldfastProcess.LongPostgresTimeout, PagesOf(hasTinyPages))
         );
-        await RaceAsync(hasProxy, one, other);
+        await RaceAsync(hasProxy, hasTinyPages, one, other);
     }
 
     [Theory]
@@ -63,13 +67,17 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
         Assert.Equal(isImpossible, Register.FindViolation(writes, reads, repeats) is not null);
     }
 
+    private static (string, string) PagesOf(bool areTiny) =>
+        areTiny ? TinyPages.Setting : TinyPages.Of(PageLimits.Default.LeafBytes);
+
     /// <param name="hasProxy">True for two proxies. Instances then also freeze.</param>
-    private static async Task RaceAsync(bool hasProxy, params KillableHoldfast[] instances)
+    private static async Task RaceAsync(bool hasProxy, bool hasTinyPages, params KillableHoldfast[] instances)
     {
         TestContext.Current.TestOutputHelper!.WriteLine(TestRun.Replay);
         Random random = new(TestRun.Seed);
         Uri[] addresses = [.. instances.Select(instance => instance.Address)];
         await Task.WhenAll(instances.Select(instance => instance.StartAsync()));
+        await Task.WhenAll(hasTinyPages ? addresses.Select(TinyPages.WaitUntilUsedAsync) : []);
         await using var proxy = hasProxy ? await ProxyProcess.StartAsync(addresses, Redis.Waits.Longest) : null;
         await using var otherProxy = hasProxy ? await ProxyProcess.StartAsync(addresses, Redis.Waits.Longest) : null;
         ProxyProcess[] proxies = hasProxy ? [proxy!, otherProxy!] : [];
@@ -82,6 +90,7 @@ public sealed class HistoryTests(SharedPostgres postgres) : IClassFixture<Shared
             new Transfers(),
             new OrderedPipelines(),
             new Renewals(),
+            new SlidingIndex("index"),
             new Logouts(addresses, hasProxy),
         ];
         await using HistoryClient checker = new(addresses, new Random(random.Next()), hasProxy);

@@ -37,4 +37,6 @@ public sealed class PostgresContractTests(SharedPostgres postgres) : EntryStoreC
         _clock.Advance(time);
         return ValueTask.CompletedTask;
     }
+
+    protected override Task RemoveExpiredAsync() => Task.WhenAll(_instances.Select(instance => instance.Sweeper.SweepAsync()));
 }

@@ -13,14 +13,15 @@ internal sealed class KillableHoldfast(Func<string, (string Name, string Value),
 
     public Uri Address { get; } = new($"redis://127.0.0.1:{Ports.Free()}");
 
-    public static KillableHoldfast OnEmbeddedStore() =>
-        new((folder, port) => HoldfastProcess.StartAsync(folder, environment: [port, HoldfastProcess.LongDeadline]));
+    public static KillableHoldfast OnEmbeddedStore(params (string, string)[] settings) =>
+        new((folder, port) => HoldfastProcess.StartAsync(folder, environment: [port, HoldfastProcess.LongDeadline, .. settings]));
 
-    public static KillableHoldfast On(SharedPostgres postgres)
+    public static KillableHoldfast On(SharedPostgres postgres, params (string, string)[] settings)
     {
         string? url = null;
         return new(
-            async (_, port) => await HoldfastProcess.StartOnPostgresAsync(url ??= (await postgres.NewSchemaAsync()).Url, port)
+            async (_, port) =>
+                await HoldfastProcess.StartOnPostgresAsync(url ??= (await postgres.NewSchemaAsync()).Url, [port, .. settings])
         );
     }
 

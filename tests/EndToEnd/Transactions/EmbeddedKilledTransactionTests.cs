@@ -6,5 +6,5 @@ namespace Holdfast.Acceptance.Transactions;
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class EmbeddedKilledTransactionTests : KilledTransactionContract
 {
-    private protected override IKillableStore CreateStore() => KillableHoldfast.OnEmbeddedStore();
+    private protected override IKillableStore CreateStore() => KillableHoldfast.OnEmbeddedStore(TinyPages.Setting);
 }

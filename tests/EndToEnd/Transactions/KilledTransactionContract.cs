@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Acceptance.Load;
 using Holdfast.Acceptance.Programs;
 using Xunit;
 
@@ -15,14 +16,19 @@ public abstract class KilledTransactionContract
     {
         await using IKillableStore store = CreateStore();
         await store.StartAsync();
+        await TinyPages.WaitUntilUsedAsync(store.Address);
+        SlidingIndex index = new("index");
         Random random = new(TestRun.Seed);
         CounterPair[] pairs = [.. Enumerable.Range(0, 8).Select(number => new CounterPair(number))];
         for (int round = 0; round < TestRun.Count(2, whenLong: 4, whenSoak: 10); round++)
         {
-            Task[] loads = [.. pairs.SelectMany(pair => pair.Start(store.Address))];
+            long indexed = index.Acknowledged;
+            Task[] loads = [.. pairs.SelectMany(pair => pair.Start(store.Address)), index.RunAsync(store.Address)];
             int increments = random.Next(1, 30);
             await Eventually.TrueAsync(
-                () => loads.Any(load => load.IsCompleted) || pairs.All(pair => pair.Progress >= increments),
+                () =>
+                    loads.Any(load => load.IsCompleted)
+                    || (pairs.All(pair => pair.Progress >= increments) && index.Acknowledged >= indexed + increments),
                 "increments of every client"
             );
             await FlushAsync(store);
@@ -38,6 +44,7 @@ public abstract class KilledTransactionContract
                 await pair.CheckAsync(store);
             }
 
+            await index.CheckAsync(store.Address, index.Acknowledged);
             Assert.Equal("*2\r\n$-1\r\n$1\r\nv\r\n", await store.AskAsync(Flushed, "MGET", "before", "after"));
             Assert.Equal(":1\r\n", await store.AskAsync(Flushed, "DBSIZE"));
             Assert.InRange(await ReadExpiryAsync(store), expiry, expiry + (RenewedLifeMilliseconds / 10));

@@ -9,5 +9,5 @@ public sealed class PostgresKilledTransactionTests(SharedPostgres postgres)
     : KilledTransactionContract,
         IClassFixture<SharedPostgres>
 {
-    private protected override IKillableStore CreateStore() => KillableHoldfast.On(postgres);
+    private protected override IKillableStore CreateStore() => KillableHoldfast.On(postgres, TinyPages.Setting);
 }

@@ -5,7 +5,8 @@ using System.Text;
 namespace Holdfast.Acceptance.Redis.Comparison;
 
 /// <summary>Draws commands from all rows of the table. A char is a byte. No reply to them depends on how fast they are sent.</summary>
-internal sealed class CommandGenerator(Random random)
+/// <param name="hasPages">True for collections with dozens of items, which give tiny pages several levels.</param>
+internal sealed class CommandGenerator(Random random, bool hasPages = false)
 {
     /// <summary>Ends that are given as a date lie after this second, in 2223. Those that are given as a span lie before it.</summary>
     public const long FirstDate = 8_000_000_000;
@@ -88,6 +89,7 @@ internal sealed class CommandGenerator(Random random)
             "nan",
         ],
         ["score"] = [.. s_usualScores, .. s_usualScores, .. s_usualScores, .. s_rareScores],
+        ["usualscore"] = s_usualScores,
         ["bound"] = [.. s_usualScores, "-inf", "-inf", "+inf", "+inf", "(0", "(1", "(2.5", "(inf", "(-inf", "(", "1e999", "nan"],
         ["lex"] = ["-", "-", "+", "+", "[a", "(a", "[b", "(b", "[", "(", "[1", "(\xff", "[\xff\0", "a", "+\0", "-a"],
         ["index"] = ["0", "0", "1", "2", "5", "-1", "-1", "-2", "-4", "100", "-100", "4294967296", "-4294967297"],
@@ -116,6 +118,17 @@ internal sealed class CommandGenerator(Random random)
         "EXEC",
     ];
 
+    /// <summary>Commands with many items. They let trees grow and shrink by whole levels.</summary>
+    private static readonly (string Start, string Item)[] s_bulks =
+    [
+        ("HSET hash", "member value"),
+        ("SADD set", "member"),
+        ("LPUSH|RPUSH list", "member"),
+        ("ZADD zset", "usualscore member"),
+        ($"ZADD {Unscored}", "0 member"),
+        ("HDEL,hash|SREM,set|ZREM,zset", "member member"),
+    ];
+
     private readonly HashSet<int> _usedDays = [];
     private string _lastKey = "";
 
@@ -124,6 +137,15 @@ internal sealed class CommandGenerator(Random random)
     /// <summary>One command, with those that its shape adds.</summary>
     public List<string[]> Next()
     {
+        if (hasPages && random.Next(8) == 0)
+        {
+            var (start, item) = Pick(s_bulks);
+            return
+            [
+                [.. Expand(start + string.Concat(Enumerable.Repeat($" {item}", random.Next(1, 60)))).Select(Draw)],
+            ];
+        }
+
         var name = random.Next(4) == 0 ? Pick(s_frequent) : Pick(CommandShapes.Compared);
         var commands = $"{name} {CommandShapes.ByName[name]}".Split("; ").Select(Expand).ToList();
         if (random.Next(8) == 0 && name != "CLUSTER") // Holdfast has one error for all its subcommands, also for wrong ones
@@ -197,6 +219,8 @@ internal sealed class CommandGenerator(Random random)
         return word switch
         {
             Unscored => Unscored,
+            "member" when hasPages && random.Next(4) > 0 => $"{Pick(["", "a", "b"])}{random.Next(20)}",
+            "index" when hasPages && random.Next(2) == 0 => $"{random.Next(-50, 50)}",
             "same" => _lastKey,
             "oddity" => Pick(s_oddities),
             "pattern" => WithoutHighRange(

@@ -26,6 +26,9 @@ internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed, IReadOn
     private TimeSpan _lag;
     private string? _difference;
 
+    /// <summary>True if Holdfast has tiny pages.</summary>
+    public bool HasPages { get; init; }
+
     /// <summary>The commands to which Redis has given another reply than an error.</summary>
     public HashSet<string> Succeeded { get; } = [];
 
@@ -44,7 +47,7 @@ internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed, IReadOn
                     ["HELLO", _random.Next(2) == 0 ? "2" : "3"],
                 ]
             );
-            CommandGenerator generator = new(_random);
+            CommandGenerator generator = new(_random, HasPages);
             for (var batch = 0; batch < Batches && _difference is null; batch++)
             {
                 var client = _random.Next(2);
@@ -164,7 +167,7 @@ internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed, IReadOn
         {
             (name, ours, theirs) = queued
                 .Zip(ours.Items, theirs.Items)
-                .First(one => !ReplyRules.AreSame(one.First, one.Second, one.Third, [], _lag));
+                .First(one => !ReplyRules.AreSame(one.First, one.Second, one.Third, [], _lag, HasPages));
         }
 
         return $"Holdfast answers {name} with {Show(ours.ToString())} and not {Show(theirs.ToString())}";
@@ -176,7 +179,7 @@ internal sealed class RedisComparison(Uri holdfast, Uri redis, int seed, IReadOn
         var client = _clients[number];
         _history.Add($"  client {number}: {string.Join(' ', command.Select(word => $"\"{Show(word)}\""))} -> {Show(theirs)}");
         var (ourReply, theirReply) = (WireReply.Parse(ours), WireReply.Parse(theirs));
-        if (_difference is null && !ReplyRules.AreSame(name, ourReply, theirReply, client.Queued, _lag))
+        if (_difference is null && !ReplyRules.AreSame(name, ourReply, theirReply, client.Queued, _lag, HasPages))
         {
             _difference = $"{string.Join('\n', _history.TakeLast(25))}\n  {Describe(name, ourReply, theirReply, client.Queued)}";
         }

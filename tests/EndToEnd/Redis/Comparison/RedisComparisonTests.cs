@@ -38,6 +38,42 @@ public sealed class RedisComparisonTests
         Assert.DoesNotContain("\"level\":\"ERROR\"", holdfast.Output, StringComparison.Ordinal);
     }
 
+    /// <summary>With 1 byte, each item has a leaf of its own. With 64, leaves merge, and collections change between both forms.</summary>
+    [Theory]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    [InlineData(false, 1)]
+    [InlineData(false, 64)]
+    [InlineData(true, 64)]
+    public async Task Collections_in_tiny_pages_answer_random_commands_as_Redis_does(bool isOnPostgres, int pageBytes)
+    {
+        using var redis = await RealRedis.StartAsync();
+        using TemporaryFolder folder = new();
+        (string, string)[] settings =
+        [
+            ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
+            ("HOLDFAST__LISTING__KEY_FILE", folder.Write("listing.key", new string('k', 32))),
+            HoldfastProcess.LongDeadline,
+            TinyPages.Of(pageBytes),
+        ];
+        await using var postgres = isOnPostgres ? await RealPostgres.StartPrimaryAsync() : null;
+        await using var holdfast = postgres is null
+            ? await HoldfastProcess.StartAsync(folder.Combine("data"), durability: "relaxed", environment: settings)
+            : await HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), settings);
+        await TinyPages.WaitUntilUsedAsync(holdfast.Redis!);
+
+        Random seeds = new(TestRun.Seed + pageBytes);
+        for (var left = (TestRun.IsSoak ? 600 : 30) / (isOnPostgres ? 3 : 1); left > 0; left--)
+        {
+            var difference = await new RedisComparison(holdfast.Redis!, redis.Address, seeds.Next())
+            {
+                HasPages = true,
+            }.FindDifferenceAsync();
+            Assert.True(difference is null, $"{TestRun.Replay}.\n{difference}");
+        }
+
+        Assert.DoesNotContain("\"level\":\"ERROR\"", holdfast.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Atomic_keys_on_Cassandra_answer_random_commands_as_Redis_does()

@@ -5,7 +5,15 @@ internal static class ReplyRules
 {
     /// <param name="queued">The commands since the last MULTI.</param>
     /// <param name="lag">The longest time that has passed between a command's arrival at one server and at the other.</param>
-    public static bool AreSame(string name, WireReply ours, WireReply theirs, IReadOnlyList<string> queued, TimeSpan lag)
+    /// <param name="hasPages">True if a hash or a scan may have any order, as a large one has in Redis.</param>
+    public static bool AreSame(
+        string name,
+        WireReply ours,
+        WireReply theirs,
+        IReadOnlyList<string> queued,
+        TimeSpan lag,
+        bool hasPages = false
+    )
     {
         if (ours.ToString() == theirs.ToString())
         {
@@ -25,9 +33,13 @@ internal static class ReplyRules
         return name switch
         {
             "EXEC" => ours.Head == theirs.Head
-                && ours.Items.Index().All(item => AreSame(queued[item.Index], item.Item, theirs.Items[item.Index], [], lag)),
+                && ours.Items.Index()
+                    .All(item => AreSame(queued[item.Index], item.Item, theirs.Items[item.Index], [], lag, hasPages)),
             "KEYS" or "SMEMBERS" or "SINTER" or "SUNION" or "SDIFF" => Sorted(ours) == Sorted(theirs),
             "SCAN" or "SSCAN" => ours.Items.Select(Sorted).SequenceEqual(theirs.Items.Select(Sorted)),
+            "HKEYS" or "HVALS" when hasPages => Sorted(ours) == Sorted(theirs),
+            "HGETALL" when hasPages => SortedPairs(ours) == SortedPairs(theirs),
+            "HSCAN" or "ZSCAN" when hasPages => ours.Items.Select(SortedPairs).SequenceEqual(theirs.Items.Select(SortedPairs)),
             "SPOP" or "SRANDMEMBER" or "HRANDFIELD" or "ZRANDMEMBER" => Outline(ours) == Outline(theirs),
             "TTL" => AreNear(ours, theirs, 2 * lag.TotalSeconds),
             "PTTL" => AreNear(ours, theirs, 2 * lag.TotalMilliseconds),
@@ -46,6 +58,10 @@ internal static class ReplyRules
 
     private static string Sorted(WireReply reply) =>
         reply.Head + string.Concat(reply.Items.Select(item => item.ToString()).Order(StringComparer.Ordinal));
+
+    private static string SortedPairs(WireReply reply) =>
+        reply.Head
+        + string.Concat(reply.Items.Chunk(2).Select(pair => string.Concat<WireReply>(pair)).Order(StringComparer.Ordinal));
 
     /// <summary>The reply without the content of its strings and scores.</summary>
     private static string Outline(WireReply reply) =>

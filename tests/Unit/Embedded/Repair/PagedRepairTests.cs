@@ -87,7 +87,7 @@ public sealed class PagedRepairTests : IDisposable
     public async Task Damaged_sectors_of_the_journal_leave_usable_collections()
     {
         await AskAsync([.. Add(0, Count), .. Enumerable.Range(Count, 20).SelectMany(number => Add(number, 1))]);
-        var log = Directory.GetFiles(Path.Combine(_folder.Data, "journal"), "*.log").MaxBy(file => new FileInfo(file).Length)!;
+        var log = _folder.NewestLog();
         foreach (var sector in _random.GetItems(JournalFiles.SectorsOf(File.ReadAllBytes(log)).ToArray(), 10).Distinct())
         {
             Repairs.Spoil(log, sector + 100);
@@ -99,22 +99,25 @@ public sealed class PagedRepairTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    [InlineData(false, true)]
-    public async Task After_a_partly_lost_rename_only_the_new_name_has_the_pages(bool losesDelete, bool losesOwner)
+    [InlineData(true, true, false)]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public async Task After_a_partly_lost_rename_only_the_new_name_has_the_pages(bool losesDelete, bool losesOwner, bool isMerged)
     {
         var (from, to) = (EntryCalls.Key("old"), EntryCalls.Key("new", 3));
         StoredList list;
         await using (var store = _folder.Open())
         {
             list = await StoredList.CreateAsync(store, from);
+            await (isMerged ? store.MergeAsync() : Task.CompletedTask);
             var root = (await store.Read(from))!.Value;
             await store.Commit(new Change(ChangeKind.Put, to) { EntryKind = root.Kind, Value = new(root.Value.ToMemory()) });
             await store.Commit(
                 new(losesDelete ? ChangeKind.Check : ChangeKind.Delete, from),
                 PageOwner.Of(losesOwner ? from : to, lastNumber: 1).ToPut(list.Id)
             );
+            await (isMerged ? store.MergeAsync() : Task.CompletedTask);
         }
 
         RepairFormatFile();
