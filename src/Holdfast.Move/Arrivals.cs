@@ -8,7 +8,7 @@ namespace Holdfast.Move;
 /// One commit checks the marks and stores the entry. A store may lack such commits. There the entry is written with a time before the move,
 /// so that each later write or delete wins. Each failure is a <see cref="StoreFailedException"/>.
 /// </remarks>
-internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, Intake intake)
+internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore store, Intake intake)
 {
     /// <summary>The clocks of instances that backdate writes may differ by so much.</summary>
     private const long ClockMarginMs = TimeSpan.MillisecondsPerMinute;
@@ -29,12 +29,13 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
 
     /// <summary>Returns the old entry of a key, unless the new store alone decides about it. It stores nothing.</summary>
     public async Task<OldEntry?> PeekAsync(SessionKey key) =>
-        await IsSettledAsync(key) || await FetchAsync(key, needsVersion: true) is not { } entry
-            ? null
-            : entry with
-            {
-                Content = intake.FindObstacle(key, entry) is null ? entry.Content : null,
-            };
+        await IsSettledAsync(key) || await FetchAsync(key, intake.WholeIfPossible, needsVersion: true) is not { } entry ? null
+        : intake.TakesInParts(entry)
+            ? throw new StoreFailedException(
+                "the disk has no room for a large collection of the old store: free space",
+                StoreStatus.OutOfSpace
+            )
+        : entry with { Content = intake.FindObstacle(key, entry) is null ? entry.Content : null };
 
     public async Task<bool> IsSettledAsync(SessionKey key) =>
         await ExistsAsync(_marks.Of(key)) || await IsClosedAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value);
@@ -45,18 +46,22 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
     private async Task<List<NotTaken>> CopyAsync(int database, IReadOnlyList<byte[]> names, Change[] ticket)
     {
         List<NotTaken> notTaken = [];
-        await foreach (var entries in old.ReadAllAsync(database, names, needsFence: true))
+        await foreach (var entries in old.ReadAllAsync(database, names, needsFence: true, intake.Whole))
         {
             Dictionary<SessionKey, Change> puts = [];
             foreach (var (name, entry) in entries)
             {
-                if (intake.FindObstacle(Databases.KeyOf(database, name), entry) is { } obstacle)
+                var key = Databases.KeyOf(database, name);
+                if (intake.FindObstacle(key, await intake.MeasureAsync(old, key, entry, needsFence: true)) is { } obstacle)
                 {
                     notTaken.Add(new(database, obstacle));
                 }
+                else if (ComesInParts(entry))
+                {
+                    await SettleLargeAsync(key);
+                }
                 else
                 {
-                    var key = Databases.KeyOf(database, name);
                     puts[key] = PutOf(key, entry);
                 }
             }
@@ -82,7 +87,13 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
         Ticket.RunAsync(async ticket =>
         {
             var page = await old.ExportAsync(database, cursor);
-            await CopyAsync(database, [.. page.Entries], (some, isOpen) =>
+            var isRoot = page.Entries.ToLookup(entry => import.CollectionOf(entry) is not null);
+            foreach (var root in isRoot[true])
+            {
+                await CopySealedRootAsync(database, cursor, root, import, ticket);
+            }
+
+            await CopyAsync(database, [.. isRoot[false]], (some, isOpen) =>
                 import.ImportAsync(
                     database,
                     some,
@@ -117,9 +128,15 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
     /// <summary>Returns whether it has written anything.</summary>
     private async Task<bool> SettleAsync(SessionKey key, Change[] ticket)
     {
-        if (await FetchAsync(key, needsVersion: false) is not { } entry)
+        if (await FetchAsync(key, intake.Whole) is not { } entry)
         {
             return false;
+        }
+
+        if (ComesInParts(entry))
+        {
+            await SettleLargeAsync(key);
+            return true;
         }
 
         var (isOpen, mark) = (IsOpen(Databases.DatabaseOf(key.Utf8.Span)!.Value), _marks.Of(key));
@@ -139,10 +156,10 @@ internal sealed class Arrivals(MoveState move, OldStore old, IEntryStore store, 
         return await TryCommitAsync([Marks.Put(mark, entry.EndsAtMs), .. ticket]);
     }
 
-    private async Task<OldEntry?> FetchAsync(SessionKey key, bool needsVersion)
+    private async Task<OldEntry?> FetchAsync(SessionKey key, WholeLimit whole, bool needsVersion = false)
     {
         var (database, name) = (Databases.DatabaseOf(key.Utf8.Span)!.Value, Databases.NameOf(key).ToArray());
-        return await old.ReadAllAsync(database, [name], needsFence: true, needsVersion).SingleAsync() is [var (_, entry)]
+        return await old.ReadAllAsync(database, [name], needsFence: true, whole, needsVersion).SingleAsync() is [var (_, entry)]
             ? entry
             : null;
     }

@@ -1,4 +1,5 @@
 using Holdfast.Move.Old;
+using Holdfast.Move.Remote;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
@@ -35,7 +36,7 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
         var name = Databases.NameOf(key).ToArray();
-        var read = await old.ReadAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value, [name], needsVersions: true);
+        var read = await old.ReadAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value, [name], needsVersions: true, intake.Whole);
         if (read.IsFenced)
         {
             return await (await changeOver()).ReadAsync(key, cancellationToken);
@@ -45,6 +46,7 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
         {
             null => new(StoreStatus.NotFound),
             { Content: not null } entry => new(StoreStatus.Ok, entry.ToEntry(store.NowMs)),
+            var entry when intake.TakesInParts(entry) => new(StoreStatus.Ok, RemoteOf(key, entry)),
             var entry => EntryResult.Failed(
                 WriteResult.Permanent($"{old.Name} has the key, but {intake.FindObstacle(key, entry)}")
             ),
@@ -63,18 +65,29 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             var read = await old.ReadAsync(
                 database,
                 [.. keys.Select(key => Databases.NameOf(key).ToArray())],
-                needsVersions: true
+                needsVersions: true,
+                intake.Whole
             );
             if (read.IsFenced)
             {
                 return await (await changeOver()).ReadManyAsync(keys, wantsValue, cancellationToken);
             }
 
-            if (read.Entries.Count == keys.Count && !read.Entries.Any(entry => entry is { Content: null }))
+            if (
+                read.Entries.Count == keys.Count
+                && !read.Entries.Any(entry => entry is { Content: null } && !intake.TakesInParts(entry))
+            )
             {
                 return new(
                     WriteResult.Ok,
-                    [.. read.Entries.Select((entry, index) => entry?.ToEntry(store.NowMs).KeepValueIf(wantsValue, index))]
+                    [
+                        .. read.Entries.Select(
+                            (entry, index) =>
+                                entry is { IsLarge: true }
+                                    ? RemoteOf(keys[index], entry)
+                                    : entry?.ToEntry(store.NowMs).KeepValueIf(wantsValue, index)
+                        ),
+                    ]
                 );
             }
         }
@@ -88,6 +101,11 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
     /// </summary>
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {
+        if (RemoteCommit.NeedsOwnStore(changes))
+        {
+            return WriteResult.Exists;
+        }
+
         foreach (var change in changes.Where(MovingStore.IsOwn))
         {
             if (await store.CheckAsync(change, cancellationToken) is { Status: not StoreStatus.Ok } obstacle)
@@ -150,9 +168,9 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
             }
 
             isInDoubt = true;
-            result = await old.CommitAsync(forwarded) is { } answer
+            result = await old.CommitAsync(forwarded, RemoteCommit.StepsOf(forwarded, old.Ledger ?? old.Fence)) is { } answer
                 ? await answer.ThenAsync(token => CommitOwnAsync(changes, token), cancellationToken)
-                : await (await changeOver()).CommitAsync(changes, cancellationToken);
+                : await MovingStore.CommitAsync(await changeOver(), changes, cancellationToken);
             isInDoubt = isRepeat;
         }
         catch (StoreFailedException failure)
@@ -186,6 +204,8 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
 
         static bool ChangesNoValue(Change change) => change.Kind is ChangeKind.Check or ChangeKind.Renew;
     }
+
+    private Entry RemoteOf(SessionKey key, OldEntry entry) => new RemoteEntry(old, key, entry, store.NowMs).Entry;
 
     private ValueTask<WriteResult> CommitOwnAsync(Change[] changes, CancellationToken cancellationToken)
     {

@@ -36,7 +36,7 @@ internal interface IRoute
     /// <summary>As <see cref="IEntryStore.ReadManyAsync"/>, for the keys of clients.</summary>
     ValueTask<Snapshot> ReadManyAsync(IReadOnlyList<SessionKey> keys, WantsValue wantsValue, CancellationToken cancellationToken);
 
-    /// <summary>As <see cref="IEntryStore.CommitAsync"/>, but no basis has a value.</summary>
+    /// <summary>As <see cref="IEntryStore.CommitAsync"/>, but no basis has bytes.</summary>
     ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken);
 
     /// <inheritdoc cref="IKeyListing.CountAsync"/>

@@ -1,6 +1,8 @@
 using Holdfast.Configuration;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
+using Holdfast.Values;
+using Holdfast.Values.Paging;
 
 namespace Holdfast.Move;
 
@@ -8,8 +10,38 @@ namespace Holdfast.Move;
 /// <param name="WhyUnsupported">As <see cref="Capabilities.WhyUnsupported"/>.</param>
 internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported, int MostKeyBytes, int MostValueBytes)
 {
+    /// <summary>Tiny pages lower this number, so that tests need few items.</summary>
+    private const int MaxWholeItems = 1024;
+
+    /// <summary>An estimate from a sample is trusted only so many times below the limit.</summary>
+    private const int EstimateMargin = 16;
+
     public static Intake Of(LimitsOptions limits, RedisOptions redis, Func<SessionKey, Need, Limitation?> whyUnsupported) =>
-        new(whyUnsupported, limits.MaxKeyBytes, redis.MaxValueBytes) { DatabaseCount = redis.DatabaseCount };
+        new(whyUnsupported, limits.MaxKeyBytes, redis.MaxValueBytes)
+        {
+            DatabaseCount = redis.DatabaseCount,
+            Pages =
+                whyUnsupported(default, Need.MultiKeyCommits) is not null ? null
+                : redis.PageBytes > 0 ? PageLimits.Of(redis.PageBytes)
+                : PageLimits.Default,
+            MostCollectionBytes = redis.PageBytes > 0 ? redis.MaxCollectionBytes : redis.MaxValueBytes,
+        };
+
+    /// <summary>Null for a store that keeps each collection in one entry.</summary>
+    public PageLimits? Pages { get; init; }
+
+    /// <summary>Applies only with <see cref="Pages"/>.</summary>
+    public long MostCollectionBytes { get; init; }
+
+    /// <summary>Returns why this instance may not write new pages now, or null.</summary>
+    public Func<Limitation?> WhyNoNewPages { get; init; } = static () => null;
+
+    /// <summary>Larger collections are forwarded item by item, and copied in parts. An entry of .NET's cache never is.</summary>
+    public WholeLimit Whole =>
+        Pages is null ? WholeLimit.None : new(Math.Clamp(Pages.LeafBytes, DistributedCacheText.Fields, MaxWholeItems));
+
+    /// <summary>For a reader that can use only whole values.</summary>
+    public WholeLimit WholeIfPossible => Whole with { Bytes = MostValueBytes };
 
     /// <summary><c>redis.databases</c>.</summary>
     public int DatabaseCount { get; init; } = Databases.Count;
@@ -30,6 +62,28 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
         return database == 0 ? null : Explain(Databases.KeyOf(database, default), Need.Key, "this database");
     }
 
+    public bool TakesInParts(OldEntry entry) => entry.IsLarge && Pages is not null && entry.Bytes <= MostCollectionBytes;
+
+    /// <summary>Replaces the estimated size of a large collection by the exact one, if the limit may be near.</summary>
+    public async ValueTask<OldEntry> MeasureAsync(OldStore old, SessionKey key, OldEntry entry, bool needsFence) =>
+        entry.IsLarge && Pages is not null && entry.Bytes > MostCollectionBytes / EstimateMargin
+            ? entry with
+            {
+                Bytes = await new OldCollection(old, key, entry, needsFence).MeasureAsync(MostCollectionBytes),
+            }
+            : entry;
+
+    /// <exception cref="StoreFailedException">A collection that needs pages must wait.</exception>
+    public void DemandPages()
+    {
+        if (WhyNoNewPages() is { } reason)
+        {
+            throw new StoreFailedException(
+                $"a large collection cannot be copied, because {reason.Cause}. {reason.Remedy.TrimEnd('.')}"
+            );
+        }
+    }
+
     /// <summary>Returns why an entry cannot be taken, or null. The text has nothing of the key or the value.</summary>
     public string? FindObstacle(SessionKey key, OldEntry entry)
     {
@@ -38,9 +92,11 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
             return $"Holdfast lacks the type {entry.Type}";
         }
 
-        if (entry.Content is null)
+        if (entry.Content is null && !TakesInParts(entry))
         {
-            return $"the value is larger than limits.max_value_bytes ({MostValueBytes})";
+            return entry.IsLarge && Pages is not null && MostCollectionBytes > MostValueBytes
+                ? $"a collection may have at most {MostCollectionBytes} bytes"
+                : $"the value is larger than limits.max_value_bytes ({MostValueBytes})";
         }
 
         if (Databases.NameOf(key).Length > MostKeyBytes)
@@ -48,7 +104,7 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
             return $"the key is longer than limits.max_key_bytes ({MostKeyBytes})";
         }
 
-        return (entry.Content.Kind == Sessions.EntryKind.Bytes ? null : Explain(key, Need.Collections, $"the type {entry.Type}"))
+        return (entry.Content?.Kind == Sessions.EntryKind.Bytes ? null : Explain(key, Need.Collections, $"the type {entry.Type}"))
             ?? Explain(key, Need.Key, "this key");
     }
 

@@ -22,6 +22,9 @@ internal sealed class Marks(string moveId)
     /// <summary>The key of the <see cref="CopyTicket"/>.</summary>
     public SessionKey Ticket => Create("ticket");
 
+    /// <summary>The key of the <see cref="CopyClaim"/> for the entry with a mark.</summary>
+    public static SessionKey ClaimOf(SessionKey mark) => new((byte[])[.. mark.Utf8.Span, .. "/claim"u8]);
+
     /// <summary>The change after which nothing more comes into a database.</summary>
     public Change Close(int database) => Put(OfDatabase(database));
 

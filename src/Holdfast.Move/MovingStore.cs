@@ -1,4 +1,5 @@
 using Holdfast.Move.Old;
+using Holdfast.Move.Remote;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
@@ -58,6 +59,12 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
 
     public static bool IsOwn(Change change) => Databases.DatabaseOf(change.Key.Utf8.Span) is null;
 
+    /// <summary>A commit that has read a large collection before the change-over of a move in must run again.</summary>
+    public static ValueTask<WriteResult> CommitAsync(IRoute route, Change[] changes, CancellationToken cancellationToken) =>
+        route.Kind != RouteKind.Forwarding && RemoteCommit.NeedsOtherStore(changes)
+            ? new(WriteResult.Exists)
+            : route.CommitAsync(changes, cancellationToken);
+
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         _route is DirectRoute || Databases.DatabaseOf(key.Utf8.Span) is null
             ? store.ReadAsync(key, cancellationToken)
@@ -97,7 +104,12 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     private Capabilities WhileForwardingTo(IReplicas replicas) =>
         _whileForwarding is { } known && known.Replicas == replicas
             ? known
-            : _whileForwarding = DuringMove with { Replicas = replicas, PageOwners = null };
+            : _whileForwarding = DuringMove with
+            {
+                Replicas = replicas,
+                PageOwners = null,
+                ForwardsLargeCollections = store.Capabilities.PageOwners is not null,
+            };
 
     /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
     private Limitation? WhyUnsupportedDuringMove(SessionKey key, Need need)
@@ -121,17 +133,17 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
         var detached = Array.ConvertAll(changes.ToArray(), Detach);
         return Array.TrueForAll(detached, IsOwn)
             ? store.CommitAsync(detached, cancellationToken)
-            : RunAsync(route => route.CommitAsync(detached, cancellationToken), failure => failure);
+            : RunAsync(route => CommitAsync(route, detached, cancellationToken), failure => failure);
     }
 
     /// <summary>
-    /// Drops the value of the basis. That value may come from the other store, or be disposed before a route is done. A key without
+    /// Drops the bytes of the basis. They may come from the other store, or be disposed before a route is done. A key without
     /// versions needs a value to renew. With the condition <see cref="Condition.Present"/> its store reads that itself.
     /// </summary>
     private Change Detach(Change change) =>
         change with
         {
-            Basis = change.Basis with { Value = null! },
+            Basis = change.Basis with { Value = (change.Basis.Value as RemoteEntry)! },
             Condition =
                 change.Kind == ChangeKind.Renew && !store.Supports(change.Key, Need.Conditions)
                     ? Condition.Present

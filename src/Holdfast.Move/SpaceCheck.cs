@@ -13,6 +13,9 @@ internal static class SpaceCheck
     /// <summary>For the log, and for files that are being rewritten.</summary>
     private const double Margin = 1.5;
 
+    /// <summary>A larger value is an index of the whole site, and says nothing about other keys.</summary>
+    private const long UniqueBytes = 8 * 1024 * 1024;
+
     private const int SampledPages = 8;
     private const double BytesPerMebibyte = 1024 * 1024;
 
@@ -20,7 +23,18 @@ internal static class SpaceCheck
 
     /// <param name="sampled">The sizes of some values.</param>
     public static long Estimate(long keys, IReadOnlyCollection<long> sampled) =>
-        (long)(keys * (BytesPerEntry + (sampled.Count == 0 ? 0 : sampled.Average())) * Margin);
+        (long)(
+            (
+                (keys * (BytesPerEntry + sampled.Where(bytes => bytes <= UniqueBytes).DefaultIfEmpty().Average()))
+                + sampled.Where(bytes => bytes > UniqueBytes).Sum()
+            ) * Margin
+        );
+
+    /// <summary>0 for a value that is not taken. The pages of a sorted set have each member twice.</summary>
+    public static long BytesOf(OldEntry entry, Intake intake) =>
+        entry.Content is not null ? entry.Bytes
+        : intake.TakesInParts(entry) ? entry.Bytes * (entry.Type == "zset" ? 2 : 1)
+        : 0;
 
     /// <summary>Samples the first pages of each database. One huge value can distort that, so the memory of a Redis is the upper bound.</summary>
     private static async Task<long> EstimateAsync(OldStore old, Intake intake)
@@ -30,7 +44,7 @@ internal static class SpaceCheck
         {
             var sampled = isHoldfast
                 ? [.. (await old.ExportAsync(database, 0)).Entries.Select(entry => (long)entry.Bytes.Length)]
-                : await SampleAsync(old, database);
+                : await SampleAsync(old, intake, database);
             (bytes, allKeys) = (bytes + Estimate(keys, sampled), allKeys + keys);
         }
 
@@ -38,16 +52,16 @@ internal static class SpaceCheck
         return Math.Min(bytes, (long?)((memory + (allKeys * BytesPerEntry)) * Margin) ?? bytes);
     }
 
-    private static async Task<List<long>> SampleAsync(OldStore old, int database)
+    private static async Task<List<long>> SampleAsync(OldStore old, Intake intake, int database)
     {
         List<long> sampled = [];
         OldPage? page = null;
         for (var pages = 0; pages < SampledPages && page is not { Cursor: 0 }; pages++)
         {
             page = await old.ListAsync(database, page?.Cursor ?? 0);
-            await foreach (var entries in old.ReadAllAsync(database, page.Names, needsFence: false))
+            await foreach (var entries in old.ReadAllAsync(database, page.Names, needsFence: false, intake.Whole))
             {
-                sampled.AddRange(entries.Select(one => one.Entry.Content is null ? 0 : one.Entry.Bytes));
+                sampled.AddRange(entries.Select(one => BytesOf(one.Entry, intake)));
             }
         }
 

@@ -174,6 +174,19 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             return new(WriteResult.Unavailable("a sealed entry is damaged, or has the format of a later version"));
         }
 
+        if (
+            entries.Any(entry =>
+                EntrySeal.CollectionOf(entry.Bytes) is { } id && !changes.Any(change => change.Key == OwnerKey.Of(id))
+            )
+        )
+        {
+            return new(
+                WriteResult.Permanent(
+                    "a sealed entry is a large collection without its items: copy it with 'holdfast serve --from'"
+                )
+            );
+        }
+
         RowChange[] rows =
         [
             .. changes.Select(change => RowChange.Of(change, _ids, NowMs)),
@@ -181,6 +194,8 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         ];
         return CommitAsync(rows, cancellationToken);
     }
+
+    long? ISealedImport.CollectionOf(SealedEntry entry) => EntrySeal.CollectionOf(entry.Bytes);
 
     /// <inheritdoc/>
     public TFeature? GetFeature<TFeature>()

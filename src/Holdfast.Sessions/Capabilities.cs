@@ -27,6 +27,9 @@ internal record Capabilities
     /// <summary>True if other programs may change the entries too. Their deletes leave no record.</summary>
     public bool HasOtherWriters { get; init; }
 
+    /// <summary>True while a move forwards to a store that takes large collections without pages.</summary>
+    public bool ForwardsLargeCollections { get; init; }
+
     /// <summary>True at the first start after the restore of a backup.</summary>
     public bool IsJustRestored { get; init; }
 

@@ -63,6 +63,9 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True if <see cref="Value"/> is a whole array that nobody changes any more. A store may then keep it.</summary>
     internal bool IsValueImmutable { get; init; }
 
+    /// <summary>For a put while a move forwards: a collection of the other store, with its edits, in place of <see cref="Value"/>.</summary>
+    internal SessionValue? Edited { get; init; }
+
     /// <summary>True for a small put without which a delete would not hold, or a read would fail. A store that keeps space for deletes takes it from there.</summary>
     internal bool IsTombstone { get; init; }
 

@@ -1,6 +1,7 @@
 namespace Holdfast.Sessions;
 
 /// <summary>A feature of an <see cref="IEntryStore"/>: takes what an <see cref="ISealedExport"/> has handed out.</summary>
+/// <remarks>It refuses the root of a large collection, such as an <see cref="EntryKind.PagedHash"/>. Only a move brings its items.</remarks>
 public interface ISealedImport
 {
     /// <summary>Stores all entries if none of their keys has one and all conditions of the changes hold. Otherwise it stores none.</summary>
@@ -15,4 +16,7 @@ public interface ISealedImport
         IReadOnlyList<Change> changes,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Returns the id of the paged collection whose root an entry is, or null.</summary>
+    internal long? CollectionOf(SealedEntry entry) => null;
 }

@@ -25,9 +25,10 @@ internal sealed class CollectionBuilder : IMemoryMeter
     }
 
     /// <summary>Appends to a list. For the other types, each call may rewrite all pages, so use few and large parts.</summary>
-    /// <param name="part">A member of a sorted set that was added before must have the same score again.</param>
+    /// <param name="part">Its items replace earlier ones with their names. Within a part of a sorted set, a member with one score comes once.</param>
     public async ValueTask AddAsync(CollectionValue part)
     {
+        List<Row> rescored = [];
         foreach (var (index, rows) in _collection.Value.RowsOf(part).Index())
         {
             foreach (var row in rows)
@@ -37,12 +38,18 @@ internal sealed class CollectionBuilder : IMemoryMeter
                 {
                     await tree.InsertAsync(tree.Count, row.Value);
                 }
-                else
+                else if (
+                    await tree.PutAsync(row) is { } replaced
+                    && !replaced.Value.Span.SequenceEqual(row.Value.Span)
+                    && part is SortedSetValue
+                )
                 {
-                    await tree.PutAsync(row);
+                    rescored.Add(NameTree.Named(replaced));
                 }
             }
         }
+
+        await (_collection.Value is PagedSortedSet set && rescored.Count > 0 ? set.RemoveScoresAsync(rescored) : default);
     }
 
     /// <summary>Returns a tree for one edit.</summary>

@@ -30,7 +30,7 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
     /// <summary>Whether all instances on the storage are known to read pages.</summary>
     public Func<bool> AllPeersReadPages { get; set; } = static () => true;
 
-    private Limitation? WhyNoNewPages =>
+    public Limitation? WhyNoNewPages =>
         store.Capabilities.PageOwners is null ? s_noPages
         : options.PageBytes == 0 ? s_turnedOff
         : AllPeersReadPages() ? null
@@ -52,7 +52,10 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
     public void CheckSize(EntryValue value)
     {
         var limit = limits.CommandValueBytes;
-        if (value.TotalSize <= limit.Most || (value.TotalSize <= options.MaxCollectionBytes && WantsPages(value)))
+        if (
+            value.TotalSize <= limit.Most
+            || (value.TotalSize <= options.MaxCollectionBytes && (WantsPages(value) || IsForwarded(value)))
+        )
         {
             return;
         }
@@ -69,4 +72,8 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
                 : ($"a collection may have at most {options.MaxCollectionBytes} bytes", "Let the application remove old items.");
         throw new OperationException(cause, Outcome.ValueTooLarge, new(RefusalKind.Limit, cause, remedy));
     }
+
+    private bool IsForwarded(EntryValue value) =>
+        value is RemoteValue
+        || (value.Kind != EntryKind.Bytes && options.PageBytes > 0 && store.Capabilities.ForwardsLargeCollections);
 }

@@ -148,6 +148,7 @@ internal sealed class KeySlot(SessionKey key)
     {
         var isPrecaution = Change == ChangeKind.Check && StaysMissing;
         var kind = DroppedBy is null ? Change : ChangeKind.Check; // of a dropped write, only the condition remains
+        var edited = kind == ChangeKind.Put ? (Value as RemoteValue)?.Edited : null;
         return new(isPrecaution ? ChangeKind.Delete : kind, key, hasConditions ? Condition : Condition.Always)
         {
             IsPrecaution = isPrecaution,
@@ -155,8 +156,9 @@ internal sealed class KeySlot(SessionKey key)
             IsAbsolute = IsExpiryAbsolute,
             Basis = Basis ?? default,
             EntryKind = Paged?.Kind ?? Value?.Kind ?? default,
+            Edited = edited,
             Value =
-                kind == ChangeKind.Put && Value is not null
+                kind == ChangeKind.Put && Value is not null && edited is null
                     ? new(Paged is null ? ((PackedValue)Value).Encode() : Paged.Root)
                     : Body,
             IsValueImmutable = Change == ChangeKind.Put && (Paged is not null || Value is CollectionValue { IsEdited: true }),

@@ -78,7 +78,9 @@ internal sealed partial class Transaction
 
         if (Changes == Changes.None)
         {
-            return _moments <= 1 ? new(Attempt.Done.Instance) : CheckReadsAsync();
+            return _moments <= 1 ? new(Attempt.Done.Instance)
+                : MustCheckRemoteReads ? CheckRemoteReadsAsync()
+                : CheckReadsAsync();
         }
 
         var slots = UsedSlots();

@@ -28,6 +28,11 @@ internal sealed partial class Transaction : IPageCalls
             return EntryValue.Decode(entry.Kind, entry.Value.ToMemory(), this);
         }
 
+        if (entry.Value is IRemoteEntry remote)
+        {
+            return OpenRemote(key, remote);
+        }
+
         StoredCollection collection = new(key, entry.Kind, entry.Value.ToMemory(), PageContext);
         if (service.Repaired.NeedsCheck(collection.Id))
         {

@@ -49,7 +49,9 @@ internal sealed partial class Transaction
 
     /// <summary>The version and the expiry that the store has for a key; null for nothing.</summary>
     public async ValueTask<(long Version, long EndsAtMs)?> ReadStampAsync(SessionKey key) =>
-        await FindAsync(key, Reads.Metadata, static slot => slot?.Basis) is { } basis ? (basis.Version, ExpiryOf(key)) : null;
+        await FindAsync(key, Reads.Metadata, static slot => slot?.Basis) is { } basis
+            ? (await VersionOfAsync(key, basis), ExpiryOf(key))
+            : null;
 
     /// <summary>The expiry of a key that was read; 0 for never, and for a missing key. From now on, a renewal by another client is a conflict.</summary>
     public long ExpiryOf(SessionKey key)
@@ -153,7 +155,7 @@ internal sealed partial class Transaction
         if (
             MayWrite
             && !runner.HoldsLock
-            && slot.Value?.TotalSize >= LargeValueBytes
+            && slot.Value is not RemoteValue and { TotalSize: >= LargeValueBytes }
             && service.Store.Supports(slot.Key, Need.Conditions)
         )
         {

@@ -241,6 +241,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
         _slots = default;
         _expected?.Clear();
+        _remoteKeys = null;
         (_collections, _pageBytes) = (null, 0);
         (_flushes, _heldBytes, _writtenBytes, _replyBytes, _moments) = (null, 0, 0, 0, 0);
         (_messages, _audience, _commit, Changes) = (null, null, null, Changes.None);

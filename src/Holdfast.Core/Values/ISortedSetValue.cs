@@ -26,4 +26,11 @@ internal interface ISortedSetValue : INamedItems<SortedSetValue>
         await RemoveAsync(ranks);
         return popped;
     }
+
+    /// <param name="byScore">False if the ends are members.</param>
+    async ValueTask<Ranks> FindRangeAsync(RangeEnd lower, RangeEnd upper, bool byScore)
+    {
+        var start = await CountWhileAsync(lower.IsBefore);
+        return new(start, Math.Max(0, await CountWhileAsync(upper.IsBefore) - start));
+    }
 }

@@ -11,10 +11,11 @@ internal interface IOldEntries
 {
     /// <summary>Reads at least the first key, if there is one, and further ones while the answer is small.</summary>
     /// <param name="needsVersions">False to spare the old store the work.</param>
-    Task<OldRead> ReadAsync(string fence, int database, IReadOnlyList<byte[]> names, bool needsVersions);
+    Task<OldRead> ReadAsync(string fence, int database, IReadOnlyList<byte[]> names, bool needsVersions, WholeLimit whole);
 
     /// <summary>As <see cref="IEntryStore.CommitAsync"/>. Returns null if the fence is there, and the changes must go to the new store.</summary>
-    Task<WriteResult?> CommitAsync(string fence, IReadOnlyList<Change> changes);
+    /// <param name="steps">The checks and edits of large collections.</param>
+    Task<WriteResult?> CommitAsync(string fence, IReadOnlyList<Change> changes, IReadOnlyList<OldStep> steps);
 
     /// <summary>Returns the commands of a move that its user may not run, as far as the store tells. It changes nothing.</summary>
     Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence);

@@ -33,12 +33,17 @@ internal sealed class OldStore(
 
     public RedisUrl Url => url;
 
+    public TimeProvider Time => time;
+
+    /// <summary>The running copies of its large collections in this process.</summary>
+    public SharedCopies Copies { get; } = new();
+
     public IReplicas Replicas => field ??= new OldReplicas(this);
 
     /// <inheritdoc cref="OldPrimary.Name"/>
     public string Name => _primary.Name;
 
-    /// <summary>The key that a move out has in place of a fence. Lists leave it out.</summary>
+    /// <summary>The key that a move out has in place of a fence. Lists leave it out, and the drafts that begin with it.</summary>
     public string? Ledger { get; set; }
 
     /// <summary>The server lacks the databases from this number on. Only a move out looks for that.</summary>
@@ -123,9 +128,16 @@ internal sealed class OldStore(
     }
 
     /// <inheritdoc cref="IOldEntries.ReadAsync"/>
-    public async Task<OldRead> ReadAsync(int database, IReadOnlyList<byte[]> names, bool needsVersions = false)
+    public async Task<OldRead> ReadAsync(
+        int database,
+        IReadOnlyList<byte[]> names,
+        bool needsVersions = false,
+        WholeLimit? whole = null
+    )
     {
-        var read = await OnPrimaryAsync(known => known.Entries.ReadAsync(Fence, database, names, needsVersions));
+        var read = await OnPrimaryAsync(known =>
+            known.Entries.ReadAsync(Fence, database, names, needsVersions, whole ?? WholeLimit.None)
+        );
         if (read.Entries.Any(entry => entry is { HasFieldTtls: true }))
         {
             HasSeenFieldTtls = true;
@@ -140,13 +152,14 @@ internal sealed class OldStore(
         int database,
         IReadOnlyList<byte[]> names,
         bool needsFence,
+        WholeLimit whole,
         bool needsVersions = false
     )
     {
         for (var done = 0; done < names.Count; )
         {
             List<byte[]> asked = [.. names.Skip(done).Take(KeysPerPage)];
-            var read = await ReadAsync(database, asked, needsVersions);
+            var read = await ReadAsync(database, asked, needsVersions, whole);
             done += read.IsFenced || !needsFence ? read.Entries.Count : throw FenceLost();
             yield return
             [
@@ -157,12 +170,12 @@ internal sealed class OldStore(
 
     /// <inheritdoc cref="IOldEntries.CommitAsync"/>
     /// <remarks>If it throws, the changes may have been applied.</remarks>
-    public async Task<WriteResult?> CommitAsync(IReadOnlyList<Change> changes)
+    public async Task<WriteResult?> CommitAsync(IReadOnlyList<Change> changes, IReadOnlyList<OldStep> steps)
     {
         var introduction = await IntroduceAsync();
         try
         {
-            return await introduction.Entries.CommitAsync(Fence, changes);
+            return await introduction.Entries.CommitAsync(Fence, changes, steps);
         }
         catch (PrimaryChangedException)
         {
@@ -174,6 +187,22 @@ internal sealed class OldStore(
     /// <inheritdoc cref="ScriptedEntries.WriteCopiesAsync"/>
     public Task<long?> WriteCopiesAsync(IReadOnlyList<Change> changes, RedisValue[] rest) =>
         OnPrimaryAsync(known => ((ScriptedEntries)known.Entries).WriteCopiesAsync(Fence, changes, rest));
+
+    /// <inheritdoc cref="ScriptedEntries.WriteDraftAsync"/>
+    public Task<string> WriteDraftAsync(IReadOnlyList<Change> changes, RedisValue[] rest) =>
+        OnPrimaryAsync(known => ((ScriptedEntries)known.Entries).WriteDraftAsync(Fence, changes, rest));
+
+    /// <inheritdoc cref="ScriptedEntries.AskAsync"/>
+    public async Task<OldAnswer> AskAsync(string type, IReadOnlyList<OldStep> steps, long room)
+    {
+        var answer = await OnPrimaryAsync(known => ((ScriptedEntries)known.Entries).AskAsync(Fence, type, steps, room));
+        if (answer.HasFieldTtls)
+        {
+            HasSeenFieldTtls = true;
+        }
+
+        return answer;
+    }
 
     /// <inheritdoc cref="OldConnection.WaitUntilConnectedAsync"/>
     public async Task WaitUntilConnectedAsync(CancellationToken cancellationToken) =>
@@ -235,7 +264,9 @@ internal sealed class OldStore(
         }
 
         var own = Encoding.UTF8.GetBytes(Ledger ?? Fence);
-        var names = ((byte[][])reply[1]!).Where(name => !name.SequenceEqual(own));
+        var names = ((byte[][])reply[1]!).Where(name =>
+            Ledger is null ? !name.SequenceEqual(own) : !name.AsSpan().StartsWith(own)
+        );
         return new([.. names], CursorOf(reply), server.IsHoldfast ? (long)reply[2] : 0);
     }
 
@@ -253,6 +284,20 @@ internal sealed class OldStore(
         return new(WriteResult.Ok, [.. entries.Where(entry => !entry.Name.SequenceEqual(fence))], CursorOf(reply));
     }
 
+    /// <summary>Returns the next encrypted pages of a collection whose root <see cref="ExportAsync"/> has returned.</summary>
+    public async Task<(List<(long Number, byte[] Bytes)> Pages, long LastNumber, long Cursor)> ExportPagesAsync(
+        long collection,
+        long cursor
+    )
+    {
+        var reply = await ExecuteAsync(0, "EXPORTPAGES", cursor, collection);
+        return (
+            [.. ((RedisResult[])reply[1]!).Select(page => ((long)page[0], (byte[])page[1]!))],
+            (long)reply[2],
+            CursorOf(reply)
+        );
+    }
+
     /// <summary>What TYPE answers.</summary>
     public async Task<string> TypeOfAsync(int database, byte[] name) => (string)(await ExecuteAsync(database, "TYPE", name))!;
 
@@ -263,7 +308,7 @@ internal sealed class OldStore(
 
     private static long CursorOf(RedisResult page) => long.Parse((string)page[0]!, CultureInfo.InvariantCulture);
 
-    private StoreFailedException FenceLost() =>
+    public StoreFailedException FenceLost() =>
         new(
             $"{Name} lacks the key {Fence}, so it has lost data or is the wrong store: "
                 + "bring back the one that has it, or do without the rest by 'holdfast move abandon'"
@@ -309,7 +354,7 @@ internal sealed class OldStore(
         {
             // A read of no keys shows that scripts are allowed, and sets the clock before the first write.
             ScriptedEntries entries = new(primary, _clock, mostBytes, nowMs);
-            await entries.ReadAsync(Fence, 0, [], needsVersions: false);
+            await entries.ReadAsync(Fence, 0, [], needsVersions: false, WholeLimit.None);
             return _introduction = new(primary, entries);
         }
         catch (PrimaryChangedException)

@@ -23,13 +23,19 @@ internal sealed class StringEntries(OldConnection connection, Func<long> nowMs) 
     public static Limitation? WhyUnsupported(SessionKey key, Need need) =>
         need == Need.SessionCount || (need == Need.Key && HasKey(key)) ? null : s_limitation;
 
-    public async Task<OldRead> ReadAsync(string fence, int database, IReadOnlyList<byte[]> names, bool needsVersions)
+    public async Task<OldRead> ReadAsync(
+        string fence,
+        int database,
+        IReadOnlyList<byte[]> names,
+        bool needsVersions,
+        WholeLimit whole
+    )
     {
         var entry = names.Count > 0 && HasKey(Databases.KeyOf(database, names[0])) ? await ReadAsync(names[0]) : null;
         return new(await connection.ExistsAsync(fence), names.Count > 0 ? [entry] : []);
     }
 
-    public async Task<WriteResult?> CommitAsync(string fence, IReadOnlyList<Change> changes)
+    public async Task<WriteResult?> CommitAsync(string fence, IReadOnlyList<Change> changes, IReadOnlyList<OldStep> steps)
     {
         var first = WriteResult.Ok;
         foreach (var change in changes)

@@ -1,4 +1,4 @@
--- Parses and applies changes, for commit.lua and ledger.lua. KEYS[2] and the following have a key for each change.
+-- Parses and applies changes, for commit.lua, copies.lua and draft.lua. KEYS[2] and the following have a key for each change.
 -- From ARGV[5] on, each change has: its database, kind and condition, the version and the end of its basis, its own end,
 -- the command that writes it, the number of its items, and those. Kinds and conditions are named as in Change.cs.
 local changes, at = {}, 5
@@ -100,7 +100,7 @@ local function apply(change)
   if change.kind == 'Flush' then
     redis.call('FLUSHDB')
   elseif change.kind == 'Delete' then
-    redis.call('DEL', change.key)
+    redis.call(counters[change.version] and 'UNLINK' or 'DEL', change.key) -- a large collection is freed in the background
   elseif not collections[change.writer] then
     write(change)
   elseif not replace_in_place(change) then

@@ -1,4 +1,4 @@
--- Applies all changes if there is no fence and all their conditions hold.
+-- Applies all changes if there is no fence and all their conditions hold. The steps for large collections follow the changes.
 if is_fenced then
   return 'Fenced'
 end
@@ -8,6 +8,16 @@ local function lacks_sorted_sets(change)
   use(change.database)
   local reply = not is_redis and redis.pcall('ZCARD', change.key)
   return type(reply) == 'table' and string.find(reply.err, 'Unknown Redis command', 1, true)
+end
+
+-- The version of a large collection is its type. The steps check the items that were read.
+local function has_version(key, version)
+  local kind = redis.call('TYPE', key).ok
+  if counters[version] then
+    return kind == version
+  end
+  local _, items = read(key, kind)
+  return items and version_of(kind, items) == version
 end
 
 local function find_obstacle(change)
@@ -23,8 +33,7 @@ local function find_obstacle(change)
   elseif condition == 'Absent' or condition == 'Present' then
     return condition == 'Absent' and 'Exists'
   end
-  local kind, _, items = read(change.key)
-  local is_same = items and version_of(kind, items) == change.version
+  local is_same = has_version(change.key, change.version)
     and (condition == 'SameValue' or end_of(change.key) == change.basis_end)
   return not is_same and 'Exists'
 end
@@ -33,6 +42,15 @@ for _, change in ipairs(changes) do
   local obstacle = find_obstacle(change)
   if obstacle then
     return obstacle
+  end
+end
+local steps = steps_from(rest)
+if not all_hold(steps) then
+  return 'Exists'
+end
+for _, step in ipairs(steps) do
+  if step.role == 'Edit' then
+    run(step)
   end
 end
 -- A subscriber would take the key event "del" of a renamed key for a logout. If RENAME fails, the delete still removes the key.

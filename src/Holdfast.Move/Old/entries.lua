@@ -54,27 +54,26 @@ local function items_of(key, kind)
   return redis.call('LRANGE', key, 0, -1)
 end
 
--- Returns the type, the size as Holdfast would store it, and the items. A string has one item.
+-- Returns the size as Holdfast would store it, and the items. A string has one item.
 -- There are no items for a missing key, a type that Holdfast lacks, and a value that is too large.
-local function read(key)
-  local kind = redis.call('TYPE', key).ok
+local function read(key, kind)
   if kind == 'string' then
     local bytes = redis.call('STRLEN', key)
-    return kind, bytes, bytes <= most_bytes and { redis.call('GET', key) }
+    return bytes, bytes <= most_bytes and { redis.call('GET', key) }
   elseif not counters[kind] then
-    return kind, 0, false
+    return 0, false
   end
 
   local least_bytes = 4 + 4 * redis.call(counters[kind], key)
   if least_bytes > most_bytes then
-    return kind, least_bytes, false
+    return least_bytes, false
   end
   local items, bytes = items_of(key, kind), 4
   for index, item in ipairs(items) do
     local is_score = kind == 'zset' and index % 2 == 0
     bytes = bytes + (is_score and 8 or 4 + #item)
   end
-  return kind, bytes, bytes <= most_bytes and items
+  return bytes, bytes <= most_bytes and items
 end
 
 -- Returns the expiry of each field that has one. items are the fields and values of the hash.

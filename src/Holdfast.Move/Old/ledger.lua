@@ -1,44 +1,38 @@
--- Writes copies of a move out. The first change only names the ledger, and the others have a key of its database each.
--- After the changes, ARGV has 1 to hand the keys over or else 0, and then the name of each key in the ledger.
+-- The rules of the ledger of a move out, for copies.lua and draft.lua.
 -- The ledger has 'c' and the name for a copy, 'h' and the name for a key that was handed over, and 'final' from the first of those on.
-local ledger, hands_over, foreign = changes[1].key, ARGV[rest] == '1', 0
-if (changes[1].database ~= '0' and not succeeds('SELECT', changes[1].database)) or redis.call('EXISTS', ledger) == 0 then
-  return 'Closed'
-elseif hands_over then
-  -- A full Redis refuses only the first write of a script, and no ZREM. Reads and logouts must work, so a hand-over may exceed maxmemory.
-  redis.call('ZREM', ledger, '')
-  redis.call('ZADD', ledger, 'inf', 'final')
-elseif redis.call('ZSCORE', ledger, 'final') then
-  return 0
-end
 local now = now_ms()
 
-for index = 2, #changes do
-  local change, name = changes[index], ARGV[rest + index - 1]
-  local copy_ends = redis.call('ZSCORE', ledger, 'c' .. name)
-  local is_copy = copy_ends and (copy_ends == 'inf' or tonumber(copy_ends) >= now)
-  if change.kind == 'Delete' then
-    if is_copy then
-      apply(change)
-      redis.call('ZREM', ledger, 'c' .. name)
-    else
-      foreign = foreign + redis.call('EXISTS', change.key)
-    end
-  elseif not hands_over then
-    redis.call('ZADD', ledger, change.ends == '0' and 'inf' or change.ends, 'c' .. name)
-    apply(change)
-  elseif not redis.call('ZSCORE', ledger, 'h' .. name) then
-    if is_copy or redis.call('EXISTS', change.key) == 0 then
-      apply(change)
-    end
-    redis.call('ZADD', ledger, 'inf', 'h' .. name)
-    redis.call('ZREM', ledger, 'c' .. name)
+-- Selects the ledger's database. Returns 'Closed' without a ledger, and 'Final' for a mirror that comes too late.
+local function enter(ledger, hands_over)
+  if (ledger.database ~= '0' and not succeeds('SELECT', ledger.database)) or redis.call('EXISTS', ledger.key) == 0 then
+    return 'Closed'
+  elseif hands_over then
+    -- A full Redis refuses only the first write of a script, and no ZREM. Reads and logouts must work, so a hand-over may exceed maxmemory.
+    redis.call('ZREM', ledger.key, '')
+    redis.call('ZADD', ledger.key, 'inf', 'final')
+  elseif redis.call('ZSCORE', ledger.key, 'final') then
+    return 'Final'
   end
 end
 
--- ZREMRANGEBYSCORE has no LIMIT, and a long script would hold up its clients.
-local expired = redis.call('ZRANGEBYSCORE', ledger, 0, now - 1, 'LIMIT', 0, 1000)
-if #expired > 0 then
-  redis.call('ZREM', ledger, unpack(expired))
+local function is_copy(ledger, name)
+  local ends = redis.call('ZSCORE', ledger, 'c' .. name)
+  return ends and (ends == 'inf' or tonumber(ends) >= now)
 end
-return foreign
+
+local function may_hand_over(ledger, name, key)
+  return not redis.call('ZSCORE', ledger, 'h' .. name) and (is_copy(ledger, name) or redis.call('EXISTS', key) == 0)
+end
+
+local function note_copy(ledger, name, ends)
+  redis.call('ZADD', ledger, ends == '0' and 'inf' or ends, 'c' .. name)
+end
+
+local function forget_copy(ledger, name)
+  redis.call('ZREM', ledger, 'c' .. name, 'v' .. name)
+end
+
+local function note_handed_over(ledger, name)
+  redis.call('ZADD', ledger, 'inf', 'h' .. name)
+  forget_copy(ledger, name)
+end

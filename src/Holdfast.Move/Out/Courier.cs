@@ -1,28 +1,58 @@
 using System.Buffers;
 using Holdfast.Move.Old;
+using Holdfast.Pages.Repair;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move.Out;
 
 /// <summary>Brings the present state of keys from the store to Redis. Each failure is a <see cref="StoreFailedException"/>.</summary>
-internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, DepartureRecord record)
+internal sealed partial class Courier(
+    IEntryStore store,
+    OldStore redis,
+    Ledger ledger,
+    DepartureRecord record,
+    Intake intake,
+    RepairedCollections repaired
+)
 {
     private const int ReadsAtOnce = 16;
     private const int KeysPerScript = 250;
     private const int BytesPerScript = 4 * 1024 * 1024;
+
+    /// <summary>A request asks the ledger before it sends a larger value once more.</summary>
+    private const int LargeValueBytes = 64 * 1024;
 
     /// <summary>Some stores have TTLs of whole seconds, and the offset of the clocks is not exact.</summary>
     private const long ExpiryToleranceMs = 1_500;
 
     /// <summary>Before the switch. Returns how many of the keys are live, and how many another program has written to Redis.</summary>
     /// <param name="repeat">Gets each key that has changed meanwhile. This call may have overwritten the newer copy of another instance.</param>
-    public async Task<(long Live, long Foreign)> MirrorAsync(IEnumerable<SessionKey> keys, Action<SessionKey> repeat)
+    /// <param name="postpone">Gets the keys of paged collections, whose copies take long. Null to copy them too.</param>
+    public async Task<(long Live, long Foreign)> MirrorAsync(
+        IEnumerable<SessionKey> keys,
+        Action<SessionKey> repeat,
+        Action<SessionKey>? postpone = null
+    )
     {
         var (live, foreign) = (0L, 0L);
         await foreach (var (database, stored) in ReadAsync(keys))
         {
             live += stored.Count(copy => copy.Kind == ChangeKind.Put);
-            var outdated = IsUnneeded(database, stored) ? [] : await FindOutdatedAsync(database, stored);
+            if (IsUnneeded(database, stored))
+            {
+                continue;
+            }
+
+            foreach (var root in stored.Where(IsRoot))
+            {
+                if (postpone is not null || !await TryMirrorPagedAsync(database, root))
+                {
+                    (postpone ?? repeat)(root.Key);
+                }
+            }
+
+            stored.RemoveAll(IsRoot);
+            var outdated = await FindOutdatedAsync(database, stored);
             if (outdated.Count == 0)
             {
                 continue;
@@ -31,7 +61,7 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
             if (await ledger.WriteAsync(database, [.. outdated.Values], handsOver: false) is not { } met)
             {
                 foreign += await TryOpenAsync(database, outdated.Keys, handsOver: false)
-                    ? (await MirrorAsync(outdated.Keys, repeat)).Foreign
+                    ? (await MirrorAsync(outdated.Keys, repeat, postpone)).Foreign
                     : 0;
                 continue;
             }
@@ -58,13 +88,24 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
         {
             var live = stored.Where(copy => copy.Kind == ChangeKind.Put).Select(put => put.Key).ToList();
             held.AddRange(live);
+            if (IsUnneeded(database, stored))
+            {
+                continue;
+            }
+
+            var isLarge = stored.ToLookup(copy => IsRoot(copy) || copy.Value.Length > LargeValueBytes);
             if (
-                !IsUnneeded(database, stored)
-                && await ledger.WriteAsync(database, stored, handsOver: true) is null
+                isLarge.Contains(false)
+                && await ledger.WriteAsync(database, [.. isLarge[false]], handsOver: true) is null
                 && await TryOpenAsync(database, live, handsOver: true)
             )
             {
                 await HandOverAsync(live);
+            }
+
+            foreach (var large in isLarge[true])
+            {
+                await HandOverLargeAsync(database, large.Key, damaged);
             }
         }
 
@@ -72,6 +113,7 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
     }
 
     /// <summary>Returns a put for each live key and a delete for each missing one, in parts that fit one script.</summary>
+    /// <remarks>The put of a paged collection has only its root.</remarks>
     public async IAsyncEnumerable<(int Database, List<Change> Copies)> ReadAsync(
         IEnumerable<SessionKey> keys,
         Action<SessionKey, WriteResult>? damaged = null
@@ -159,7 +201,8 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
             var entries in redis.ReadAllAsync(
                 database,
                 stored.ConvertAll(copy => Databases.NameOf(copy.Key).ToArray()),
-                needsFence: false
+                needsFence: false,
+                intake.WholeIfPossible
             )
         )
         {
@@ -186,7 +229,10 @@ internal sealed class Courier(IEntryStore store, OldStore redis, Ledger ledger, 
         using var value = read.Entry?.Value;
         return (
             read.Entry is { } entry
-                ? PutOf(key, entry.Kind, value!.ToMemory().ToArray(), entry.EndsAtMs)
+                ? PutOf(key, entry.Kind, value!.ToMemory().ToArray(), entry.EndsAtMs) with
+                {
+                    Basis = entry.Kind.IsPaged() ? entry with { Value = null! } : default,
+                }
                 : new(ChangeKind.Delete, key),
             read.Result
         );

@@ -15,9 +15,15 @@ internal sealed class Departure : IAsyncDisposable
 
     private static readonly TimeSpan s_armingPause = TimeSpan.FromMilliseconds(250);
 
+    private static readonly TimeSpan s_longestRest = TimeSpan.FromMinutes(1);
+
     private readonly DepartureState _first;
     private readonly MoveContext _context;
     private readonly MirrorQueue _queue = new();
+
+    /// <summary>Paged collections wait apart, so that their copies hold up no logout.</summary>
+    private readonly MirrorQueue _pagedQueue = new();
+
     private readonly OldStore _redis;
     private readonly DepartureRecord _record;
     private readonly Ledger _ledger;
@@ -40,11 +46,11 @@ internal sealed class Departure : IAsyncDisposable
         _record = new(state, record, store);
         _ledger = new(state.Id, _redis);
         _redis.Ledger = _ledger.Key;
-        _courier = new(store, _redis, _ledger, _record);
+        _courier = new(store, _redis, _ledger, _record, intake, new(store, logger));
         _pages = new(store, _redis, _ledger, _courier, _queue, _record);
         _sweeper = new(store, _redis, _pages, _record, time);
         _sentinels = new(_redis, record, time, logger);
-        _forwarding = new(_redis, store, intake, () =>
+        _forwarding = new(_redis, store, intake with { MostCollectionBytes = long.MaxValue }, () =>
             throw new StoreFailedException($"{_redis.Name} has the key {_redis.Fence}: delete it")
         );
         _handingOver = new(store, _courier, _record, _forwarding);
@@ -134,19 +140,16 @@ internal sealed class Departure : IAsyncDisposable
     public Task AskSentinelsAsync(CancellationToken stopping) => _sentinels.AskSentinelsAsync(stopping);
 
     /// <summary>Copies keys from the queue. Returns true if more are waiting.</summary>
-    public async Task<bool> MirrorAsync()
+    public async Task<bool> MirrorAsync() => await MirrorAsync(_queue, _pagedQueue.NoteChanged) == KeysPerRound;
+
+    /// <summary>Copies paged collections from their queue. It then rests, because each login may change them again.</summary>
+    public async Task<bool> MirrorPagedAsync(CancellationToken stopping)
     {
-        var keys = _queue.Take(KeysPerRound);
-        try
-        {
-            await _courier.MirrorAsync(_record.Current.Phase <= DeparturePhase.Armed ? keys : [], _queue.NoteChanged);
-            return keys.Count == KeysPerRound;
-        }
-        catch (StoreFailedException)
-        {
-            keys.ForEach(_queue.NoteChanged);
-            throw;
-        }
+        var began = _context.Time.GetTimestamp();
+        await MirrorAsync(_pagedQueue, postpone: null);
+        var rest = WalkLease.RestFactor * _context.Time.GetElapsedTime(began);
+        await Task.Delay(rest < s_longestRest ? rest : s_longestRest, _context.Time, stopping);
+        return false;
     }
 
     /// <inheritdoc cref="Sweeper.TryRunAsync"/>
@@ -224,6 +227,22 @@ internal sealed class Departure : IAsyncDisposable
     public Task EraseCopyAsync() => _ledger.EraseAllAsync();
 
     public ValueTask DisposeAsync() => _redis.DisposeAsync();
+
+    /// <summary>Returns the number of keys.</summary>
+    private async Task<int> MirrorAsync(MirrorQueue queue, Action<SessionKey>? postpone)
+    {
+        var keys = queue.Take(KeysPerRound);
+        try
+        {
+            await _courier.MirrorAsync(_record.Current.Phase <= DeparturePhase.Armed ? keys : [], _queue.NoteChanged, postpone);
+            return keys.Count;
+        }
+        catch (StoreFailedException)
+        {
+            keys.ForEach(queue.NoteChanged);
+            throw;
+        }
+    }
 
     private List<string> FindUnarmed(DepartureState state) =>
         [

@@ -30,6 +30,7 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
     public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
         [
             Loop(MirrorLoop, s_mirrorPause, (departure, _) => departure.MirrorAsync()),
+            Loop("paged mirror", s_pause, (departure, stopping) => departure.MirrorPagedAsync(stopping)),
             Loop("sweep", s_pause, (departure, stopping) => departure.SweepAsync(stopping)),
             Loop("new primary", s_pause, async (departure, stopping) =>
             {

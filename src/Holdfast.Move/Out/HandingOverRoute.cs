@@ -1,10 +1,14 @@
 using Holdfast.Move.Old;
+using Holdfast.Move.Remote;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move.Out;
 
 /// <summary>Serves from Redis, and first hands over what the store has for the keys of a request.</summary>
-/// <remarks>The store gets the changes of the keys that it has. So if Redis loses a hand-over, the second one undoes no logout.</remarks>
+/// <remarks>
+/// The store gets the changes of the keys that it has, except the edits of a large collection. So if Redis loses a hand-over, the second
+/// one brings back no deleted key.
+/// </remarks>
 internal sealed class HandingOverRoute(IEntryStore store, Courier courier, DepartureRecord record, ForwardingRoute redis) : IRoute
 {
     public RouteKind Kind => RouteKind.Forwarding;
@@ -33,6 +37,11 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
 
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {
+        if (RemoteCommit.NeedsOwnStore(changes))
+        {
+            return WriteResult.Exists;
+        }
+
         var byFlush = changes.Where(change => !MovingStore.IsOwn(change)).ToLookup(change => change.Kind == ChangeKind.Flush);
         HashSet<SessionKey> held = [];
         held.UnionWith(await courier.HandOverAsync(byFlush[false].Select(change => change.Key), (key, _) => held.Add(key)));
@@ -53,7 +62,8 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
         // Redis has the values, so a failure here fails no request. The engine reports it.
         async ValueTask<WriteResult> UpdateStoreAsync(CancellationToken token)
         {
-            var puts = byFlush[false].Where(change => change.Kind == ChangeKind.Put && held.Contains(change.Key));
+            var puts = byFlush[false]
+                .Where(change => change is { Kind: ChangeKind.Put, Edited: null } && held.Contains(change.Key));
             await Task.WhenAll(
                 puts.Select(put =>
                     store

@@ -35,6 +35,16 @@ internal sealed class Ledger(string id, OldStore redis)
         return found
         """;
 
+    private const string CloseScript = """
+        if ARGV[1] ~= '0' then
+          redis.call('SELECT', ARGV[1])
+        end
+        for _, draft in ipairs(redis.call('ZRANGEBYSCORE', KEYS[1], '-inf', '-inf')) do
+          redis.call('UNLINK', draft)
+        end
+        return redis.call('UNLINK', KEYS[1])
+        """;
+
     public string Key { get; } = $"holdfast:move-out:{id}";
 
     public static string Lacks(int database) =>
@@ -86,11 +96,14 @@ internal sealed class Ledger(string id, OldStore redis)
             ? (bool[])found!
             : null;
 
+    public async Task<bool> IsHandedOverAsync(int database, SessionKey key) =>
+        await FindAsync(database, [new(SealedEntry.NameOf(key), 0, [])], isHandedOver: true) is [true];
+
     public async Task CloseAllAsync()
     {
         foreach (var database in await ListOpenAsync())
         {
-            await (await redis.ConnectAsync()).ExecuteAsync(database, "UNLINK", Key);
+            await RunAsync(CloseScript, [database]);
         }
     }
 
@@ -115,7 +128,7 @@ internal sealed class Ledger(string id, OldStore redis)
         await CloseAllAsync();
     }
 
-    private static RedisValue NameOf(byte[] sealedName) => sealedName[..NameBytes];
+    public static byte[] NameOf(byte[] sealedName) => sealedName[..NameBytes];
 
     private async Task<RedisResult> RunAsync(string script, RedisValue[] arguments) =>
         await (await redis.ConnectAsync()).EvaluateAsync(script, [Key], arguments);

@@ -1,5 +1,6 @@
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
+using Holdfast.Values.Paging;
 
 namespace Holdfast.Move.Out;
 
@@ -39,7 +40,8 @@ internal sealed class MirroringRoute(
 
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {
-        var checksFence = record.MayBeFenced;
+        var checksFence =
+            record.MayBeFenced || (store.Supports(Need.MultiKeyCommits) && Array.Exists(changes, PutsLargeCollection));
         var isAtomic = checksFence && store.Supports(Need.MultiKeyCommits);
         var result = await store.CommitAsync(checksFence ? [.. changes, record.IsUnfenced] : changes, cancellationToken);
         return await FinishAsync(result, cancellationToken);
@@ -64,6 +66,10 @@ internal sealed class MirroringRoute(
     public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
         _direct.ListAsync(database, cursor, count, cancellationToken);
 
+    /// <summary>Such a put must never come late: the store lacks the edits that Redis has got since the hand-over.</summary>
+    private static bool PutsLargeCollection(Change change) =>
+        change.EntryKind.IsPaged() || (change.EntryKind != EntryKind.Bytes && !PageLimits.Default.IsSmall(change.Value.Length));
+
     /// <summary>
     /// A commit that has not checked the fence atomically may have come after the hand-over of its keys. So Redis gets what the store has
     /// for them now. The changes themselves could undo a logout that has followed them.
@@ -74,6 +80,7 @@ internal sealed class MirroringRoute(
         var present = await courier
             .ReadAsync(written.Select(change => change.Key))
             .SelectMany(part => part.Copies)
+            .Where(copy => !copy.EntryKind.IsPaged()) // a later commit has put that root, and still before the fence
             .ToArrayAsync(cancellationToken);
         return await afterSwitch.CommitAsync(present, cancellationToken);
     }

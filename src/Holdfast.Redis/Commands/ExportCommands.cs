@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Operations;
+using Holdfast.Pages;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
@@ -13,11 +14,14 @@ namespace Holdfast.Redis.Commands;
 internal static class ExportCommands
 {
     private const int KeysPerPage = 250;
+    private const int PagesPerReply = 256;
+    private const int UsualPageBytes = 8 * 1024;
 
     public static readonly Command[] Rows =
     [
         new("EXPORTKEYS", 2, Keys.None, Operation.Read | Operation.List, ExportKeysAsync, Traits.NotInScripts),
         new("EXPORTSEALED", 2, Keys.None, Operation.Read | Operation.List, ExportSealedAsync, Traits.NotInScripts),
+        new("EXPORTPAGES", 3, Keys.None, Operation.Read | Operation.List, ExportPagesAsync, Traits.NotInScripts),
     ];
 
     /// <summary>Answers the next cursor, the names, and the number of entries that were passed over because their keys are not stored.</summary>
@@ -50,6 +54,40 @@ internal static class ExportCommands
             Reply.Array(Reply.String(entry.Name), Reply.Integer(entry.EndsAtMs), Reply.String(entry.Bytes))
         );
         return Page(page.Cursor, Reply.Array([.. entries]));
+    }
+
+    /// <summary>
+    /// Takes the id in a sealed root. Answers the next cursor, the number and the encrypted bytes of some pages, and the collection's last
+    /// number, which is -1 for an unknown id, and for a collection that no client has used since a repair.
+    /// </summary>
+    private static async ValueTask<Reply> ExportPagesAsync(Call call)
+    {
+        var (cursor, collection, calls) = (Admit(call), call.IntegerAt(2), call.Transaction.Calls);
+        using var owner = calls.EntryOf(await calls.ReadAsync(OwnerKey.Of(collection)), default)?.Value;
+        var last =
+            owner is null || call.Server.Sessions.Repaired.NeedsCheck(collection)
+                ? -1
+                : PageOwner.Decode(owner.ToMemory().Span).LastNumber;
+        if (cursor > last)
+        {
+            return Page(0, Reply.Array([]), Reply.Integer(last));
+        }
+
+        // A page can have one item of the largest size. The first page always comes, and the others while there is room.
+        long room = PageUpload.BytesPerCommit;
+        var numbers = Enumerable.Sequence(cursor, Math.Min(cursor + PagesPerReply - 1, last), 1).ToList();
+        var read = await calls.ReadManyAsync(numbers.ConvertAll(number => PageKeys.Page(collection, number)), (index, length) =>
+            index == 0 || length <= UsualPageBytes || Interlocked.Add(ref room, -length) >= 0
+        );
+        var taken = numbers.Zip(read.Entries.TakeWhile(entry => entry?.Value != BytesValue.Omitted)).ToList();
+        Reply[] pages =
+        [
+            .. from page in taken
+            where page.Second is not null
+            select Reply.Array(Reply.Integer(page.First), Reply.String(page.Second!.Value.Value.ToMemory().ToArray())),
+        ];
+        read.DisposeValues();
+        return Page(cursor + taken.Count > last ? 0 : cursor + taken.Count, Reply.Array(pages), Reply.Integer(last));
     }
 
     /// <summary>Returns the cursor. A caller with prefixes is refused, because its copy would be incomplete.</summary>

@@ -69,13 +69,9 @@ internal sealed record RangeQuery(Func<ISortedSetValue, ValueTask<Ranks>> FindAs
         // From the right, the upper end is named first.
         Func<ISortedSetValue, ValueTask<Ranks>> Between(BoundReader read)
         {
-            var isBeforeStart = read(arguments[side == Side.Left ? first : first + 1], isUpper: false);
-            var isBeforeEnd = read(arguments[side == Side.Left ? first + 1 : first], isUpper: true);
-            return async set =>
-            {
-                var start = await set.CountWhileAsync(isBeforeStart);
-                return new Ranks(start, Math.Max(0, await set.CountWhileAsync(isBeforeEnd) - start)).Page(skipped, limit, side);
-            };
+            var (min, max) = (arguments[side == Side.Left ? first : first + 1], arguments[side == Side.Left ? first + 1 : first]);
+            (RangeEnd lower, RangeEnd upper) = (new(min, read(min, isUpper: false)), new(max, read(max, isUpper: true)));
+            return async set => (await set.FindRangeAsync(lower, upper, by == RangeBy.Score)).Page(skipped, limit, side);
         }
     }
 

@@ -82,7 +82,7 @@ internal static class SortedSetCommands
         }
 
         var set = await ReadAsync(call);
-        var (before, changed) = (set.Count, 0);
+        var (added, changed) = (0, 0);
         var stored = await set.SelectAsync(given.Select(scored => scored.Member));
         Dictionary<ReadOnlyMemory<byte>, double> scores = new(BytesComparer.Instance);
         double? result = null;
@@ -94,6 +94,7 @@ internal static class SortedSetCommands
             {
                 scores[member] = result.Value;
                 changed++;
+                added += old is null ? 1 : 0;
             }
         }
 
@@ -103,9 +104,7 @@ internal static class SortedSetCommands
             await call.SaveAsync(call.Key, set);
         }
 
-        return options.Increments
-            ? ScoreReplies.Score(result)
-            : Reply.Integer(options.CountsChanged ? changed : set.Count - before);
+        return options.Increments ? ScoreReplies.Score(result) : Reply.Integer(options.CountsChanged ? changed : added);
     }
 
     private static async ValueTask<Reply> RemoveAsync(Call call)

@@ -132,7 +132,9 @@ internal sealed class HoldfastServer : IAsyncDisposable
 
         _options.Move.ReadPassword = _options.ReaderOf("move.password");
         _options.Move.ReadSentinelPassword = _options.ReaderOf("move.sentinel_password");
-        var mover = _mover = new Mover(_options.Move, Intake.Of(_options.Limits, _options.Redis, _store.WhyUnsupported), _store, _time, _logger);
+        PagePolicy? pages = null; // the service needs the mover's store, and exists before the mover copies
+        var intake = Intake.Of(_options.Limits, _options.Redis, _store.WhyUnsupported) with { WhyNoNewPages = () => pages!.WhyNoNewPages };
+        var mover = _mover = new Mover(_options.Move, intake, _store, _time, _logger);
         _health.ReadMove = () => mover.Health;
         _health.Use(_store);
         _endpoints.Peers = _peers = _engine.Capabilities.IsShared ? WatchPeers(mover.Store, meters) : null;
@@ -141,6 +143,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _names = NameUpkeep.For(_store.Capabilities, () => _peers is null ? [] : _peers.ReadRows(), _time, _logger);
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background);
+        pages = doors.Sessions.Pages;
         doors.Sessions.Users.HadPeerSince = sinceMs => _peers?.HadPeerSince(sinceMs) is true;
         doors.Sessions.Users.HasOlderPeer = () => _peers?.Read().Any(peer => !peer.Row.KeepsHistory) is true;
         doors.Sessions.Pages.AllPeersReadPages = () => _peers is null || _peers.ReadRows()?.All(row => row.ReadsPages) is true;

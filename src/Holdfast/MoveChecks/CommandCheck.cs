@@ -21,6 +21,7 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
         "ACL",
         "ACL LIST",
         "EXPORTKEYS",
+        "EXPORTPAGES",
         "EXPORTSEALED",
         "HPEXPIRETIME",
         "PUBSUB",

@@ -151,14 +151,15 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         List<long> sizes = [];
         var withFieldTtls = 0;
         List<NotTaken> notTaken = [];
-        await foreach (var entries in old.ReadAllAsync(database, names, needsFence: false))
+        await foreach (var entries in old.ReadAllAsync(database, names, needsFence: false, intake.WholeIfPossible))
         {
-            foreach (var (name, entry) in entries)
+            foreach (var (name, found) in entries)
             {
+                var entry = await intake.MeasureAsync(old, Databases.KeyOf(database, name), found, needsFence: false);
                 report.Types[entry.Type] = report.Types.GetValueOrDefault(entry.Type) + 1;
                 _hasKeysWithConditions |= intake.WhyUnsupported(Databases.KeyOf(database, name), Need.Conditions) is null;
                 report.LargestBytes = Math.Max(report.LargestBytes, entry.Bytes);
-                sizes.Add(entry.Content is null ? 0 : entry.Bytes);
+                sizes.Add(SpaceCheck.BytesOf(entry, intake));
                 withFieldTtls += entry.HasFieldTtls ? 1 : 0;
                 if (intake.FindObstacle(Databases.KeyOf(database, name), entry) is { } obstacle)
                 {

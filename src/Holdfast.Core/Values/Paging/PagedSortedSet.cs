@@ -70,6 +70,9 @@ internal sealed class PagedSortedSet(Pager pager, ReadOnlyMemory<byte> root)
         }
     }
 
+    /// <summary>Removes the former places of members that <see cref="RowsOf"/> has given another score.</summary>
+    public async ValueTask RemoveScoresAsync(List<Row> named) => await Ordered.RemoveAsync(named.ConvertAll(KeyOf));
+
     public override IEnumerable<Row>[] RowsOf(CollectionValue packed)
     {
         var members = ((SortedSetValue)packed).Members;

@@ -27,7 +27,7 @@ internal static class CommandShapes
     [
         .. CommandTable
             .All.Select(command => command.Name)
-            .Except(["EXPORTKEYS", "EXPORTSEALED", "PROXY", .. MessageCommands.Rows.Select(row => row.Name)])
+            .Except(["EXPORTKEYS", "EXPORTPAGES", "EXPORTSEALED", "PROXY", .. MessageCommands.Rows.Select(row => row.Name)])
             .Except(["BGSAVE", "LASTSAVE", "WAIT"]), // their replies depend on backups and replicas, and have their own tests
     ];
 

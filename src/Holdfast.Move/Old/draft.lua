@@ -1,0 +1,61 @@
+-- Writes a large collection of a move out in parts. They gather in a draft, which replaces the key in one step.
+-- The changes name the ledger, the draft with the next items, the claim, and the key with its end. Then ARGV has the step, 1 for a
+-- hand-over, the key's name in the ledger, its version, and the text of the claim before and after this step. Draft.cs names the results.
+-- The ledger has 'v' and the name for the version of a copy, as a negative score. It has each draft and claim with the score -inf.
+local ledger, draft, claim, target = changes[1].key, changes[2], changes[3].key, changes[4]
+local step, hands_over, name, version, before, after = ARGV[rest], ARGV[rest + 1] == '1', unpack(ARGV, rest + 2, rest + 5)
+local ttl_ms, take_over_ms = 600000, 5000
+
+local function discard(result)
+  redis.call('UNLINK', draft.key, claim)
+  redis.call('ZREM', ledger, draft.key, claim)
+  return result
+end
+
+local state = enter(changes[1], hands_over)
+if state == 'Closed' then
+  return state
+end
+local holder = redis.call('GET', claim)
+local is_settled = state == 'Final' or (hands_over and not may_hand_over(ledger, name, target.key))
+if is_settled or step == 'Discard' then
+  if is_settled and hands_over then
+    note_handed_over(ledger, name)
+  end
+  return holder == before and discard('Done') or 'Done'
+end
+
+if step == 'Begin' then
+  if not hands_over and tonumber(redis.call('ZSCORE', ledger, 'v' .. name)) == tonumber(version) and redis.call('EXISTS', target.key) == 1 then
+    if end_of(target.key) ~= tonumber(target.ends) then
+      note_copy(ledger, name, target.ends)
+      apply(target)
+    end
+    return 'Done'
+  end
+  -- A claim begins with ARGV[rest + 1], so a hand-over waits for no mirror.
+  if holder and string.sub(holder, 1, 1) == ARGV[rest + 1] and redis.call('PTTL', claim) > ttl_ms - take_over_ms then
+    return 'Busy'
+  end
+  redis.call('ZADD', ledger, '-inf', draft.key, '-inf', claim)
+  redis.call('UNLINK', draft.key)
+elseif holder ~= before or (step ~= 'First' and redis.call('EXISTS', draft.key) == 0) then
+  return 'Busy'
+elseif step == 'Publish' then
+  -- The former copy leaves with the claim. RENAME would block Redis while it frees that copy, and UNLINK would send the event "del".
+  succeeds('RENAME', target.key, claim)
+  redis.call('RENAME', draft.key, target.key)
+  apply(target)
+  if hands_over then
+    note_handed_over(ledger, name)
+  else
+    note_copy(ledger, name, target.ends)
+    redis.call('ZADD', ledger, version, 'v' .. name)
+  end
+  return discard('Done')
+else
+  write(draft)
+  redis.call('PEXPIRE', draft.key, ttl_ms)
+end
+redis.call('SET', claim, after, 'PX', ttl_ms)
+return 'Open'

@@ -1,0 +1,57 @@
+-- Parses and runs commands on large collections, for ask.lua and commit.lua. Each step has: its role as in OldStep.cs, its database,
+-- the expected digest or number, the number of its words, and those.
+local function steps_from(at)
+  local steps = {}
+  while at <= #ARGV do
+    local last = at + 3 + tonumber(ARGV[at + 3])
+    steps[#steps + 1] = { role = ARGV[at], database = ARGV[at + 1], expected = ARGV[at + 2], first = at + 4, last = last }
+    at = last + 1
+  end
+  return steps
+end
+
+-- Redis 5 lacks LPOS.
+local function indexes_of(key, element)
+  local indexes = redis.pcall('LPOS', key, element, 'COUNT', 0)
+  if indexes.err then
+    indexes = {}
+    for start = 0, redis.call('LLEN', key) - 1, 1000 do
+      for offset, found in ipairs(redis.call('LRANGE', key, start, start + 999)) do
+        indexes[#indexes + 1] = found == element and start + offset - 1 or nil
+      end
+    end
+  end
+  return indexes
+end
+
+-- Returns the reply as a flat list. The cursor of a scan comes last.
+local function run(step)
+  use(step.database)
+  if ARGV[step.first] == 'LPOS' then
+    return indexes_of(ARGV[step.first + 1], ARGV[step.last])
+  end
+  local reply = redis.call(unpack(ARGV, step.first, step.last))
+  if type(reply) ~= 'table' then
+    return { reply or nil }
+  elseif type(reply[2]) == 'table' then
+    table.insert(reply[2], reply[1])
+    return reply[2]
+  end
+  return reply
+end
+
+local checks = {
+  SameReply = function(items, expected) return version_of('', items) == expected end,
+  SameLength = function(items, expected) return #items == tonumber(expected) end,
+  Equal = function(items, expected) return items[1] == tonumber(expected) end,
+  Above = function(items, expected) return items[1] > tonumber(expected) end,
+}
+
+local function all_hold(steps)
+  for _, step in ipairs(steps) do
+    if checks[step.role] and not checks[step.role](run(step), step.expected) then
+      return false
+    end
+  end
+  return true
+end

@@ -1,0 +1,66 @@
+using System.Globalization;
+using Holdfast.Move.Old;
+using Holdfast.Operations;
+using Holdfast.Sessions;
+using Holdfast.Values;
+
+namespace Holdfast.Move.Remote;
+
+/// <summary>A <see cref="RemoteEntry"/> as commands see it: the stored items, with the edits of the attempt laid over them.</summary>
+/// <param name="counter">The command that counts the items.</param>
+internal abstract class RemoteCollection(RemoteEntry entry, string counter) : RemoteValue, ICollectionValue
+{
+    public sealed override SessionValue Edited => entry;
+
+    public sealed override EntryKind Kind => entry.Kind;
+
+    public sealed override string TypeName => OldContent.TypeOf(Kind);
+
+    public sealed override long TotalSize => (entry.StoredCount + Growth) * entry.BytesPerItem;
+
+    /// <summary>Once a command has asked for it, each item that another client adds or removes is a conflict.</summary>
+    public int Count =>
+        entry.DependOnCount(counter) + Growth is >= 0 and var count ? count : throw entry.Transaction.EndInConflict();
+
+    public bool IsEmpty
+    {
+        get
+        {
+            if (entry.StoredCount + Growth <= 0)
+            {
+                return Count == 0;
+            }
+
+            if (Growth < 0)
+            {
+                entry.Demand(entry.Read(counter), StepRole.Above, -Growth);
+            }
+
+            return false;
+        }
+    }
+
+    protected RemoteEntry Entry => entry;
+
+    /// <summary>What the edits add to the count.</summary>
+    protected int Growth { get; set; }
+
+    protected abstract OldStep ReadOfAll { get; }
+
+    public sealed override async ValueTask<long> ReadVersionAsync()
+    {
+        var limit = entry.Transaction.Service.Limits.CommandValueBytes;
+        return TotalSize <= limit.Most
+            ? long.Parse(
+                (await entry.AskAsync([ReadOfAll], entry.StoredCount))[0].Digest,
+                NumberStyles.HexNumber,
+                CultureInfo.InvariantCulture
+            )
+            : throw OperationException.Beyond(
+                $"while a move forwards, WATCH takes no collection above {limit.Setting} ({limit.Most})",
+                "Use a script in the application, or keep this client on the other store."
+            );
+    }
+
+    protected static int NumberOf(ReadOnlyMemory<byte> item) => (int)Integers.Parse(item.Span)!.Value;
+}

@@ -1,0 +1,141 @@
+using System.Buffers;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+using Holdfast.Transactions;
+using Holdfast.Values;
+using StackExchange.Redis;
+
+namespace Holdfast.Move.Remote;
+
+/// <summary>A large collection of the other store, with what one attempt has read of it, and the edits for its commit.</summary>
+/// <remarks>Only those reads can conflict. So clients that add different members to one index never hinder each other.</remarks>
+internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, long nowMs) : SessionValue, IRemoteEntry
+{
+    /// <summary>Each read repeats up to so many earlier ones. A work that only reads then needs no commit.</summary>
+    private const int FewChecks = 8;
+
+    private const int FewBytes = 64 * 1024;
+
+    /// <summary>Lua's unpack takes only a few thousand values. The number is even, for pairs.</summary>
+    private const int ArgumentsPerEdit = 1_000;
+
+    private const int OverheadBytes = 200;
+    private const int LeastRoom = 1024 * 1024;
+
+    private readonly List<OldStep> _checks = [];
+    private readonly List<OldStep> _edits = [];
+    private bool _dependsOnCount;
+    private long _readBytes;
+
+    public SessionKey Key { get; } = new(key.Utf8.ToArray());
+
+    public EntryKind Kind => OldContent.KindOf(found.Type)!.Value;
+
+    public Transaction Transaction { get; private set; } = null!;
+
+    /// <summary>The count at the last read, without the edits.</summary>
+    public int StoredCount { get; private set; } = found.Count;
+
+    /// <summary>An estimate.</summary>
+    public long BytesPerItem => found.Bytes / found.Count;
+
+    public IReadOnlyList<OldStep> Checks => _checks;
+
+    public IReadOnlyList<OldStep> Edits => _edits;
+
+    public bool IsValidated { get; private set; }
+
+    public override int Length => 0;
+
+    public override int TtlSecondsLeft => SessionTtl.Until(found.EndsAtMs, nowMs).Seconds;
+
+    internal override Entry Entry => new(Kind.ToPaged(), this, found.EndsAtMs, Version: (long)Kind);
+
+    public RemoteValue Open(Transaction transaction)
+    {
+        Transaction = transaction;
+        return Kind == EntryKind.Hash ? new RemoteHash(this)
+            : Kind == EntryKind.Set ? new RemoteSet(this)
+            : Kind == EntryKind.List ? new RemoteList(this)
+            : new RemoteSortedSet(this);
+    }
+
+    public OldStep Read(string command, params RedisValue[] arguments) => new(StepRole.Read, Key, command, arguments);
+
+    /// <summary>Adds a condition to the commit.</summary>
+    public void Demand(OldStep read, StepRole role, RedisValue expected)
+    {
+        Record(_checks, read with { Role = role, Expected = expected });
+        IsValidated = false;
+    }
+
+    /// <summary>Returns <see cref="StoredCount"/>, and makes each change of it a conflict.</summary>
+    public int DependOnCount(string counter)
+    {
+        if (!_dependsOnCount)
+        {
+            _dependsOnCount = true;
+            Demand(Read(counter), StepRole.Equal, StoredCount);
+        }
+
+        return StoredCount;
+    }
+
+    public void Edit(string command, params IEnumerable<RedisValue> arguments)
+    {
+        foreach (var some in arguments.Chunk(ArgumentsPerEdit))
+        {
+            Record(_edits, new(StepRole.Edit, Key, command, some));
+        }
+    }
+
+    /// <summary>Runs commands on the stored collection, which lacks the edits.</summary>
+    /// <param name="items">About how many they return. The budget refuses too many before the other store has any work.</param>
+    /// <param name="isChecked">False if other replies at the commit are no conflict.</param>
+    public async ValueTask<OldReply[]> AskAsync(IReadOnlyList<OldStep> reads, long items = 0, bool isChecked = true)
+    {
+        var validates = _checks.Count <= FewChecks && _readBytes <= FewBytes;
+        OldStep[] steps = [.. validates ? _checks : [], .. reads];
+        OldAnswer? answer = null;
+        for (var bytes = items * (BytesPerItem + OverheadBytes); answer is not { Replies.Length: > 0 }; bytes = answer.Bytes)
+        {
+            Transaction.DemandRoom(bytes);
+            answer = await Transaction.AskRemoteAsync(_ => TryAskAsync(steps, LeastRoom + bytes + (bytes / 4)));
+        }
+
+        Transaction.Hold(answer.Bytes);
+        _readBytes += answer.Bytes;
+        StoredCount = _dependsOnCount && answer.Count != StoredCount ? throw Transaction.EndInConflict() : answer.Count;
+        foreach (var (read, reply) in reads.Zip(isChecked ? answer.Replies : []))
+        {
+            Demand(read, StepRole.SameReply, reply.Digest);
+        }
+
+        IsValidated = validates;
+        return answer.Replies;
+    }
+
+    public override void CopyTo(IBufferWriter<byte> destination) { }
+
+    protected override void Dispose(bool disposing) { }
+
+    private void Record(List<OldStep> steps, OldStep step)
+    {
+        Transaction.Hold(OverheadBytes + Key.Utf8.Length + step.Arguments.Sum(argument => argument.Length()));
+        steps.Add(step);
+    }
+
+    /// <summary>The fence is a conflict too. The first read of the next attempt then switches the route.</summary>
+    private async ValueTask<(WriteResult, OldAnswer)> TryAskAsync(OldStep[] steps, long room)
+    {
+        try
+        {
+            var answer = await old.AskAsync(found.Type, steps, room);
+            return (answer.IsFenced || answer.Count == 0 ? WriteResult.Exists : WriteResult.Ok, answer);
+        }
+        catch (StoreFailedException failure)
+        {
+            return (failure.Result, null!);
+        }
+    }
+}
