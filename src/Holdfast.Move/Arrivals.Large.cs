@@ -6,6 +6,9 @@ namespace Holdfast.Move;
 /// <content>Large collections. One instance uploads the pages, and then one commit stores the root and the mark.</content>
 internal sealed partial class Arrivals
 {
+    private static StoreFailedException NoRoom() =>
+        new("the disk has no room for a large collection of the old store: free space", StoreStatus.OutOfSpace);
+
     private bool ComesInParts(OldEntry entry) => entry.IsLarge && intake.Pages is not null;
 
     /// <summary>The shared copy has a ticket of its own, and reads the entry again under that ticket.</summary>
@@ -25,6 +28,11 @@ internal sealed partial class Arrivals
         }
 
         var entry = await intake.MeasureAsync(old, key, found, needsFence: true);
+        if (store.Capabilities.FreeSpace?.BytesForValues < SpaceCheck.Estimate(1, [SpaceCheck.BytesOf(entry, intake)]))
+        {
+            throw NoRoom();
+        }
+
         var changes =
             intake.FindObstacle(key, entry) is not null || await ExistsAsync(key) ? []
             : entry.IsLarge ? await ImportUnder(_marks.Of(key), guards).ReadItemsAsync(key, entry)

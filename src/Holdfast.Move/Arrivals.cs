@@ -30,11 +30,7 @@ internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore
     /// <summary>Returns the old entry of a key, unless the new store alone decides about it. It stores nothing.</summary>
     public async Task<OldEntry?> PeekAsync(SessionKey key) =>
         await IsSettledAsync(key) || await FetchAsync(key, intake.WholeIfPossible, needsVersion: true) is not { } entry ? null
-        : intake.TakesInParts(entry)
-            ? throw new StoreFailedException(
-                "the disk has no room for a large collection of the old store: free space",
-                StoreStatus.OutOfSpace
-            )
+        : intake.TakesInParts(entry) ? throw NoRoom()
         : entry with { Content = intake.FindObstacle(key, entry) is null ? entry.Content : null };
 
     public async Task<bool> IsSettledAsync(SessionKey key) =>

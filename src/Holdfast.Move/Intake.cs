@@ -24,13 +24,13 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
                 whyUnsupported(default, Need.MultiKeyCommits) is not null ? null
                 : redis.PageBytes > 0 ? PageLimits.Of(redis.PageBytes)
                 : PageLimits.Default,
-            MostCollectionBytes = redis.PageBytes > 0 ? redis.MaxCollectionBytes : redis.MaxValueBytes,
+            MostCollectionBytes = redis.PageBytes > 0 ? new RedisOptions().MaxCollectionBytes : redis.MaxValueBytes,
         };
 
     /// <summary>Null for a store that keeps each collection in one entry.</summary>
     public PageLimits? Pages { get; init; }
 
-    /// <summary>Applies only with <see cref="Pages"/>.</summary>
+    /// <summary>Applies only with <see cref="Pages"/>. An explicit limit only stops growth, because forwarding knows no exact size.</summary>
     public long MostCollectionBytes { get; init; }
 
     /// <summary>Returns why this instance may not write new pages now, or null.</summary>

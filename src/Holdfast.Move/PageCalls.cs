@@ -27,6 +27,12 @@ internal sealed class PageCalls(IEntryStore store, params Change[] guards) : IPa
     {
         var result = await store.CommitAsync((Change[])[.. guards, .. changes], CancellationToken.None);
         await Task.Yield();
+        if (result.Status == StoreStatus.OutOfSpace)
+        {
+            // The last change keeps the upload. Without it, the sweeper frees the pages so far.
+            await store.CommitOneAsync(new(ChangeKind.Delete, changes[^1].Key), CancellationToken.None);
+        }
+
         if (!StoreFailedException.IsOk(result))
         {
             throw Interrupted();

@@ -55,6 +55,7 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
         if (
             value.TotalSize <= limit.Most
             || (value.TotalSize <= options.MaxCollectionBytes && (WantsPages(value) || IsForwarded(value)))
+            || !value.MayHaveGrown
         )
         {
             return;

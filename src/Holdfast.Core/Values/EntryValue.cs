@@ -18,6 +18,9 @@ internal abstract class EntryValue
     /// <summary>The bytes that it would take as one entry.</summary>
     public virtual long TotalSize => Size;
 
+    /// <summary>False if it is known to be no larger than its stored form.</summary>
+    public virtual bool MayHaveGrown => true;
+
     /// <summary>What TYPE answers.</summary>
     public abstract string TypeName { get; }
 

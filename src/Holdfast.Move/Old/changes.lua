@@ -16,12 +16,12 @@ local rest = at
 
 -- A hash is written anew, which would take the TTLs from its fields. Returns those that must be set again: of the fields that keep
 -- their value, and of counters, as with HINCRBY.
-local function surviving_expiries(change)
+local function surviving_expiries(change, fields)
   local surviving = {}
   if not has_field_ttls or change.writer ~= 'HSET' or change.condition == 'Always' or redis.call('TYPE', change.key).ok ~= 'hash' then
     return surviving
   end
-  local expiries = field_expiries(change.key, redis.call('HGETALL', change.key))
+  local expiries = field_expiries(change.key, fields or redis.call('HGETALL', change.key))
   for at = change.first, change.last, 2 do
     local before, after = expiries[ARGV[at]] and redis.call('HGET', change.key, ARGV[at]), ARGV[at + 1]
     if before and (before == after or (tonumber(before) and tonumber(after))) then
@@ -29,6 +29,12 @@ local function surviving_expiries(change)
     end
   end
   return surviving
+end
+
+local function restore_expiries(key, expiries)
+  for field, expiry in pairs(expiries) do
+    redis.call('HPEXPIREAT', key, string.format('%.0f', expiry), 'FIELDS', 1, field)
+  end
 end
 
 -- unpack takes only a few thousand values.
@@ -100,16 +106,16 @@ local function apply(change)
   if change.kind == 'Flush' then
     redis.call('FLUSHDB')
   elseif change.kind == 'Delete' then
-    redis.call(counters[change.version] and 'UNLINK' or 'DEL', change.key) -- a large collection is freed in the background
+    if not (counters[change.version] and succeeds('UNLINK', change.key)) then -- UNLINK frees a large collection in the background
+      redis.call('DEL', change.key)
+    end
   elseif not collections[change.writer] then
     write(change)
   elseif not replace_in_place(change) then
     redis.call('DEL', change.key)
     write(change)
   end
-  for field, expiry in pairs(expiries) do
-    redis.call('HPEXPIREAT', change.key, string.format('%.0f', expiry), 'FIELDS', 1, field)
-  end
+  restore_expiries(change.key, expiries)
   if change.kind ~= 'Put' and change.kind ~= 'Renew' then
     return
   elseif change.ends == '0' then

@@ -49,8 +49,17 @@ if not all_hold(steps) then
   return 'Exists'
 end
 for _, step in ipairs(steps) do
+  if step.role == 'Edit' and not may_run(unpack(ARGV, step.first, step.last)) then
+    return redis.error_reply("NOPERM this user has no permissions to run the '" .. string.lower(ARGV[step.first]) .. "' command")
+  end
+end
+for _, step in ipairs(steps) do
   if step.role == 'Edit' then
+    use(step.database)
+    local edit = { writer = ARGV[step.first], key = ARGV[step.first + 1], first = step.first + 2, last = step.last }
+    local expiries = surviving_expiries(edit, { unpack(ARGV, edit.first, edit.last) })
     run(step)
+    restore_expiries(edit.key, expiries)
   end
 end
 -- A subscriber would take the key event "del" of a renamed key for a logout. If RENAME fails, the delete still removes the key.

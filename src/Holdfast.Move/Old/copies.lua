@@ -29,7 +29,7 @@ end
 
 -- ZREMRANGEBYSCORE has no LIMIT, and a long script would hold up its clients.
 local expired = redis.call('ZRANGEBYSCORE', ledger, 0, now - 1, 'LIMIT', 0, 1000)
-if #expired > 0 then
-  redis.call('ZREM', ledger, unpack(expired))
+for _, copy in ipairs(expired) do
+  forget_copy(ledger, string.sub(copy, 2))
 end
 return foreign

@@ -41,6 +41,11 @@ local function end_of(key)
   end
 end
 
+-- Only Redis 7 and later can tell without running the command.
+local function may_run(...)
+  return not (is_redis and has_expire_time) or redis.acl_check_cmd(...)
+end
+
 local counters = { hash = 'HLEN', set = 'SCARD', list = 'LLEN', zset = 'ZCARD' }
 
 local function items_of(key, kind)

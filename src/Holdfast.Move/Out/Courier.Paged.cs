@@ -30,8 +30,9 @@ internal sealed partial class Courier
         }
     }
 
-    private async Task HandOverLargeAsync(int database, SessionKey key, Action<SessionKey, WriteResult>? damaged)
+    private async Task HandOverLargeAsync(int database, Change copy, Action<SessionKey, WriteResult>? damaged)
     {
+        var key = copy.Key;
         try
         {
             if (await ledger.IsHandedOverAsync(database, key))
@@ -39,7 +40,11 @@ internal sealed partial class Courier
                 return;
             }
 
-            await redis.Copies.RunAsync(key, own => HandOverAloneAsync(database, own));
+            await (
+                IsRoot(copy)
+                    ? redis.Copies.RunAsync(key, own => HandOverAloneAsync(database, own))
+                    : HandOverAloneAsync(database, key)
+            );
         }
         catch (StoreFailedException failure) when (failure.IsDamaged)
         {

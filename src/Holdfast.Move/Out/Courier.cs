@@ -105,7 +105,7 @@ internal sealed partial class Courier(
 
             foreach (var large in isLarge[true])
             {
-                await HandOverLargeAsync(database, large.Key, damaged);
+                await HandOverLargeAsync(database, large, damaged);
             }
         }
 

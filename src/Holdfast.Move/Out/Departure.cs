@@ -118,7 +118,11 @@ internal sealed class Departure : IAsyncDisposable
             _context.Logger.TargetChanged(_redis.Url.ToString());
         }
 
-        (var needsSweep, _queue.NeedsSweep) = (_queue.NeedsSweep || hasRestarted, false);
+        (var needsSweep, _queue.NeedsSweep, _pagedQueue.NeedsSweep) = (
+            _queue.NeedsSweep || _pagedQueue.NeedsSweep || hasRestarted,
+            false,
+            false
+        );
         var own = _context
             .ReadInstances()
             .Take(_record.Current.Phase == DeparturePhase.Armed ? 1 : 0)

@@ -68,7 +68,9 @@ internal sealed class MirroringRoute(
 
     /// <summary>Such a put must never come late: the store lacks the edits that Redis has got since the hand-over.</summary>
     private static bool PutsLargeCollection(Change change) =>
-        change.EntryKind.IsPaged() || (change.EntryKind != EntryKind.Bytes && !PageLimits.Default.IsSmall(change.Value.Length));
+        change.EntryKind.IsPaged()
+        || change.Basis.Kind.IsPaged()
+        || (change.EntryKind != EntryKind.Bytes && !PageLimits.Default.IsSmall(change.Value.Length));
 
     /// <summary>
     /// A commit that has not checked the fence atomically may have come after the hand-over of its keys. So Redis gets what the store has

@@ -16,6 +16,8 @@ internal abstract class RemoteCollection(RemoteEntry entry, string counter) : Re
 
     public sealed override string TypeName => OldContent.TypeOf(Kind);
 
+    public sealed override bool MayHaveGrown => Growth > 0;
+
     public sealed override long TotalSize => (entry.StoredCount + Growth) * entry.BytesPerItem;
 
     /// <summary>Once a command has asked for it, each item that another client adds or removes is a conflict.</summary>

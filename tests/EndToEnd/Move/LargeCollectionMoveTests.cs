@@ -94,19 +94,19 @@ public sealed class LargeCollectionMoveTests : IDisposable
     }
 
     [Fact]
-    public async Task An_explicit_limit_holds_for_the_exact_size()
+    public async Task An_explicit_limit_stops_growth_and_loses_no_collection()
     {
         var limit = ("HOLDFAST__LIMITS__MAX_VALUE_BYTES", "1204");
         using var redis = await RealRedis.StartAsync();
         await new IndexedSite(100, 8).FillAsync(redis.Address);
-        await redis.Address.AskAsync("LSET l -1 123456789"); // no sample shows this byte
+
         await using var holdfast = await StartEmbeddedAsync(_folder, redis.Address, s_tinyPages, limit);
 
         Assert.Contains("limits.max_value_bytes", await holdfast.Redis!.AskAsync("SADD s one-more"));
-        const string Refused = "3 keys of database 0: the value is larger than limits.max_value_bytes (1204)";
-        Assert.Contains(Refused, (await CheckAsync($"redis://{redis.Address.Authority}", s_tinyPages, limit)).Output);
-        Assert.Contains(Refused, await holdfast.FinishAsync());
-        Assert.Equal(100, await holdfast.Redis!.AskNumberAsync("SCARD s"));
+        Assert.Equal(1, await holdfast.Redis!.AskNumberAsync("ZREM z 00000001"));
+        Assert.DoesNotContain("could not take", await holdfast.FinishAsync());
+        Assert.Equal(98, await holdfast.Redis!.AskNumberAsync("ZREM z 00000002", "ZCARD z"));
+        Assert.Contains("limits.max_value_bytes", await holdfast.Redis!.AskAsync("ZADD z 1 one-more"));
     }
 
     [Fact]

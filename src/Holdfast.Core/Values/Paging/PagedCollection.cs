@@ -21,6 +21,9 @@ internal abstract class PagedCollection(Pager pager, ReadOnlyMemory<byte> root, 
 
     public sealed override long TotalSize => PackedSizeOf(Count, Ordered.Top.Bytes);
 
+    public sealed override bool MayHaveGrown =>
+        root.IsEmpty || TotalSize > Open(Kind, root, new(pager.Source, pager.Meter, pager.Limits)).TotalSize;
+
     public sealed override string TypeName => Unpack(default).TypeName;
 
     /// <summary>The tree whose order the packed form has.</summary>
