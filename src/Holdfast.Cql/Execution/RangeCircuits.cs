@@ -43,7 +43,8 @@ internal sealed class RangeCircuits<T>
     public static readonly TimeSpan LateWaitMin = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// After <see cref="ParkFor"/>, a request waits no longer than this. In this time, a connection that a host never answers is given up and replaced.
+    /// After <see cref="ParkFor"/>, a request waits no longer than this, unless all trials hang.
+    /// In this time, a connection that a host never answers is given up and replaced.
     /// </summary>
     public static readonly TimeSpan LateWaitMax = TimeSpan.FromSeconds(1.25);
 
@@ -172,7 +173,10 @@ internal sealed class RangeCircuits<T>
         foreach (RangeCircuit circuit in _circuits.Values)
         {
             bool late = now - circuit.Since >= ParkFor;
-            Remove(circuit, failed, waiter => now >= waiter.Deadline || (late && now - waiter.WaitingSince >= LateWaitMax));
+
+            // While all trials hang, none can begin. A request that has arrived since may find the range served again.
+            TimeSpan tried = circuit.Trials == 0 ? now : circuit.LastTrial - TrialPatience;
+            Remove(circuit, failed, waiter => now >= waiter.Deadline || (late && waiter.WaitingSince <= TimeSpan.Min(tried, now - LateWaitMax)));
             TimeSpan due = circuit.Trials == 0 ? circuit.NextTrial : circuit.LastTrial + TrialPatience;
 
             // The trial is the request with the most time left. The oldest one would end before a slow response arrives.

@@ -84,6 +84,25 @@ public sealed class RangeCircuitsTests
     }
 
     [Fact]
+    public void A_request_that_arrives_while_all_trials_hang_waits_for_the_next_one()
+    {
+        _circuits.TryOpen(s_set, Level, At(0));
+        for (int i = 0; i < RangeCircuits<Waiter>.TrialsMax; i++)
+        {
+            Wait(At(60), At(4 + (0.2 * i)));
+            Tick(4 + (0.2 * i));
+        }
+
+        Waiter later = Wait(At(9), At(6));
+        Tick(7.5);
+        _circuits.TrialFailed(s_set, Level, began: At(4), At(7.6), _failed);
+        Tick(7.7);
+
+        Assert.Empty(_failed);
+        Assert.Same(later, _trials[^1]);
+    }
+
+    [Fact]
     public void After_five_seconds_a_request_waits_for_half_a_second_and_a_trial_that_began_after_it_arrived()
     {
         _circuits.TryOpen(s_set, Level, At(0));
