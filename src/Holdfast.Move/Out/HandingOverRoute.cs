@@ -5,12 +5,11 @@ using Holdfast.Sessions;
 namespace Holdfast.Move.Out;
 
 /// <summary>Serves from Redis, and first hands over what the store has for the keys of a request.</summary>
-/// <remarks>
-/// The store gets the changes of the keys that it has, except the edits of a large collection. So if Redis loses a hand-over, the second
-/// one brings back no deleted key.
-/// </remarks>
+/// <remarks>The store gets the changes of the keys that it has. So if Redis loses a hand-over, the second one undoes no logout.</remarks>
 internal sealed class HandingOverRoute(IEntryStore store, Courier courier, DepartureRecord record, ForwardingRoute redis) : IRoute
 {
+    private readonly EditReplay _replay = new(store);
+
     public RouteKind Kind => RouteKind.Forwarding;
 
     public IReplicas Replicas => redis.Replicas;
@@ -62,16 +61,17 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
         // Redis has the values, so a failure here fails no request. The engine reports it.
         async ValueTask<WriteResult> UpdateStoreAsync(CancellationToken token)
         {
-            var puts = byFlush[false]
-                .Where(change => change is { Kind: ChangeKind.Put, Edited: null } && held.Contains(change.Key));
+            var puts = byFlush[false].Where(change => change.Kind == ChangeKind.Put && held.Contains(change.Key));
             await Task.WhenAll(
                 puts.Select(put =>
-                    store
-                        .CommitAsync(
-                            new[] { put with { Condition = Condition.Present, Basis = default, LastCheck = null } },
-                            token
-                        )
-                        .AsTask()
+                    put.Edited is RemoteEntry remote
+                        ? _replay.RunAsync(put.Key, remote.Edits)
+                        : store
+                            .CommitAsync(
+                                new[] { put with { Condition = Condition.Present, Basis = default, LastCheck = null } },
+                                token
+                            )
+                            .AsTask()
                 )
             );
             return WriteResult.Ok;

@@ -175,6 +175,28 @@ public sealed class MoveOutTests : IAsyncLifetime
         await Redis.UntilReplyAsync(Null, "GET kim");
     }
 
+    [Theory]
+    [InlineData("0")]
+    [InlineData("2KiB")]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_second_hand_over_brings_back_no_member_of_a_large_index(string pageBytes)
+    {
+        await using var holdfast = await StartAsync(("HOLDFAST__REDIS__PAGE_BYTES", pageBytes));
+        var own = holdfast.Redis!;
+        await own.AskAsync("SET idle in");
+        await holdfast.MoveOutAsync(_redis);
+        await own.AskAsync($"SADD index {string.Join(' ', Enumerable.Range(0, 2000).Select(number => $"session-{number}"))}");
+        await Redis.UntilReplyAsync(":2000\r\n", "SCARD index");
+        await Redis.AskAsync("SAVE");
+        await holdfast.MoveAsync(75, "finish");
+        Assert.Equal(1, await own.AskNumberAsync("SREM index session-7"));
+
+        await _redis.RestartAsync();
+
+        Assert.Equal(0, await own.AskNumberAsync("SISMEMBER index session-7"));
+        Assert.Equal(1999, await own.AskNumberAsync("SCARD index"));
+    }
+
     [Fact]
     [Trait(TestRun.Trait, TestRun.Long)]
     public async Task The_keys_of_other_programs_stay_and_an_abandoned_move_can_begin_again()
