@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
@@ -8,7 +7,7 @@ internal sealed class SharedCopies
 {
     private const int CopiesAtOnce = 16;
 
-    private readonly ConcurrentDictionary<SessionKey, Lazy<Task>> _running = [];
+    private readonly Dictionary<SessionKey, Task> _running = [];
 
     /// <summary>For a copy that holds more than a few megabytes.</summary>
     public SemaphoreSlim LargeMemory { get; } = new(1);
@@ -16,8 +15,14 @@ internal sealed class SharedCopies
     private SemaphoreSlim Places { get; } = new(CopiesAtOnce);
 
     /// <param name="copy">Gets a key that stays valid. It does not run if a copy of that key is under way.</param>
-    public Task RunAsync(SessionKey borrowed, Func<SessionKey, Task> copy) =>
-        _running.GetOrAdd(new(borrowed.Utf8.ToArray()), key => new(() => Task.Run(() => RunAloneAsync(key, copy)))).Value;
+    public Task RunAsync(SessionKey borrowed, Func<SessionKey, Task> copy)
+    {
+        SessionKey key = new(borrowed.Utf8.ToArray());
+        lock (_running)
+        {
+            return _running.GetValueOrDefault(key) ?? (_running[key] = Task.Run(() => RunAloneAsync(key, copy)));
+        }
+    }
 
     private async Task RunAloneAsync(SessionKey key, Func<SessionKey, Task> copy)
     {
@@ -28,7 +33,11 @@ internal sealed class SharedCopies
         }
         finally
         {
-            _running.TryRemove(key, out _);
+            lock (_running)
+            {
+                _running.Remove(key);
+            }
+
             Places.Release();
         }
     }

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Load.Protocol;
 using Holdfast.SideBySide.Contestants;
-using Holdfast.SideBySide.Report;
 using Holdfast.SideBySide.Restarts;
 using Holdfast.SideBySide.Rounds;
 
