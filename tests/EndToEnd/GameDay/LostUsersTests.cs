@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Holdfast.Acceptance.Frameworks;
 using Holdfast.Acceptance.GameDay.Stores;
-using Holdfast.Acceptance.GameDay.Users;
 using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Programs;
