@@ -20,7 +20,7 @@ internal static class LargeCollections
 
     private static readonly int[] s_sizes = [1_000, 100_000, 1_000_000];
 
-    /// <summary>Each gets the size, a random item, and a number that rises. It leaves the size as it was.</summary>
+    /// <summary>Each gets the size, a random item, and a number that rises. No load changes the number of items.</summary>
     private static readonly (string Title, Func<int, int, long, string[]> Commands)[] s_loads =
     [
         ("`HSET`", (size, item, step) => [$"HSET h{size} {NameOf(item)} {step:D16}"]),

@@ -4,7 +4,7 @@ using Holdfast.Values.Paging;
 
 namespace Holdfast.Pages;
 
-/// <summary>Makes a new paged collection from packed ones. It adds their rows in the order of the pages, and uploads those as they fill.</summary>
+/// <summary>Makes a new paged collection from packed ones. The builder adds the rows in sorted order, and uploads full pages.</summary>
 internal sealed class CollectionBuilder : IMemoryMeter
 {
     /// <summary>The memory in which <see cref="AddAsync"/> sorts an item.</summary>

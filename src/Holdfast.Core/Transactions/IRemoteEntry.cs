@@ -3,8 +3,8 @@ using Holdfast.Values;
 namespace Holdfast.Transactions;
 
 /// <summary>
-/// What a read returns for a large collection while a move forwards to another store. The items stay there. The entry records what one
-/// attempt has read of them, and a commit with this basis checks those reads.
+/// What a read returns for a large collection while a move forwards to another store. The items stay there. The entry records the reads
+/// of one attempt. The commit checks each recorded read.
 /// </summary>
 internal interface IRemoteEntry
 {

@@ -7,7 +7,7 @@ using StackExchange.Redis;
 
 namespace Holdfast.Move.Remote;
 
-/// <summary>A large collection of the other store, with what one attempt has read of it, and the edits for its commit.</summary>
+/// <summary>Records one attempt's reads and edits of a large collection in the other store.</summary>
 /// <remarks>Only those reads can conflict. So clients that add different members to one index never hinder each other.</remarks>
 internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, long nowMs) : SessionValue, IRemoteEntry
 {

@@ -44,7 +44,7 @@ internal sealed class CollectionSalvage(PagedCollection collection, Func<long, V
         return (await target.TreeAsync(0)).Count;
     }
 
-    /// <summary>Nothing tells the place of a stray leaf in a list, or which of its items other leaves have too.</summary>
+    /// <summary>Skips stray leaves. In a list, a stray leaf has no known position, and may repeat items.</summary>
     private async Task CopyListAsync(CollectionBuilder target)
     {
         await foreach (var (rank, row) in _trees[0].ReadRowsAsync(followsOtherVersions: true).Index())

@@ -2,12 +2,11 @@ namespace Holdfast.Values.Paging;
 
 /// <summary>The stored form of a page and of a root, in the stamps, numbers and bytes of <see cref="PageWriter"/>.</summary>
 /// <remarks>
-/// <code>
-/// root    the last page number, free, a count of trees, and the top node of each
-/// page    its stamp, and then a node or free
-/// node    its height + 1, a count, and so many rows (key, value) or children (low key, number, stamp, count, size)
-/// free    0, a count, so many <see cref="FreeNumbers"/>, and the number and stamp of the page with more; 0 for none
-/// </code>
+/// A root has the last page number, a free list, the count of trees, and the top node of each tree.
+/// A page has a stamp, and then either a node or a free list.
+/// A node has its height plus 1, a count, and then the rows or children. A row is a key and a value.
+/// A child is a low key, a page number, a stamp, a row count and a size.
+/// A free list has a 0, a count, and the <see cref="FreeNumbers"/>. The number and stamp of the next list's page follow, or two zeros.
 /// Each edit rewrites a branch on each level, so children take few bytes. Damage is a <see cref="DamagedValueException"/>.
 /// </remarks>
 internal static class PageFormat
