@@ -90,6 +90,9 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>The id of the stored, paged collection that the commit edits or renews; null for none.</summary>
     public long? ChangedCollection => Value is PagedCollection paged && Stores ? StoredCollection.Of(paged).Id : null;
 
+    /// <summary>Whether its value is the key's own collection in the other store of a move, edited or not.</summary>
+    public bool IsRemote => Value is RemoteValue remote && remote.Edited == Basis?.Value;
+
     /// <summary>Whether the key has an entry after the commands so far.</summary>
     public bool Exists => Change == ChangeKind.Check ? Basis is not null : Change != ChangeKind.Delete;
 
@@ -114,9 +117,9 @@ internal sealed class KeySlot(SessionKey key)
         && reads != Reads.Nothing
         && (!IsRead || (reads == Reads.Values && Basis is not null && Value is null));
 
-    /// <summary>What the transaction has written itself does not depend on the store.</summary>
+    /// <summary>What the transaction has written itself does not depend on the store, except for the expiry that a remote edit keeps.</summary>
     public void DependOn(Dependency dependency) =>
-        Dependency = Change is ChangeKind.Check or ChangeKind.Renew && dependency > Dependency ? dependency : Dependency;
+        Dependency = dependency > Dependency && (Change is ChangeKind.Check or ChangeKind.Renew || IsRemote) ? dependency : Dependency;
 
     /// <summary>Whether all that the commands have seen is also true of an entry.</summary>
     public bool HoldsFor(Entry? entry) =>

@@ -32,6 +32,10 @@ internal sealed partial class Transaction
         return result.IsConflict() ? throw EndInConflict() : answer;
     }
 
+    /// <summary>As <see cref="ExpiryOf"/>, for the put of an edit. The other store keeps the expiry itself, so a renewal there is no conflict.</summary>
+    public long ExpiryToKeep(SessionKey key) =>
+        _remoteKeys is not null && _slots.Find(key) is { IsRemote: true } slot && !IsOver(slot.ExpiresAtMs) ? slot.ExpiresAtMs : ExpiryOf(key);
+
     /// <summary>Returns what to throw if two reads contradict each other.</summary>
     public AttemptException EndInConflict() => new(Conflict());
 

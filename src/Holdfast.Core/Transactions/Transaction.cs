@@ -115,7 +115,9 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     public void Renew(SessionKey key, long expiresAtMs, bool isOptional = false, bool isAbsolute = false)
     {
         var slot = SlotOf(key);
-        slot.DependOn(Dependency.Expiry);
+
+        // The other store of a move takes an unchanged expiry for one to keep.
+        slot.DependOn(slot.IsRemote && expiresAtMs != slot.Basis?.EndsAtMs ? Dependency.Value : Dependency.Expiry);
         slot.IsExpiryAbsolute = isAbsolute;
         _effect.Done |= Operation.Renew;
         var kind = slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew;

@@ -81,6 +81,9 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
     private static List<ReadOnlyMemory<byte>> ItemsOf(RedisResult array) =>
         [.. ((byte[][])array!).Select(item => new ReadOnlyMemory<byte>(item))];
 
+    private static bool KeepsExpiry(Change change) =>
+        change.Edited is { } edited && edited == change.Basis.Value && change.EndsAtMs == change.Basis.EndsAtMs;
+
     /// <summary>Any of the new names in the key's database will do, because its put replaces the value afterwards.</summary>
     private static byte[]? TakeNewName(List<SessionKey> newNames, SessionKey renamed)
     {
@@ -123,7 +126,7 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
                     ? OldContent.TypeOf(change.Basis.Kind)
                     : change.Basis.Version.ToString("x15", CultureInfo.InvariantCulture),
                 clock.ToOld(change.Basis.EndsAtMs),
-                clock.ToOld(change.EndsAtMs),
+                KeepsExpiry(change) ? "Kept" : (RedisValue)clock.ToOld(change.EndsAtMs),
                 command,
                 items.Count
             );

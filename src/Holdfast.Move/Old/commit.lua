@@ -42,6 +42,10 @@ for _, change in ipairs(changes) do
   local obstacle = find_obstacle(change)
   if obstacle then
     return obstacle
+  elseif change.ends == 'Kept' then
+    -- Edits can empty a key for a moment, which drops its expiry. Lua rounds the latest possible one up to 2^63, which Redis refuses.
+    use(change.database)
+    change.ends = string.format('%.0f', math.min(end_of(change.key), 2 ^ 63 - 1024))
   end
 end
 local steps = steps_from(rest)

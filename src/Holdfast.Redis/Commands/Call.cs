@@ -162,7 +162,7 @@ internal sealed class Call
         }
         else
         {
-            Transaction.Put(key, (EntryValue)collection, expiresAtMs ?? Transaction.ExpiryOf(key), intent);
+            Transaction.Put(key, (EntryValue)collection, expiresAtMs ?? Transaction.ExpiryToKeep(key), intent);
         }
     }
 

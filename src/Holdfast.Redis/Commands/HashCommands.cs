@@ -137,7 +137,7 @@ internal static class HashCommands
         var hash = reads ? await ReadAsync(call) : new HashValue(default, call.Transaction);
         var added = await hash.SetAsync(given);
         var hasDefaultTtl = isCacheEntry && !call.Server.Sessions.DefaultLife.Life.IsNever;
-        var keptExpiry = reads && !hasDefaultTtl ? call.Transaction.ExpiryOf(call.Key) : 0;
+        var keptExpiry = reads && !hasDefaultTtl ? call.Transaction.ExpiryToKeep(call.Key) : 0;
         await call.SaveAsync(call.Key, hash, hasDefaultTtl ? ExpiryOfCacheEntry(call, given) : keptExpiry, intent);
         if (onlyStrings is not null && reads)
         {
