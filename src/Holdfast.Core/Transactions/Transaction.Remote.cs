@@ -36,6 +36,13 @@ internal sealed partial class Transaction
     public long ExpiryToKeep(SessionKey key) =>
         _remoteKeys is not null && _slots.Find(key) is { IsRemote: true } slot && !IsOver(slot.ExpiresAtMs) ? slot.ExpiresAtMs : ExpiryOf(key);
 
+    /// <summary>For a reply that stays true if those collections change. On a busy one, the check of a version would fail again and again.</summary>
+    public void ForgetRemoteReads()
+    {
+        _remoteKeys?.ForEach(ForgetRead);
+        _remoteKeys = null;
+    }
+
     /// <summary>Returns what to throw if two reads contradict each other.</summary>
     public AttemptException EndInConflict() => new(Conflict());
 

@@ -14,9 +14,11 @@ internal sealed class OldCollection(OldStore old, SessionKey key, OldEntry entry
     private const int MaxChunkItems = 2_000;
 
     private readonly string? _run = old.LastSeen?.Run;
-    private int _chunkItems = (int)Math.Clamp((long)UsualChunkBytes * entry.Count / entry.Bytes, 1, MaxChunkItems);
+    private int _chunkItems = ChunkItemsOf(entry);
 
     public EntryKind Kind => OldContent.KindOf(entry.Type)!.Value;
+
+    public static int ChunkItemsOf(OldEntry entry) => (int)Math.Clamp((long)UsualChunkBytes * entry.Count / entry.Bytes, 1, MaxChunkItems);
 
     /// <summary>Returns chunks for <see cref="CollectionPacker.Add"/>.</summary>
     public IAsyncEnumerable<List<ReadOnlyMemory<byte>>> ReadAsync() =>

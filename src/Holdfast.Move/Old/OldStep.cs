@@ -18,7 +18,7 @@ internal enum StepRole
     /// <summary>Demands the expected number of items.</summary>
     SameLength,
 
-    /// <summary>Demands the expected number.</summary>
+    /// <summary>Demands the expected number or text.</summary>
     Equal,
 
     /// <summary>Demands a higher number.</summary>

@@ -24,11 +24,30 @@ local function indexes_of(key, element)
   return indexes
 end
 
+-- Continues the digest of a collection over one part, or over all that are left. Returns it with the next cursor, which is 0 at the end.
+local function digest_of(key, digest, cursor, count, extent)
+  local kind = redis.call('TYPE', key).ok
+  repeat
+    local items
+    if kind == 'hash' or kind == 'set' then
+      cursor, items = unpack(redis.call(kind == 'hash' and 'HSCAN' or 'SSCAN', key, cursor, 'COUNT', count))
+    else
+      local last = cursor + count - 1
+      items = kind == 'list' and redis.call('LRANGE', key, cursor, last) or redis.call('ZRANGE', key, cursor, last, 'WITHSCORES')
+      cursor = last + 1 < redis.call(counters[kind], key) and tostring(last + 1) or '0'
+    end
+    digest = version_of(digest, items)
+  until cursor == '0' or extent == 'Part'
+  return { digest, cursor }
+end
+
 -- Returns the reply as a flat list. The cursor of a scan comes last.
 local function run(step)
   use(step.database)
   if ARGV[step.first] == 'LPOS' then
     return indexes_of(ARGV[step.first + 1], ARGV[step.last])
+  elseif ARGV[step.first] == 'Digest' then
+    return digest_of(unpack(ARGV, step.first + 1, step.last))
   end
   local reply = redis.call(unpack(ARGV, step.first, step.last))
   if type(reply) ~= 'table' then
@@ -43,7 +62,7 @@ end
 local checks = {
   SameReply = function(items, expected) return version_of('', items) == expected end,
   SameLength = function(items, expected) return #items == tonumber(expected) end,
-  Equal = function(items, expected) return items[1] == tonumber(expected) end,
+  Equal = function(items, expected) return tostring(items[1]) == expected end,
   Above = function(items, expected) return items[1] > tonumber(expected) end,
 }
 

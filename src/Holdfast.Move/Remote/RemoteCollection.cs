@@ -1,6 +1,4 @@
-using System.Globalization;
 using Holdfast.Move.Old;
-using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Values;
 
@@ -47,22 +45,7 @@ internal abstract class RemoteCollection(RemoteEntry entry, string counter) : Re
     /// <summary>What the edits add to the count.</summary>
     protected int Growth { get; set; }
 
-    protected abstract OldStep ReadOfAll { get; }
-
-    public sealed override async ValueTask<long> ReadVersionAsync()
-    {
-        var limit = entry.Transaction.Service.Limits.CommandValueBytes;
-        return TotalSize <= limit.Most
-            ? long.Parse(
-                (await entry.AskAsync([ReadOfAll], entry.StoredCount))[0].Digest,
-                NumberStyles.HexNumber,
-                CultureInfo.InvariantCulture
-            )
-            : throw OperationException.Beyond(
-                $"while a move forwards, WATCH takes no collection above {limit.Setting} ({limit.Most})",
-                "Use a script in the application, or keep this client on the other store."
-            );
-    }
+    public sealed override ValueTask<long> ReadVersionAsync() => entry.ReadDigestAsync();
 
     protected static int NumberOf(ReadOnlyMemory<byte> item) => (int)Integers.Parse(item.Span)!.Value;
 }

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Globalization;
+using System.Text;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
@@ -113,6 +115,21 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
 
         IsValidated = validates;
         return answer.Replies;
+    }
+
+    /// <summary>Makes each change of an item a conflict. The other store hashes part by part, and only the commit hashes all at once.</summary>
+    public async ValueTask<long> ReadDigestAsync()
+    {
+        var (digest, cursor, count) = (found.Type, 0L, OldCollection.ChunkItemsOf(found));
+        do
+        {
+            var reply = (await AskAsync([Read("Digest", digest, cursor, count, "Part")], isChecked: false))[0].Items;
+            (digest, cursor) = (Encoding.ASCII.GetString(reply[0].Span), Integers.Parse(reply[1].Span)!.Value);
+        } while (cursor != 0);
+
+        Demand(Read("Digest", found.Type, 0, count, "All"), StepRole.Equal, digest);
+        _readBytes += found.Bytes;
+        return long.Parse(digest, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }
 
     public override void CopyTo(IBufferWriter<byte> destination) { }

@@ -14,8 +14,6 @@ internal sealed class RemoteList(RemoteEntry entry) : RemoteCollection(entry, Co
     /// <summary>The search of a first LREM. Until a command uses an index, only the number of its matches must stay the same.</summary>
     private (OldStep Read, string Digest)? _looseSearch;
 
-    protected override OldStep ReadOfAll => Entry.Read("LRANGE", 0, -1);
-
     public async ValueTask<IEnumerable<ReadOnlyMemory<byte>>> ReadAsync(Ranks ranks)
     {
         var pieces = DependOnIndexes().Slice(ranks).ToList();

@@ -18,6 +18,8 @@ internal abstract class RemoteNames<TPart>(RemoteEntry entry, string counter, st
     /// <summary>What the edits have made of some of those names.</summary>
     private readonly Dictionary<ReadOnlyMemory<byte>, Row?> _edited = new(BytesComparer.Instance);
 
+    protected abstract OldStep ReadOfAll { get; }
+
     private IEnumerable<Row> NewRows => _edited.Values.OfType<Row>().Where(row => _stored[row.Key] is null);
 
     public async ValueTask<TPart> SelectAsync(IEnumerable<ReadOnlyMemory<byte>> names) =>

@@ -62,6 +62,7 @@ internal static class TransactionCommands
         {
             if (!watch.IsRead || watch.IsWritten || await call.Transaction.ReadStampAsync(watch.Key) != watch.Seen)
             {
+                call.Transaction.ForgetRemoteReads();
                 return Reply.NullArray;
             }
 
@@ -108,6 +109,7 @@ internal static class TransactionCommands
             watch.IsRead = true;
         }
 
+        call.Transaction.ForgetRemoteReads();
         return Reply.Ok;
     }
 

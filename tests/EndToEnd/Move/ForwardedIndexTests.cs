@@ -41,4 +41,25 @@ public sealed class ForwardedIndexTests : IAsyncLifetime
         Assert.Equal(-1, await _redis.Address.AskNumberAsync("TTL z"));
         Assert.Equal(9_000_000_000, await _redis.Address.AskNumberAsync("EXPIRETIME s"));
     }
+
+[Fact]
+    public async Task A_watch_notices_one_changed_item_beyond_8_MiB()
+    {
+        await new IndexedSite(1_600, 5_500).FillAsync(_redis.Address);
+        await _redis.Address.AskAsync("HSET h a 1", "SADD s a", "ZADD z 9000 a");
+
+        // Reads let Redis finish its rehashing, which changes the order of a scan.
+        await _redis.Address.AskAsync([.. Enumerable.Repeat("HGET h a", 1_024), .. Enumerable.Repeat("SISMEMBER s a", 1_024)]);
+        await using var holdfast = await Moves.StartEmbeddedAsync(_folder, _redis.Address);
+        await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        string[] write = ["SET", "done", "1"];
+        foreach (var edits in new[] { "HSET h a 2", "SREM s a,SADD s b", "ZADD z 9001 a", "LSET l -1 a" })
+        {
+            Assert.Equal(Moves.Ok, await client.AskAsync("WATCH", edits.Split(' ')[1]));
+            Assert.Equal("*1\r\n+OK\r\n", await IndexedSite.RunAsync(client, [write]));
+            await client.AskAsync("WATCH", edits.Split(' ')[1]);
+            await _redis.Address.AskAsync(edits.Split(','));
+            Assert.Equal("*-1\r\n", await IndexedSite.RunAsync(client, [write]));
+        }
+    }
 }
