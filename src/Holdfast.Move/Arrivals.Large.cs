@@ -6,7 +6,7 @@ namespace Holdfast.Move;
 /// <content>Large collections. One instance uploads the pages, and then one commit stores the root and the mark.</content>
 internal sealed partial class Arrivals
 {
-    private static StoreFailedException NoRoom() =>
+    public static StoreFailedException NoRoom() =>
         new("the disk has no room for a large collection of the old store: free space", StoreStatus.OutOfSpace);
 
     private bool ComesInParts(OldEntry entry) => entry.IsLarge && intake.Pages is not null;

@@ -30,8 +30,8 @@ internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore
     /// <summary>Returns the old entry of a key, unless the new store alone decides about it. It stores nothing.</summary>
     public async Task<OldEntry?> PeekAsync(SessionKey key) =>
         await IsSettledAsync(key) || await FetchAsync(key, intake.WholeIfPossible, needsVersion: true) is not { } entry ? null
-        : intake.TakesInParts(entry) ? throw NoRoom()
-        : entry with { Content = intake.FindObstacle(key, entry) is null ? entry.Content : null };
+        : intake.FindObstacle(key, entry) is null ? entry
+        : entry with { Content = null, Count = 0 };
 
     public async Task<bool> IsSettledAsync(SessionKey key) =>
         await ExistsAsync(_marks.Of(key)) || await IsClosedAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value);

@@ -9,8 +9,8 @@ internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore
 {
     /// <summary>For a key that the new store has just lacked.</summary>
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        await arrivals.PeekAsync(key) is { Content: not null } entry && !await arrivals.IsSettledAsync(key)
-            ? new(StoreStatus.Ok, entry.ToEntry(store.NowMs))
+        EntryOf(await arrivals.PeekAsync(key)) is { } entry && !await arrivals.IsSettledAsync(key)
+            ? new(StoreStatus.Ok, entry)
             : await store.ReadAsync(key, cancellationToken);
 
     /// <param name="changes">None of them may write a value.</param>
@@ -33,11 +33,7 @@ internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore
             // Until it is copied, the old entry is the one that a condition is about. Its expiry no longer changes, but may be rounded.
             var onOldEntry = change.Condition == Condition.Unchanged ? change with { Condition = Condition.SameValue } : change;
             var isCopied = await arrivals.ExistsAsync(change.Key);
-            if (
-                !isCopied
-                && onOldEntry.Judge(entry.Content is null ? null : entry.ToEntry(store.NowMs))
-                    is { Status: not StoreStatus.Ok } conflict
-            )
+            if (!isCopied && onOldEntry.Judge(EntryOf(entry)) is { Status: not StoreStatus.Ok } conflict)
             {
                 return conflict;
             }
@@ -62,4 +58,12 @@ internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore
         var others = commit.Where(change => !hidden.Exists(one => one.Key == change.Key));
         return await store.CommitAsync((Change[])[.. others, .. deletes, arrivals.Ticket.Revoke], cancellationToken);
     }
+
+    private Entry? EntryOf(OldEntry? entry) =>
+        entry switch
+        {
+            { Content: not null } => entry.ToEntry(store.NowMs),
+            { IsLarge: true } => new UncopiedCollection(entry, store.NowMs).Entry,
+            _ => null,
+        };
 }

@@ -54,4 +54,7 @@ internal static partial class MoveLog
 
     [LoggerMessage(738, LogLevel.Error, "The move cannot begin, and all requests fail: {Reason}")]
     public static partial void CannotBegin(this ILogger logger, string reason);
+
+    [LoggerMessage(885, LogLevel.Warning, "{Warning}")]
+    public static partial void CutoverWillWait(this ILogger logger, string warning);
 }

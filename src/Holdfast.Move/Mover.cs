@@ -32,6 +32,7 @@ internal sealed class Mover : IAsyncDisposable
     private readonly TimeSpan _firstPatience;
     private volatile string? _oldProblem;
     private volatile CopyProblem? _copyProblem;
+    private bool _hasWarned;
 
     /// <exception cref="IOException">A file of <c>move.tls</c> cannot be used.</exception>
     public Mover(MoveOptions options, Intake intake, IEntryStore store, TimeProvider time, ILogger logger)
@@ -77,7 +78,16 @@ internal sealed class Mover : IAsyncDisposable
     /// <inheritdoc cref="IRoute.RecentFailure"/>
     public string? RecentFailure => _moving.Route?.RecentFailure;
 
+    private string? CutoverWarning =>
+        _record.Current is { Phase: MovePhase.Forwarding } ? _old?.Copies.Warning : _departures.Current?.CutoverWarning;
+
     public MoveView Describe()
+    {
+        var view = DescribeState();
+        return CutoverWarning is { } warning ? view with { Warnings = [.. view.Warnings, warning] } : view;
+    }
+
+    private MoveView DescribeState()
     {
         var move = _record.Current;
         if (move is { IsMovingOut: true })
@@ -112,6 +122,12 @@ internal sealed class Mover : IAsyncDisposable
             }
 
             await look;
+            if (!_hasWarned && CutoverWarning is { } warning)
+            {
+                _hasWarned = true;
+                _logger.CutoverWillWait(warning);
+            }
+
             var isIdle = _routes.HasState && _departures.Current is null && _old is null;
             await Task.Delay(isIdle ? s_idleInterval : s_interval, _time, stopping);
         }

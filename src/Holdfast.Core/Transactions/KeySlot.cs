@@ -119,7 +119,8 @@ internal sealed class KeySlot(SessionKey key)
 
     /// <summary>What the transaction has written itself does not depend on the store, except for the expiry that a remote edit keeps.</summary>
     public void DependOn(Dependency dependency) =>
-        Dependency = dependency > Dependency && (Change is ChangeKind.Check or ChangeKind.Renew || IsRemote) ? dependency : Dependency;
+        Dependency =
+            dependency > Dependency && (Change is ChangeKind.Check or ChangeKind.Renew || IsRemote) ? dependency : Dependency;
 
     /// <summary>Whether all that the commands have seen is also true of an entry.</summary>
     public bool HoldsFor(Entry? entry) =>

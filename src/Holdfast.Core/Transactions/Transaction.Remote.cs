@@ -34,7 +34,9 @@ internal sealed partial class Transaction
 
     /// <summary>As <see cref="ExpiryOf"/>, for the put of an edit. The other store keeps the expiry itself, so a renewal there is no conflict.</summary>
     public long ExpiryToKeep(SessionKey key) =>
-        _remoteKeys is not null && _slots.Find(key) is { IsRemote: true } slot && !IsOver(slot.ExpiresAtMs) ? slot.ExpiresAtMs : ExpiryOf(key);
+        _remoteKeys is not null && _slots.Find(key) is { IsRemote: true } slot && !IsOver(slot.ExpiresAtMs)
+            ? slot.ExpiresAtMs
+            : ExpiryOf(key);
 
     /// <summary>For a reply that stays true if those collections change. On a busy one, the check of a version would fail again and again.</summary>
     public void ForgetRemoteReads()

@@ -31,8 +31,19 @@ internal sealed class OwnerRepair(List<Generation> generations)
         Dictionary<long, long> lastNumbers = [];
         List<(long Collection, byte[] Key)> found = [];
         database.ReadAll(Visit);
+
+        // A compaction can set the sequence numbers of both names of a rename to 0. The old record then decides.
+        Dictionary<long, PageOwner> owners = [];
+        if (found.CountBy(root => root.Collection).Any(names => names.Value > 1))
+        {
+            OwnEntries.ReadOwners(database, (collection, owner) => owners[collection] = owner);
+        }
+
         ILookup<long, byte[]> roots = found
             .OrderByDescending(root => OrderOf(root.Key))
+            .ThenByDescending(root =>
+                owners.GetValueOrDefault(root.Collection)?.Name.SequenceEqual(root.Key[^EntrySeal.NameBytes..])
+            )
             .ToLookup(root => root.Collection, root => root.Key);
         using WriteBatch batch = new();
         foreach ((long collection, long lastNumber) in lastNumbers)

@@ -18,7 +18,7 @@ internal interface IOldEntries
     Task<WriteResult?> CommitAsync(string fence, IReadOnlyList<Change> changes, IReadOnlyList<OldStep> steps);
 
     /// <summary>Returns the commands of a move that its user may not run, as far as the store tells. It changes nothing.</summary>
-    Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence);
+    Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence, MoveRights rights);
 }
 
 /// <param name="IsFenced">Whether the fence was there.</param>

@@ -18,7 +18,8 @@ internal sealed class OldCollection(OldStore old, SessionKey key, OldEntry entry
 
     public EntryKind Kind => OldContent.KindOf(entry.Type)!.Value;
 
-    public static int ChunkItemsOf(OldEntry entry) => (int)Math.Clamp((long)UsualChunkBytes * entry.Count / entry.Bytes, 1, MaxChunkItems);
+    public static int ChunkItemsOf(OldEntry entry) =>
+        (int)Math.Clamp((long)UsualChunkBytes * entry.Count / entry.Bytes, 1, MaxChunkItems);
 
     /// <summary>Returns chunks for <see cref="CollectionPacker.Add"/>.</summary>
     public IAsyncEnumerable<List<ReadOnlyMemory<byte>>> ReadAsync() =>

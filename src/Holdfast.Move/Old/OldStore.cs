@@ -105,8 +105,8 @@ internal sealed class OldStore(
     public Task FollowSentinelsAsync() => _primary.FollowSentinelsAsync();
 
     /// <inheritdoc cref="IOldEntries.FindForbiddenCommandsAsync"/>
-    public Task<IReadOnlyList<string>> FindForbiddenCommandsAsync() =>
-        OnPrimaryAsync(known => known.Entries.FindForbiddenCommandsAsync(Fence));
+    public Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(MoveRights rights) =>
+        OnPrimaryAsync(known => known.Entries.FindForbiddenCommandsAsync(Fence, rights));
 
     /// <summary>The databases that have keys. A store with only strings cannot say, and names none.</summary>
     public async Task<List<(int Database, long Keys, long Expiring)>> CountAsync()
@@ -143,6 +143,7 @@ internal sealed class OldStore(
             HasSeenFieldTtls = true;
         }
 
+        Copies.NoteCollection(read.Entries.Max(entry => entry?.Count) ?? 0);
         return read;
     }
 

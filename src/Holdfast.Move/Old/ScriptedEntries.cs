@@ -10,12 +10,12 @@ namespace Holdfast.Move.Old;
 /// <param name="nowMs">The clock of the new store.</param>
 internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, int mostBytes, Func<long> nowMs) : IOldEntries
 {
-    private static readonly string s_read = Load("entries") + Load("read");
+    private static readonly string s_read = Load("entries") + Load("item_rights") + Load("read");
     private static readonly string s_commit = Load("entries") + Load("changes") + Load("steps") + Load("commit");
     private static readonly string s_ask = Load("entries") + Load("steps") + Load("ask");
     private static readonly string s_copies = Load("entries") + Load("changes") + Load("ledger") + Load("copies");
     private static readonly string s_draft = Load("entries") + Load("changes") + Load("ledger") + Load("draft");
-    private static readonly string s_rights = Load("entries") + Load("rights");
+    private static readonly string s_rights = Load("entries") + Load("item_rights") + Load("rights");
 
     private readonly RedisValue[] _settings =
     [
@@ -75,8 +75,12 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
         return new((long)answer[0] == 1, (int)answer[1], (long)answer[2], [.. replies], (long)answer[4] == 1);
     }
 
-    public async Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence) =>
-        (string[])(await EvaluateAsync(s_rights, [fence, $"{fence}:rights"], _settings))!;
+    public async Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence, MoveRights rights) =>
+        [
+            .. (
+                (string[])(await EvaluateAsync(s_rights, [fence, $"{fence}:rights"], [.. _settings, rights.ToString()]))!
+            ).Distinct(),
+        ];
 
     private static List<ReadOnlyMemory<byte>> ItemsOf(RedisResult array) =>
         [.. ((byte[][])array!).Select(item => new ReadOnlyMemory<byte>(item))];

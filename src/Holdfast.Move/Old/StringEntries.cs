@@ -48,7 +48,8 @@ internal sealed class StringEntries(OldConnection connection, Func<long> nowMs) 
     }
 
     /// <summary>Such a store cannot try a write without making it.</summary>
-    public Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence) => Task.FromResult<IReadOnlyList<string>>([]);
+    public Task<IReadOnlyList<string>> FindForbiddenCommandsAsync(string fence, MoveRights rights) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
 
     private static bool HasKey(SessionKey key) => Databases.IsPlainName(key.Utf8.Span);
 

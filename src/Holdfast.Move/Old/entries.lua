@@ -41,9 +41,9 @@ local function end_of(key)
   end
 end
 
--- Only Redis 7 and later can tell without running the command.
+-- Only Redis 7 and later can tell without running the command. The check raises an error for a command that is renamed.
 local function may_run(...)
-  return not (is_redis and has_expire_time) or redis.acl_check_cmd(...)
+  return not (is_redis and has_expire_time) or select(2, pcall(redis.acl_check_cmd, ...)) == true
 end
 
 local counters = { hash = 'HLEN', set = 'SCARD', list = 'LLEN', zset = 'ZCARD' }

@@ -16,15 +16,13 @@ local function estimate(key, kind, count)
 end
 
 -- A user that may only read and write whole collections still moves those that fit.
-local function may_use_items(key, kind)
-  if kind == 'hash' then
-    return may_run('HSCAN', key, '0') and may_run('HGET', key, '') and may_run('HDEL', key, '')
-  elseif kind == 'set' then
-    return may_run('SSCAN', key, '0') and may_run('SISMEMBER', key, '') and may_run('SREM', key, '')
-  elseif kind == 'zset' then
-    return may_run('ZSCORE', key, '') and may_run('ZCOUNT', key, '0', '0') and may_run('ZREM', key, '')
+local function may_use_items(kind)
+  for _, command in ipairs(item_commands(kind)) do
+    if is_forbidden(command) then
+      return false
+    end
   end
-  return may_run('LPUSH', key, '') and may_run('LTRIM', key, '0', '0') and may_run('LREM', key, '0', '')
+  return true
 end
 
 -- Fewer items can be too large as well. A store without pages sends no real count, and gets no estimates.
@@ -36,7 +34,7 @@ for index = 2, #KEYS do
   local key, bytes, items, sample = KEYS[index], 0, false, false
   local kind = redis.call('TYPE', key).ok
   local count = counters[kind] and redis.call(counters[kind], key) or 0
-  if count > estimated_above and may_use_items(key, kind) then
+  if count > estimated_above and may_use_items(kind) then
     bytes, sample = estimate(key, kind, count)
   end
   if bytes <= (count > most_items and tonumber(ARGV[8]) or most_bytes) then

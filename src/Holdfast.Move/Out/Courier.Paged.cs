@@ -84,9 +84,11 @@ internal sealed partial class Courier
 
         try
         {
+            var items = 0;
             CollectionReader reader = new(store, root.Key, intake.Pages!) { IsFrozen = handsOver };
             await foreach (var part in reader.ReadAsync().ReadAheadAsync().TakeWhile(_ => draft.State == DraftState.Open))
             {
+                redis.Copies.NoteCollection(items += part.Count);
                 await draft.AddAsync(part);
             }
 

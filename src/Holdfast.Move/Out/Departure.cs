@@ -63,6 +63,9 @@ internal sealed class Departure : IAsyncDisposable
     /// <summary>The settings of Redis that can cost sessions, as last seen.</summary>
     public IReadOnlyList<string> Risks { get; private set; } = [];
 
+    /// <inheritdoc cref="SharedCopies.Warning"/>
+    public string? CutoverWarning => _record.Current.IsForwarding ? null : _redis.Copies.Warning;
+
     /// <summary>Why Redis has not answered the last look; null if it has.</summary>
     public string? Outage { get; private set; }
 
@@ -87,7 +90,9 @@ internal sealed class Departure : IAsyncDisposable
             throw new StoreFailedException($"{_redis.Url} is a Holdfast: to move there, start that one with --from");
         }
 
-        if (await _redis.FindForbiddenCommandsAsync() is [_, ..] forbidden)
+        var needed = _context.Intake.Pages is null ? [MoveRights.WholeValues] : Enum.GetValues<MoveRights>();
+        var answers = await Task.WhenAll(needed.Select(_redis.FindForbiddenCommandsAsync));
+        if (answers.SelectMany(commands => commands).ToList() is [_, ..] forbidden)
         {
             throw new StoreFailedException($"{_redis.Name} forbids {string.Join(", ", forbidden)}: allow them to this user");
         }

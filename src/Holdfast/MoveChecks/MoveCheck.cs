@@ -19,6 +19,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
     private const int DrawsPerKey = 20;
 
     private bool _hasKeysWithConditions;
+    private bool _hasLargeCollections;
     private long _neededBytes;
 
     public async Task<CheckReport> RunAsync()
@@ -42,7 +43,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         report.Notes.Add(
             $"This check sees only the commands that the old store has received since its start ({server["uptime_in_days"]} days ago) or since CONFIG RESETSTAT."
         );
-        if (await old.FindForbiddenCommandsAsync() is [_, ..] forbidden)
+        if (await old.FindForbiddenCommandsAsync(MoveRights.WholeValues) is [_, ..] forbidden)
         {
             report.Problems.Add($"The old store {OldFailures.Forbids(string.Join(", ", forbidden))}.");
         }
@@ -82,6 +83,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         }
 
         report.Notes.Add($"The copy needs about {SpaceCheck.Describe(_neededBytes)} of disk space.");
+        await (intake.Pages is null ? Task.CompletedTask : CheckLargeCollectionsAsync(report));
         CommandCheck commandCheck = new(intake, _hasKeysWithConditions, hasListing: options.ListingKeyFile is not null);
         commandCheck.AddTo(report, commands);
         using CancellationTokenSource late = new(options.Move.Timeout, time);
@@ -99,6 +101,22 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
             }
         );
         return report;
+    }
+
+    private async Task CheckLargeCollectionsAsync(CheckReport report)
+    {
+        if (old.Copies.Warning is { } warning)
+        {
+            report.Notes.Add(warning);
+        }
+
+        if (await old.FindForbiddenCommandsAsync(MoveRights.Items) is [_, ..] forbidden)
+        {
+            (_hasLargeCollections ? report.Problems : report.Notes).Add(
+                $"The old store forbids {string.Join(", ", forbidden)}. A collection above {SpaceCheck.Describe(intake.MostValueBytes)} needs "
+                    + "these commands, and smaller ones are slower without them: allow them to the move's user."
+            );
+        }
     }
 
     /// <summary>A policy has no effect without a limit. A provider may hide the limit, and then only past evictions tell.</summary>
@@ -159,6 +177,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
                 report.Types[entry.Type] = report.Types.GetValueOrDefault(entry.Type) + 1;
                 _hasKeysWithConditions |= intake.WhyUnsupported(Databases.KeyOf(database, name), Need.Conditions) is null;
                 report.LargestBytes = Math.Max(report.LargestBytes, entry.Bytes);
+                _hasLargeCollections |= entry.IsLarge;
                 sizes.Add(SpaceCheck.BytesOf(entry, intake));
                 withFieldTtls += entry.HasFieldTtls ? 1 : 0;
                 if (intake.FindObstacle(Databases.KeyOf(database, name), entry) is { } obstacle)

@@ -26,7 +26,11 @@ public sealed class ForwardedIndexTests : IAsyncLifetime
         await using var holdfast = await Moves.StartEmbeddedAsync(_folder, _redis.Address);
         await using var direct = await RedisSocket.ConnectAsync(_redis.Address);
         var editing = holdfast.Redis!.AskAsync([
-            .. Enumerable.Range(0, 50).Select(login => $"EVAL redis.call('HSET','h',{login},1)redis.call('ZADD','z',1,{login})redis.call('EXPIRE','z',500) 2 h z"),
+            .. Enumerable
+                .Range(0, 50)
+                .Select(login =>
+                    $"EVAL redis.call('HSET','h',{login},1)redis.call('ZADD','z',1,{login})redis.call('EXPIRE','z',500) 2 h z"
+                ),
         ]);
         for (var expiry = 9_000_000_000; !editing.IsCompleted; expiry++)
         {
@@ -42,7 +46,7 @@ public sealed class ForwardedIndexTests : IAsyncLifetime
         Assert.Equal(9_000_000_000, await _redis.Address.AskNumberAsync("EXPIRETIME s"));
     }
 
-[Fact]
+    [Fact]
     public async Task A_watch_notices_one_changed_item_beyond_8_MiB()
     {
         await new IndexedSite(1_600, 5_500).FillAsync(_redis.Address);
@@ -61,5 +65,50 @@ public sealed class ForwardedIndexTests : IAsyncLifetime
             await _redis.Address.AskAsync(edits.Split(','));
             Assert.Equal("*-1\r\n", await IndexedSite.RunAsync(client, [write]));
         }
+    }
+
+    [Fact]
+    public async Task Missing_rights_for_items_are_named_and_collections_move_whole()
+    {
+        IndexedSite site = new(1_100, 8);
+        await site.FillAsync(_redis.Address);
+        await _redis.Address.AskAsync("ACL SETUSER mover on >secret ~* &* +@all -hscan -srandmember -zrank -lset -unlink");
+        var url = $"redis://mover:secret@{_redis.Address.Authority}";
+        const string Finding = "The old store forbids HSCAN, SRANDMEMBER, ZRANK, LSET.";
+
+        Assert.Contains($"note: {Finding}", (await Moves.CheckAsync(url)).Output);
+        Assert.Contains(
+            $"would not work: {Finding}",
+            (await Moves.CheckAsync(url, ("HOLDFAST__LIMITS__MAX_VALUE_BYTES", "2000"))).Output
+        );
+
+        await using var holdfast = await Moves.StartEmbeddedAsync(_folder, url);
+        Assert.Equal(
+            7,
+            await holdfast.Redis!.AskNumberAsync("HSCAN h 0", "SRANDMEMBER s", "LSET l 0 00000000", "ZRANK z 00000007")
+        );
+        await holdfast.FinishAsync();
+        await site.CheckAsync(holdfast.Redis!);
+        Assert.Contains("LSET, UNLINK", await holdfast.MoveAsync(1, "out", url));
+    }
+
+    [Fact]
+    public async Task The_wait_for_an_index_is_announced_before_each_cutover()
+    {
+        const string Warning = "A collection has 50,000 items";
+        await _redis.Address.AskAsync($"RPUSH l {string.Join(' ', Enumerable.Range(0, 50_000))}");
+        Assert.Contains(Warning, (await Moves.CheckAsync($"redis://{_redis.Address.Authority}")).Output);
+        await using var holdfast = await Moves.StartEmbeddedAsync(_folder, _redis.Address, MovesOut.Listing(_folder));
+        await holdfast.Redis!.AskAsync("LLEN l");
+
+        Assert.Contains(Warning, await holdfast.MoveAsync(0, "status"));
+        await Eventually.TrueAsync(() => holdfast.Output.Contains(Warning, StringComparison.Ordinal), "the log");
+        Assert.DoesNotContain(Warning, await holdfast.FinishAsync());
+
+        using var target = await RealRedis.StartAsync();
+        await holdfast.MoveOutAsync(target);
+        await target.Address.UntilReplyAsync(":1\r\n", "EXISTS l");
+        Assert.Contains(Warning, await holdfast.MoveAsync(0, "status"));
+        Assert.DoesNotContain(Warning, await holdfast.FinishAsync());
     }
 }

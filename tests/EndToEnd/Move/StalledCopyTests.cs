@@ -46,6 +46,7 @@ public sealed class StalledCopyTests : IAsyncLifetime
     [Fact]
     public async Task On_the_embedded_store_users_are_served_and_their_logouts_hold()
     {
+        await AddIndexesAsync();
         await ChangeOverWithoutCopyAsync(() => StartEmbeddedAsync(_folder, _redis.Address));
         await using (var full = await StartEmbeddedAsync(_folder, _redis.Address, s_noSpace))
         {
@@ -71,6 +72,7 @@ public sealed class StalledCopyTests : IAsyncLifetime
     [Fact]
     public async Task On_PostgreSQL_without_space_for_a_row_users_are_served_and_their_logouts_hold()
     {
+        await AddIndexesAsync();
         await using var postgres = await RealPostgres.StartPrimaryAsync();
         var url = RealPostgres.UrlOf(postgres.Address);
         await ChangeOverWithoutCopyAsync(() => StartOnPostgresAsync(url, Settings(_redis.Address)));
@@ -132,8 +134,15 @@ public sealed class StalledCopyTests : IAsyncLifetime
             Assert.Equal(Null, await client.AskAsync("GET", $"user{user}"));
         }
 
+        Assert.StartsWith("-OOM", await client.AskAsync("HLEN", "h"));
+        Assert.Equal(":1\r\n", await client.AskAsync("DEL", "h"));
+        Assert.Equal(":3\r\n", await client.AskAsync("UNLINK", "h", "s", "z", "l"));
+        Assert.Equal(":0\r\n", await client.AskAsync("EXISTS", "h", "s", "z", "l"));
         Assert.StartsWith("-OOM", await client.AskAsync("SET", "login", "in"));
     }
+
+    /// <summary>Each is beyond 8 MiB.</summary>
+    private Task AddIndexesAsync() => new IndexedSite(1_100, 8_000).FillAsync(_redis.Address);
 
     /// <summary>Changes over while the old store refuses to list, and returns the key of the move.</summary>
     private async Task<string> ChangeOverWithoutCopyAsync(Func<Task<HoldfastProcess>> start)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Holdfast.Sessions;
+using Holdfast.Telemetry;
 using Holdfast.Threading;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -54,10 +55,11 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
             && root.Kind.IsPaged()
             && new StoredCollection(key, root.Kind, root.Value.ToMemory(), context) is var collection
             && collection.Id == id
+            && PageOwner.Decode(owner.Value.ToMemory().Span) is { NeedsCheck: true } record // a move out has checks of its own
         )
         {
             Change unchanged = new(ChangeKind.Check, key, Condition.Unchanged) { Basis = root };
-            await MendAsync(collection, PageOwner.Decode(owner.Value.ToMemory().Span), unchanged, context);
+            await MendAsync(collection, record, unchanged, context);
         }
     }
 
@@ -76,6 +78,15 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
                 },
             ]);
             return;
+        }
+
+        // Each request would otherwise fill the disk anew, and stop the writes of all other keys.
+        if (store.Capabilities.FreeSpace?.BytesForValues < value.TotalSize * (value is PagedSortedSet ? 2 : 1))
+        {
+            throw _calls.FailureOf(
+                StoreOperation.Write,
+                new(StoreStatus.OutOfSpace, "the disk has no room to rebuild a large collection after the repair: free space")
+            );
         }
 
         CollectionBuilder builder = new(key, value.Kind, context);

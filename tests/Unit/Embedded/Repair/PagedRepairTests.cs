@@ -1,7 +1,13 @@
+using Holdfast.Embedded.Repair;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Pages;
+using Holdfast.Pages.Repair;
 using Holdfast.Sessions;
 using Holdfast.Sessions.Contract;
 using Holdfast.Tests.Redis;
+using Holdfast.Transactions.Running;
+using Holdfast.Values.Paging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Holdfast.Embedded.Tests.Repair;
@@ -143,6 +149,64 @@ public sealed class PagedRepairTests : IDisposable
         RepairFormatFile();
 
         Assert.All(await ReadAndRemoveAllAsync(), Assert.Empty);
+    }
+
+    [Theory]
+    [InlineData("one", "other")]
+    [InlineData("other", "one")]
+    public async Task Without_sequence_numbers_the_owner_decides_between_two_names(string owner, string former)
+    {
+        await using (var store = _folder.Open())
+        {
+            await StoredList.CreateAsync(store, EntryCalls.Key(owner));
+            var root = (await store.Read(EntryCalls.Key(owner)))!.Value;
+            await store.Commit(
+                new Change(ChangeKind.Put, EntryCalls.Key(former)) { EntryKind = root.Kind, Value = new(root.Value.ToMemory()) }
+            );
+        }
+
+        OwnerRepair repair = new([]);
+        (await ReadEntriesAsync()).ForEach(entry => repair.Note(new(entry.Key, Sequence: 0, RowKind.Put, entry.Bytes)));
+        using (var database = RocksDatabase.Open(_folder.Database, () => 0, create: false, compact: false))
+        {
+            repair.Apply(database, CancellationToken.None);
+            database.Flush();
+        }
+
+        Assert.Equal(SealedEntry.NameOf(EntryCalls.Key(owner)), Assert.Single(await ReadEntriesAsync(), IsRoot).Key[^32..]);
+    }
+
+    [Fact]
+    public async Task A_collection_that_is_checked_already_is_not_rebuilt_by_a_move_out()
+    {
+        await using var store = _folder.Open();
+        var key = EntryCalls.Key("list");
+        var list = await StoredList.CreateAsync(store, key);
+        await store.Commit(new Change(ChangeKind.Delete, PageKeys.Page(list.Id, 1)));
+        var before = (await store.Read(key))!.Value.Version;
+
+        await new RepairedCollections(store, NullLogger.Instance).CheckAsync(key, list.Id, PageLimits.Default);
+
+        Assert.Equal(before, (await store.Read(key))!.Value.Version);
+    }
+
+    [Fact]
+    public async Task A_rebuild_does_not_begin_without_room()
+    {
+        await AskAsync(Add(0, Count)[1]);
+        await OverwriteAsync((await ReadEntriesAsync()).Where(entry => PageOf(entry.Key)?.Number == 1), lose: true);
+        RepairFormatFile();
+        await using var store = _folder.Open(change: options => options.MinFreeBytes = 1L << 50);
+
+        var failure = await Assert.ThrowsAsync<AttemptException>(() =>
+            new RepairedCollections(store, NullLogger.Instance).CheckAsync(
+                EntryCalls.Key("set"),
+                ((IEntryStore)store).Capabilities.RepairedCollections!.Single(),
+                PageLimits.Default
+            )
+        );
+
+        Assert.Contains("no room to rebuild", Assert.IsType<Attempt.Refused>(failure.Attempt).Error.Result.Reason);
     }
 
     private static string Words(IEnumerable<int> numbers, int times = 1) =>

@@ -1,0 +1,28 @@
+using System.Buffers;
+using Holdfast.Move.Old;
+using Holdfast.Sessions;
+using Holdfast.Telemetry;
+using Holdfast.Transactions;
+using Holdfast.Transactions.Running;
+using Holdfast.Values;
+
+namespace Holdfast.Move;
+
+/// <summary>A large collection for which the new store has no room. It exists and can be deleted, but no command gets its items.</summary>
+internal sealed class UncopiedCollection(OldEntry found, long nowMs) : SessionValue, IRemoteEntry
+{
+    public bool IsValidated => false;
+
+    public override int Length => 0;
+
+    public override int TtlSecondsLeft => SessionTtl.Until(found.EndsAtMs, nowMs).Seconds;
+
+    internal override Entry Entry => new(OldContent.KindOf(found.Type)!.Value.ToPaged(), this, found.EndsAtMs, Version: 0);
+
+    public RemoteValue Open(Transaction transaction) =>
+        throw new AttemptException(Attempt.Of(new(StoreOperation.Read, Arrivals.NoRoom().Result)));
+
+    public override void CopyTo(IBufferWriter<byte> destination) { }
+
+    protected override void Dispose(bool disposing) { }
+}
