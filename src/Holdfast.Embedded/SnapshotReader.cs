@@ -17,6 +17,9 @@ internal sealed class SnapshotReader(
     ILogger logger
 )
 {
+    /// <summary>Pages have stamps, and so need no common moment. To read so many one by one costs less than a change of threads.</summary>
+    private const int FewPages = 4;
+
     public ValueTask<Snapshot> ReadAsync(
         IReadOnlyList<SessionKey> keys,
         WantsValue wantsValue,
@@ -24,6 +27,11 @@ internal sealed class SnapshotReader(
     )
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (keys.Count <= FewPages && keys.All(static key => PageKey.IsOne(key.Utf8.Span)))
+        {
+            return Snapshot.ReadPiecemealAsync(keys, wantsValue, reader.ReadAsync, cancellationToken);
+        }
+
         return ReadCache(keys, wantsValue) is { } cached ? new(cached) : ReadDatabaseAsync(keys, wantsValue, cancellationToken);
     }
 

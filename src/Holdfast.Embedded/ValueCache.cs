@@ -32,6 +32,11 @@ internal sealed class ValueCache(long capacityBytes)
     /// <summary>True if the key was read from disk recently, so its value should now be cached.</summary>
     public bool IsReadAgain(SessionKey key)
     {
+        if (PageKey.IsOne(key.Utf8.Span))
+        {
+            return false; // the program caches the pages of collections itself, decrypted
+        }
+
         int hash = key.GetHashCode() | 1; // never the empty slot's zero
         ref int slot = ref _readOnce[(uint)hash >> 16];
         if (Volatile.Read(ref slot) == hash)

@@ -22,10 +22,12 @@ internal static class PageKey
         return new(key);
     }
 
+    public static bool IsOne(ReadOnlySpan<byte> key) => key.Length == Prefix.Length + AddressBytes && key.StartsWith(Prefix);
+
     /// <summary>Replaces the hash of a key by its stored name, if it is the key of a page.</summary>
     public static void ReplaceHash(ReadOnlySpan<byte> key, Span<byte> name)
     {
-        if (key.Length == Prefix.Length + AddressBytes && key.StartsWith(Prefix))
+        if (IsOne(key))
         {
             key[Prefix.Length..].CopyTo(name[^AddressBytes..]);
         }

@@ -86,43 +86,59 @@ internal sealed class StoredCollection : IPageSource
 
     async ValueTask<ReadOnlyMemory<byte>[]> IPageSource.ReadAsync(IReadOnlyList<PageAddress> addresses)
     {
-        var (pages, isComplete) = (new ReadOnlyMemory<byte>[addresses.Count], true);
+        var pages = new ReadOnlyMemory<byte>[addresses.Count];
+        (List<int> missing, var bytes) = ([], 0L);
         for (var index = 0; index < pages.Length; index++)
         {
             pages[index] = _context.Cache?.Find(Id, addresses[index]);
-            isComplete &= !pages[index].IsEmpty;
+            bytes += pages[index].Length;
+            if (pages[index].IsEmpty)
+            {
+                missing.Add(index);
+            }
+
+            if (missing.Count == PagesPerRead || (missing.Count > 0 && index == pages.Length - 1))
+            {
+                bytes += await ReadMissingAsync(addresses, missing, pages);
+                missing.Clear();
+            }
         }
 
-        await (isComplete ? default : ReadMissingAsync(addresses, pages));
-        await _context.Calls.PauseAsync(pages.Sum(page => (long)page.Length));
+        await _context.Calls.PauseAsync(bytes);
         return pages;
     }
 
-    private async ValueTask ReadMissingAsync(IReadOnlyList<PageAddress> addresses, ReadOnlyMemory<byte>[] pages)
+    /// <summary>Fills some places of <paramref name="pages"/> in one round trip. Returns the size of those pages.</summary>
+    private async ValueTask<long> ReadMissingAsync(
+        IReadOnlyList<PageAddress> addresses,
+        List<int> missing,
+        ReadOnlyMemory<byte>[] pages
+    )
     {
-        var cache = addresses.Count <= MaxCachedRead ? _context.Cache : null;
-        foreach (var missing in addresses.Index().Where(wanted => pages[wanted.Index].IsEmpty).Chunk(PagesPerRead))
+        var (cache, bytes) = (addresses.Count <= MaxCachedRead ? _context.Cache : null, 0L);
+        var entries = await _context.Calls.ReadAsync(missing.ConvertAll(index => PageKeys.Page(Id, addresses[index].Number)));
+        try
         {
-            var entries = await _context.Calls.ReadAsync([.. missing.Select(wanted => PageKeys.Page(Id, wanted.Item.Number))]);
-            try
+            for (var read = 0; read < entries.Length; read++)
             {
-                var cipher = CreateCipher();
-                foreach (var ((index, address), entry) in missing.Zip(entries))
+                var address = addresses[missing[read]];
+                var page = entries[read] is { } entry
+                    ? CreateCipher().Decrypt(address.Number, entry.Value.ToMemory().Span)
+                    : null;
+                if (page is null || PageFormat.StampOf(page) != address.Stamp)
                 {
-                    var page = entry is null ? null : cipher.Decrypt(address.Number, entry.Value.Value.ToMemory().Span);
-                    if (page is null || PageFormat.StampOf(page) != address.Stamp)
-                    {
-                        throw await _context.Calls.ExplainStalePageAsync(_key);
-                    }
-
-                    pages[index] = page;
-                    cache?.Add(Id, address, page);
+                    throw await _context.Calls.ExplainStalePageAsync(_key);
                 }
+
+                (pages[missing[read]], bytes) = (page, bytes + page.Length);
+                cache?.Offer(Id, address, page);
             }
-            finally
-            {
-                Array.ForEach(entries, entry => entry?.Value.Dispose());
-            }
+
+            return bytes;
+        }
+        finally
+        {
+            Array.ForEach(entries, entry => entry?.Value.Dispose());
         }
     }
 

@@ -5,7 +5,7 @@ namespace Holdfast.Values.Paging;
 internal sealed class Page(int height)
 {
     private List<Row>? _rows;
-    private List<Page>? _children;
+    private ChildList? _children;
 
     public int Height => height;
 
@@ -34,30 +34,49 @@ internal sealed class Page(int height)
         set => _rows = value;
     }
 
-    public List<Page> Children
+    public ChildList Children
     {
         get => _children ?? throw new InvalidOperationException("The page is no loaded branch.");
         set => _children = value;
     }
 
     /// <summary>The index of the child that has, or would get, a key.</summary>
-    public int ChildOf(ReadOnlySpan<byte> key) =>
-        Search(Children, 1, key, static child => child.LowKey) is var index && index >= 0 ? index : ~index - 1;
+    public int ChildOf(ReadOnlyMemory<byte> key) =>
+        FindFirstFailing(key, static (other, key) => other.Span.SequenceCompareTo(key.Span) <= 0) - 1;
 
     /// <summary>The index of the row with a key, or the complement of the index that the row would get.</summary>
-    public int RowOf(ReadOnlySpan<byte> key) => Search(Rows, 0, key, static row => row.Key);
+    public int RowOf(ReadOnlyMemory<byte> key)
+    {
+        var index = FindFirstFailing(key, static (other, key) => other.Span.SequenceCompareTo(key.Span) < 0);
+        return index < Rows.Count && Rows[index].Key.Span.SequenceEqual(key.Span) ? index : ~index;
+    }
+
+    /// <summary>The index of the first row or child whose key fails a test, or else their number. The first child always passes.</summary>
+    public int FindFirstFailing<T>(T argument, Func<ReadOnlyMemory<byte>, T, bool> holds)
+    {
+        var (low, high) = IsLeaf ? (0, Rows.Count) : (1, Children.Count);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            var key = IsLeaf ? Rows[middle].Key : Children.LowKeyAt(middle);
+            (low, high) = holds(key, argument) ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
 
     /// <summary>The children that have some of these ranks, each with the ranks within that child.</summary>
     public IEnumerable<(Page Page, Ranks Ranks)> ChildrenIn(Ranks ranks)
     {
         var start = ranks.Start;
-        foreach (var child in Children)
+        for (var index = 0; index < Children.Count && start + ranks.Count > 0; index++)
         {
-            var (first, end) = (Math.Max(start, 0), Math.Min(start + ranks.Count, child.Count));
-            start -= child.Count;
+            var rows = Children.RowCountAt(index);
+            var (first, end) = (Math.Max(start, 0), Math.Min(start + ranks.Count, rows));
+            start -= rows;
             if (first < end)
             {
-                yield return (child, new(first, end - first));
+                yield return (Children[index], new(first, end - first));
             }
         }
     }
@@ -84,7 +103,7 @@ internal sealed class Page(int height)
         }
         else
         {
-            right.Children = CutOff(Children, Children.Count / 2);
+            right.Children = new(CutOff(Children.Edit(), Children.Count / 2));
             right.LowKey = right.Children[0].LowKey;
         }
 
@@ -103,7 +122,7 @@ internal sealed class Page(int height)
         else
         {
             right.Children[0].LowKey = right.LowKey;
-            Children.AddRange(right.Children);
+            Children.Edit().AddRange(right.Children);
         }
 
         IsEdited = true;
@@ -115,23 +134,6 @@ internal sealed class Page(int height)
         var rest = list[index..];
         list.RemoveRange(index, rest.Count);
         return rest;
-    }
-
-    private static int Search<T>(List<T> list, int low, ReadOnlySpan<byte> key, Func<T, ReadOnlyMemory<byte>> keyOf)
-    {
-        for (var high = list.Count; low < high; )
-        {
-            var middle = (low + high) / 2;
-            var order = keyOf(list[middle]).Span.SequenceCompareTo(key);
-            if (order == 0)
-            {
-                return middle;
-            }
-
-            (low, high) = order < 0 ? (middle + 1, high) : (low, middle);
-        }
-
-        return ~low;
     }
 
     private int MiddleRow()

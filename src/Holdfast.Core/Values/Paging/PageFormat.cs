@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Holdfast.Values.Paging;
 
 /// <summary>The stored form of a page and of a root, in the stamps, numbers and bytes of <see cref="PageWriter"/>.</summary>
@@ -88,6 +90,25 @@ internal static class PageFormat
         return ReadNode(ref reader);
     }
 
+    public static ReadOnlyMemory<byte> LowKeyOf(ReadOnlyMemory<byte> child) => new PageReader(child).ReadBytes();
+
+    public static Page DecodeChild(ReadOnlyMemory<byte> bytes, int height)
+    {
+        PageReader reader = new(bytes);
+        Page child = new(height);
+        (child.LowKey, child.Address, child.Count, child.Bytes) = ReadChild(ref reader);
+        return child;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static (ReadOnlyMemory<byte> LowKey, PageAddress Address, int Count, long Bytes) ReadChild(ref PageReader reader) =>
+        (
+            reader.ReadBytes(),
+            new(reader.ReadNumber(), reader.ReadStamp()),
+            (int)reader.ReadNumber(int.MaxValue),
+            reader.ReadNumber(MaxBytes)
+        );
+
     private static void Write(ref PageWriter writer, Page page)
     {
         writer.WriteNumber(page.Height + 1);
@@ -104,8 +125,14 @@ internal static class PageFormat
         }
 
         writer.WriteNumber(page.Children.Count);
-        foreach (var child in page.Children)
+        for (var index = 0; index < page.Children.Count; index++)
         {
+            if (page.Children.VisitedAt(index) is not { } child)
+            {
+                writer.Copy(page.Children.StoredAt(index).Span);
+                continue;
+            }
+
             writer.WriteBytes(child.LowKey.Span);
             writer.WriteNumber(child.Address!.Value.Number);
             writer.WriteStamp(child.Address.Value.Stamp);
@@ -170,16 +197,13 @@ internal static class PageFormat
             return (length, bytes);
         }
 
-        for (var children = page.Children = new(length); children.Count < length; )
+        var places = new ChildList.Place[length];
+        page.Children = new(page.Height - 1, reader.Bytes, places);
+        for (var index = 0; index < length; index++)
         {
-            Page child = new(page.Height - 1)
-            {
-                LowKey = reader.ReadBytes(),
-                Address = new(reader.ReadNumber(), reader.ReadStamp()),
-                Count = (int)reader.ReadNumber(int.MaxValue),
-                Bytes = reader.ReadNumber(MaxBytes),
-            };
-            children.Add(child);
+            var start = reader.Position;
+            var child = ReadChild(ref reader);
+            places[index] = new(start, reader.Position, child.Count);
             (count, bytes) = (count + child.Count, bytes + child.Bytes);
         }
 

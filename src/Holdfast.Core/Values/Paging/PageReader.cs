@@ -9,6 +9,10 @@ internal ref struct PageReader(ReadOnlyMemory<byte> bytes)
     private readonly ReadOnlySpan<byte> _span = bytes.Span;
     private int _at;
 
+    public readonly ReadOnlyMemory<byte> Bytes => _bytes;
+
+    public readonly int Position => _at;
+
     public long ReadStamp()
     {
         var stamp = BinaryPrimitives.TryReadInt64LittleEndian(_span[_at..], out var read)

@@ -11,7 +11,7 @@ internal sealed partial class PageTree
     {
         pager.Hold(row);
         var path = await DescendAsync(row.Key);
-        var (rows, index) = (path[^1].Rows, path[^1].RowOf(row.Key.Span));
+        var (rows, index) = (path[^1].Rows, path[^1].RowOf(row.Key));
         Row? replaced = null;
         if (index >= 0)
         {
@@ -45,7 +45,7 @@ internal sealed partial class PageTree
         foreach (var key in keys)
         {
             var path = await DescendAsync(key);
-            if (path[^1].RowOf(key.Span) is >= 0 and var index)
+            if (path[^1].RowOf(key) is >= 0 and var index)
             {
                 removed.Add(path[^1].Rows[index]);
                 path[^1].Rows.RemoveAt(index);
@@ -59,6 +59,21 @@ internal sealed partial class PageTree
     /// <summary>Of the leaves in the range, only the first and the last are read.</summary>
     public async ValueTask RemoveAsync(Ranks ranks)
     {
+        if (ranks.Count == 0)
+        {
+            return;
+        }
+
+        var (path, index) = await DescendAsync(ranks.Start);
+        if (index + ranks.Count < path[^1].Count) // within one leaf, as for a pop
+        {
+            await pager.LoadAsync(path[^1]);
+            var bytes = path[^1].Rows.Slice(index, ranks.Count).Sum(row => row.Bytes);
+            path[^1].Rows.RemoveRange(index, ranks.Count);
+            await BalanceAsync(path, -ranks.Count, -bytes);
+            return;
+        }
+
         Edits++;
         await RemoveAsync(Top, ranks);
         await BalanceTopAsync();
@@ -75,7 +90,7 @@ internal sealed partial class PageTree
         {
             var isWhole = page.ChildrenIn(ranks).ToLookup(part => part.Ranks.Count == part.Page.Count);
             List<Page> dropped = [.. isWhole[true].Select(part => part.Page)];
-            page.Children.RemoveAll(dropped.Contains);
+            page.Children.Edit().RemoveAll(dropped.Contains);
             await pager.FreeSubtreesAsync(dropped);
             foreach (var (child, within) in isWhole[false])
             {
@@ -101,7 +116,7 @@ internal sealed partial class PageTree
 
         if (path is [.., var parent, { Count: 0 } empty])
         {
-            parent.Children.Remove(empty);
+            parent.Children.Edit().Remove(empty);
             pager.Free(empty);
         }
 
@@ -118,9 +133,9 @@ internal sealed partial class PageTree
     {
         page.IsEdited = true;
         page.Recount();
-        for (var index = 0; !page.IsLeaf && index < page.Children.Count; )
+        var children = page.IsLeaf ? [] : page.Children.Edit();
+        for (var index = 0; index < children.Count; )
         {
-            var children = page.Children;
             if (children[index].IsEdited && pager.Limits.IsOverfull(children[index]))
             {
                 children.Insert(index + 1, children[index].Split());
@@ -161,7 +176,7 @@ internal sealed partial class PageTree
         while (pager.Limits.IsOverfull(Top))
         {
             Top.IsEdited = true;
-            Top = new(Top.Height + 1) { Children = [Top] };
+            Top = new(Top.Height + 1) { Children = new([Top]) };
             await BalanceAsync(Top);
         }
     }

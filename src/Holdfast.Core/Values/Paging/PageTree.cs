@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Holdfast.Values.Paging;
 
 /// <summary>
@@ -24,7 +26,7 @@ internal sealed partial class PageTree(Page top, Pager pager)
     public async ValueTask<Row?> FindAsync(ReadOnlyMemory<byte> key)
     {
         var leaf = (await DescendAsync(key))[^1];
-        return leaf.RowOf(key.Span) is >= 0 and var index ? leaf.Rows[index] : null;
+        return leaf.RowOf(key) is >= 0 and var index ? leaf.Rows[index] : null;
     }
 
     public ValueTask<int> CountBelowAsync(ReadOnlyMemory<byte> key) =>
@@ -37,28 +39,22 @@ internal sealed partial class PageTree(Page top, Pager pager)
         var (page, before) = (Top, 0);
         while (!page.IsLeaf)
         {
-            var index = 0;
-            for (; index + 1 < page.Children.Count && holds(page.Children[index + 1].LowKey); index++)
+            var index = FindFirstFailing(page) - 1;
+            for (var left = 0; left < index; left++)
             {
-                before += page.Children[index].Count;
+                before += page.Children.RowCountAt(left);
             }
 
             await pager.LoadAsync(page = page.Children[index]);
         }
 
-        return before + page.Rows.TakeWhile(row => holds(row.Key)).Count();
+        return before + FindFirstFailing(page);
+
+        int FindFirstFailing(Page within) => within.FindFirstFailing(holds, static (key, holds) => holds(key));
     }
 
     /// <summary>Loads the pages of many keys, with one round trip for each level.</summary>
-    public async ValueTask PrefetchAsync(IReadOnlyList<ReadOnlyMemory<byte>> keys)
-    {
-        var pages = Enumerable.Repeat(Top, keys.Count).ToArray();
-        for (var height = Top.Height; height > 0 && keys.Count > 1; height--)
-        {
-            pages = [.. pages.Select((page, index) => page.Children[page.ChildOf(keys[index].Span)])];
-            await pager.LoadAsync(pages);
-        }
-    }
+    public ValueTask PrefetchAsync(IReadOnlyList<ReadOnlyMemory<byte>> keys) => keys.Count > 1 ? LoadLevelsAsync(keys) : default;
 
     /// <summary>Returns the rows of each range in turn, with one round trip for each level.</summary>
     public async ValueTask<List<Row>> ReadAsync(params IEnumerable<Ranks> ranges)
@@ -66,11 +62,15 @@ internal sealed partial class PageTree(Page top, Pager pager)
         List<(Page Page, Ranks Ranks)> level = [.. ranges.Select(ranks => (Top, ranks))];
         for (var height = Top.Height; height > 0; height--)
         {
-            level = [.. level.SelectMany(part => part.Page.ChildrenIn(part.Ranks))];
-            await pager.LoadAsync(level.Select(part => part.Page));
+            List<(Page Page, Ranks Ranks)> below = [];
+            level.ForEach(part => below.AddRange(part.Page.ChildrenIn(part.Ranks)));
+            level = below;
+            await pager.LoadAsync(level.ConvertAll(part => part.Page));
         }
 
-        return [.. level.SelectMany(part => part.Page.Rows.Skip(part.Ranks.Start).Take(part.Ranks.Count))];
+        List<Row> rows = new(level.Sum(part => part.Ranks.Count));
+        level.ForEach(part => rows.AddRange(CollectionsMarshal.AsSpan(part.Page.Rows).Slice(part.Ranks.Start, part.Ranks.Count)));
+        return rows;
     }
 
     /// <summary>Returns all rows from one side on, and keeps no leaf in memory. Do not edit the tree meanwhile.</summary>
@@ -97,13 +97,28 @@ internal sealed partial class PageTree(Page top, Pager pager)
         }
     }
 
+    private async ValueTask LoadLevelsAsync(IReadOnlyList<ReadOnlyMemory<byte>> keys)
+    {
+        var pages = new Page[keys.Count];
+        Array.Fill(pages, Top);
+        for (var height = Top.Height; height > 0; height--)
+        {
+            for (var index = 0; index < pages.Length; index++)
+            {
+                pages[index] = pages[index].Children[pages[index].ChildOf(keys[index])];
+            }
+
+            await pager.LoadAsync(pages);
+        }
+    }
+
     /// <summary>Returns the loaded pages from the top to the leaf of a key.</summary>
     private async ValueTask<List<Page>> DescendAsync(ReadOnlyMemory<byte> key)
     {
         List<Page> path = [Top];
         while (path[^1] is { IsLeaf: false } branch)
         {
-            path.Add(branch.Children[branch.ChildOf(key.Span)]);
+            path.Add(branch.Children[branch.ChildOf(key)]);
             if (!path[^1].IsLoaded && ++_singleLoads > MaxSingleLoads && Top.Bytes <= SmallTreeBytes)
             {
                 await pager.LoadAsync(branch.Children);
@@ -124,9 +139,9 @@ internal sealed partial class PageTree(Page top, Pager pager)
         {
             await pager.LoadAsync(branch);
             var index = 0;
-            for (; index < branch.Children.Count - 1 && rank >= branch.Children[index].Count; index++)
+            for (; index < branch.Children.Count - 1 && rank >= branch.Children.RowCountAt(index); index++)
             {
-                rank -= branch.Children[index].Count;
+                rank -= branch.Children.RowCountAt(index);
             }
 
             path.Add(branch.Children[index]);

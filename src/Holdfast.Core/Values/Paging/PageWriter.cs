@@ -35,6 +35,12 @@ internal ref struct PageWriter()
     public void WriteBytes(ReadOnlySpan<byte> bytes)
     {
         WriteNumber(bytes.Length);
+        Copy(bytes);
+    }
+
+    /// <summary>For parts that another writer has written.</summary>
+    public void Copy(ReadOnlySpan<byte> bytes)
+    {
         MakeRoom(bytes.Length);
         bytes.CopyTo(_buffer.AsSpan(_length));
         _length += bytes.Length;

@@ -105,7 +105,9 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
     {
         List<(PageAddress Address, byte[] Bytes)> puts = [];
         _free.Numbers.AddRange(_freed);
-        foreach (var page in tops.SelectMany(EditedBelow))
+        List<Page> edited = [];
+        Array.ForEach(tops, top => AddEditedBelow(top, edited));
+        foreach (var page in edited)
         {
             var bytes = PageFormat.Encode(page, stamp);
             page.Unload(); // the bytes take the place of the content in the budget
@@ -125,15 +127,24 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
         return new(
             PageFormat.EncodeRoot(LastNumber, _free, tops),
             puts,
-            [.. _freed.Except(puts.Select(put => put.Address.Number))]
+            _freed.Count == 0 ? [] : [.. _freed.Except(puts.Select(put => put.Address.Number))]
         );
     }
 
     private static long LeafCostOf(Page page) => page.IsLeaf ? page.Bytes + ((long)page.Count * RowBytes) : 0;
 
     /// <summary>Children come before their parents, which store their addresses.</summary>
-    private static IEnumerable<Page> EditedBelow(Page parent) =>
-        parent.IsLeaf ? [] : parent.Children.Where(child => child.IsEdited).SelectMany(child => EditedBelow(child).Append(child));
+    private static void AddEditedBelow(Page parent, List<Page> edited)
+    {
+        for (var index = 0; !parent.IsLeaf && index < parent.Children.Count; index++)
+        {
+            if (parent.Children.VisitedAt(index) is { IsEdited: true } child)
+            {
+                AddEditedBelow(child, edited);
+                edited.Add(child);
+            }
+        }
+    }
 
     private async ValueTask<long> TakeNumberAsync()
     {

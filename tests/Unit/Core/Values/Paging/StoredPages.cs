@@ -84,7 +84,7 @@ internal sealed class StoredPages(PageLimits limits, int treeCount = 1) : IPageS
     private void Check(Page page)
     {
         Assert.False(limits.IsOverfull(page));
-        foreach (var child in page.IsLeaf ? [] : page.Children)
+        foreach (var child in page.IsLeaf ? [] : page.Children.ToList())
         {
             Assert.True(child.IsLeaf ? child.Count > 0 : !limits.IsUnderfull(child));
             Check(child);
