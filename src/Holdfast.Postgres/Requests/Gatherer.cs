@@ -1,4 +1,4 @@
-using System.Threading.Channels;
+using System.Diagnostics;
 
 namespace Holdfast.Postgres.Requests;
 
@@ -23,14 +23,20 @@ internal sealed class Gatherer<TRequest, TResult>
 
     private static readonly TimeSpan s_crowdPatience = TimeSpan.FromMilliseconds(2);
 
-    private readonly TimeProvider _time;
+    private readonly Lock _lock = new();
+    private readonly Queue<TRequest> _queue = [];
+    private readonly Stack<ISender<TRequest>> _idle;
+    private readonly bool _completesInline;
     private readonly Func<ValueTask>? _endOfRound;
-    private readonly Channel<TRequest> _queue;
-    private readonly Task _serving;
+    private readonly ITimer _patience;
+    private TaskCompletionSource? _closing;
     private long _queuedBytes;
     private int _queuedKeys;
+
+    /// <summary>The senders that are not idle.</summary>
     private int _busy;
-    private TaskCompletionSource? _crowd;
+
+    private bool _isPatienceRunning;
 
     /// <param name="senders">One for each connection.</param>
     /// <param name="endOfRound"><see cref="PostgresStoreOptions.EndOfRound"/>.</param>
@@ -41,79 +47,122 @@ internal sealed class Gatherer<TRequest, TResult>
         Func<ValueTask>? endOfRound = null
     )
     {
-        (_time, _endOfRound) = (time, endOfRound);
-        _queue = Channel.CreateUnbounded<TRequest>(new() { AllowSynchronousContinuations = completesInline });
-        _serving = Task.WhenAll(senders.Select(ServeAsync));
+        (_idle, _completesInline, _endOfRound) = (new(senders.Reverse()), completesInline, endOfRound);
+        _patience = time.CreateTimer(_ => Dispatch(isOverdue: true), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Returns false if the queue is full or closed. An empty queue takes a request of any size.</summary>
     public bool TryAdd(TRequest request)
     {
-        long cost = CostOf(request);
-        long queued = Interlocked.Add(ref _queuedBytes, cost);
-        Interlocked.Add(ref _queuedKeys, request.Keys);
-        if ((queued <= QueuedBytesMax || queued == cost) && _queue.Writer.TryWrite(request))
+        lock (_lock)
         {
-            if (Volatile.Read(ref _queuedKeys) >= CrowdKeys)
+            if (_closing is not null || (_queue.Count > 0 && _queuedBytes + CostOf(request) > QueuedBytesMax))
             {
-                Interlocked.Exchange(ref _crowd, null)?.TrySetResult();
+                return false;
             }
 
-            return true;
+            _queue.Enqueue(request);
+            (_queuedBytes, _queuedKeys) = (_queuedBytes + CostOf(request), _queuedKeys + request.Keys);
         }
 
-        Uncount(request);
-        return false;
+        Dispatch(isOverdue: false);
+        return true;
     }
 
     /// <summary>Refuses further requests. Completes when the waiting ones are done.</summary>
-    public Task CloseAsync()
+    public async Task CloseAsync()
     {
-        _queue.Writer.TryComplete();
-        return _serving;
+        lock (_lock)
+        {
+            _closing ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+
+        Dispatch(isOverdue: false);
+        await _closing.Task.ConfigureAwait(false);
+        await _patience.DisposeAsync().ConfigureAwait(false);
     }
 
     private static long CostOf(TRequest request) => Math.Max(request.Bytes, LeastBytes);
 
-    private void Uncount(TRequest request)
+    /// <summary>A bug fails its own requests, and costs no connection.</summary>
+    private static async ValueTask SendAsync(ISender<TRequest> sender, List<TRequest> batch)
     {
-        Interlocked.Add(ref _queuedBytes, -CostOf(request));
-        Interlocked.Add(ref _queuedKeys, -request.Keys);
-    }
-
-    /// <summary>Returns false when the queue is closed and empty.</summary>
-    private async ValueTask<bool> WaitForRequestsAsync()
-    {
-        ValueTask<bool> waiting = _queue.Reader.WaitToReadAsync();
-        bool wasIdle = !waiting.IsCompleted;
-        bool isOpen = await waiting.ConfigureAwait(false);
-
-        // The first request wakes all senders on the thread that is still receiving the others. Only one waits for that thread.
-        if (isOpen && wasIdle && _endOfRound is not null && Interlocked.CompareExchange(ref _busy, 1, 0) == 0)
+        try
         {
-            await _endOfRound().ConfigureAwait(false);
-            Interlocked.Decrement(ref _busy);
+            await sender.SendAsync(batch).ConfigureAwait(false);
         }
-
-        return isOpen;
+        catch (Exception bug)
+        {
+            batch.ForEach(request => request.TrySetException(bug));
+        }
     }
 
-    private async Task ServeAsync(ISender<TRequest> sender)
+    /// <summary>Starts an idle sender if the queue is worth one. Call it after each change, without the lock.</summary>
+    private void Dispatch(bool isOverdue)
     {
-        List<TRequest> batch = [];
-        while (await WaitForRequestsAsync().ConfigureAwait(false))
+        ISender<TRequest>? sender = null;
+        bool isFirst;
+        lock (_lock)
         {
-            if (Volatile.Read(ref _busy) > 0 && Volatile.Read(ref _queuedKeys) < CrowdKeys)
+            isFirst = _busy == 0;
+            bool couldSend = _queue.Count > 0 && _idle.Count > 0;
+            if (couldSend && (isFirst || isOverdue || _queuedKeys >= CrowdKeys))
             {
-                TaskCompletionSource crowd = new();
-                Volatile.Write(ref _crowd, crowd);
-                await crowd.Task.WaitAsync(s_crowdPatience, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                (sender, _busy) = (_idle.Pop(), _busy + 1);
             }
 
-            (int keys, long bytes) = (0, 0);
-            while (keys < BatchKeys && bytes < BatchBytes && _queue.Reader.TryRead(out TRequest? request))
+            if (_isPatienceRunning != (couldSend && sender is null))
             {
-                Uncount(request);
+                _isPatienceRunning = !_isPatienceRunning;
+                _patience.Change(_isPatienceRunning ? s_crowdPatience : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            }
+
+            if (_busy == 0)
+            {
+                _closing?.TrySetResult();
+            }
+        }
+
+        if (sender is not null)
+        {
+            _ = _completesInline ? ServeAsync(sender, isFirst) : Task.Run(() => ServeAsync(sender, isFirst));
+        }
+    }
+
+    private async Task ServeAsync(ISender<TRequest> sender, bool isFirst)
+    {
+        Activity.Current = null; // a batch belongs to no caller's trace
+        ValueTask round = isFirst && _endOfRound is not null ? _endOfRound() : default;
+        if (!round.IsCompleted)
+        {
+            Dispatch(isOverdue: false); // starts the patience, in case the socket thread hangs
+        }
+
+        await round.ConfigureAwait(false);
+
+        for (bool isStart = true; TakeBatchOrRest(sender, isStart) is [_, ..] batch; isStart = false)
+        {
+            // The requests before a large one do not wait for its statement.
+            if (batch is [_, .., { Keys: > BatchKeys }])
+            {
+                await SendAsync(sender, batch[..^1]).ConfigureAwait(false);
+                batch.RemoveRange(0, batch.Count - 1);
+            }
+
+            await SendAsync(sender, batch).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>If the batch is empty, the sender is idle from now on.</summary>
+    private List<TRequest> TakeBatchOrRest(ISender<TRequest> sender, bool isStart)
+    {
+        List<TRequest> batch = [];
+        lock (_lock)
+        {
+            (bool isDue, int keys, long bytes) = (isStart || _busy == 1 || _queuedKeys >= CrowdKeys, 0, 0);
+            while (isDue && keys < BatchKeys && bytes < BatchBytes && _queue.TryDequeue(out TRequest? request))
+            {
+                (_queuedBytes, _queuedKeys) = (_queuedBytes - CostOf(request), _queuedKeys - request.Keys);
                 if (!request.Task.IsCompleted)
                 {
                     batch.Add(request);
@@ -121,21 +170,14 @@ internal sealed class Gatherer<TRequest, TResult>
                 }
             }
 
-            if (batch.Count > 0)
+            if (batch.Count == 0)
             {
-                Interlocked.Increment(ref _busy);
-
-                // The requests before a large one do not wait for its statement.
-                if (batch is [_, .., { Keys: > BatchKeys }])
-                {
-                    await sender.SendAsync(batch[..^1]).ConfigureAwait(false);
-                    batch.RemoveRange(0, batch.Count - 1);
-                }
-
-                await sender.SendAsync(batch).ConfigureAwait(false);
-                Interlocked.Decrement(ref _busy);
-                batch.Clear();
+                _idle.Push(sender);
+                _busy--;
             }
         }
+
+        Dispatch(isOverdue: false);
+        return batch;
     }
 }

@@ -36,13 +36,34 @@ public sealed class GathererTests
         await gatherer.CloseAsync();
     }
 
+    [Fact]
+    public async Task A_bug_fails_only_its_batch()
+    {
+        Gatherer<OneKey, int> gatherer = new([new CountingSender { Bugs = 1 }], completesInline: true, TimeProvider.System);
+        (OneKey first, OneKey second) = (new(), new());
+
+        Assert.True(gatherer.TryAdd(first) && gatherer.TryAdd(second));
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => first.Task.WithinLimitAsync());
+        Assert.Equal(1, await second.Task.WithinLimitAsync());
+        await gatherer.CloseAsync();
+        Assert.False(gatherer.TryAdd(new()));
+    }
+
     private sealed class OneKey() : Request<int>(default, keys: 1, bytes: 0);
 
     /// <summary>Answers each request with the size of its batch.</summary>
     private sealed class CountingSender : ISender<OneKey>
     {
+        public int Bugs { get; set; }
+
         public Task SendAsync(List<OneKey> batch)
         {
+            if (Bugs-- > 0)
+            {
+                throw new InvalidOperationException();
+            }
+
             batch.ForEach(request => request.SetResult(batch.Count));
             return Task.CompletedTask;
         }
