@@ -65,6 +65,8 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
             ? new(WriteResult.Exists)
             : route.CommitAsync(changes, cancellationToken);
 
+    public Entry? Recall(SessionKey key) => _route is DirectRoute ? store.Recall(key) : null;
+
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         _route is DirectRoute || Databases.DatabaseOf(key.Utf8.Span) is null
             ? store.ReadAsync(key, cancellationToken)

@@ -1,16 +1,18 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
 using Holdfast.Postgres.Requests;
+using Holdfast.Postgres.Tables;
 using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Postgres;
 
-/// <summary>Stores sessions on the primary of a PostgreSQL, which any number of instances can share. It caches nothing.</summary>
+/// <summary>Stores sessions on the primary of a PostgreSQL, which any number of instances can share. Each read asks the server.</summary>
 public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISealedImport
 {
     /// <summary>A flush deletes row by row.</summary>
@@ -32,6 +34,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private readonly WriteHealth _writeHealth;
     private readonly Gatherer<Read, Snapshot> _reads;
     private readonly Gatherer<Commit, WriteResult> _commits;
+    private readonly RecentEntries _recent = new();
     private readonly Task _background;
 
     /// <summary>Begins to connect. Calls wait for a primary within their time.</summary>
@@ -141,6 +144,12 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     /// <inheritdoc/>
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         SendAsync(new Read([key], static (_, _) => true, WaitingFor(_options.Timeout), _ids), SingleEntry, cancellationToken);
+
+    /// <remarks>While writes fail, only a read can show that a command has nothing to write.</remarks>
+    Entry? IEntryStore.Recall(SessionKey key) =>
+        _writeHealth.FindProblem() is not null
+            ? null
+            : _recent.Find(RowKeys.Of(key, EntrySeal.Of(key.Utf8.Span, stackalloc byte[SHA512.HashSizeInBytes])), NowMs);
 
     ValueTask<Snapshot> IEntryStore.ReadManyAsync(
         IReadOnlyList<SessionKey> keys,
@@ -254,7 +263,14 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        return select(await read.Task.ConfigureAwait(false));
+        Snapshot snapshot = await read.Task.ConfigureAwait(false);
+        long nowMs = NowMs;
+        for (int index = 0; index < snapshot.Entries.Length; index++)
+        {
+            _recent.Remember(read.RowKeys[index], snapshot.Entries[index], nowMs);
+        }
+
+        return select(snapshot);
     }
 
     private ValueTask<WriteResult> CommitAsync(RowChange[] rows, CancellationToken cancellationToken)
@@ -296,6 +312,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         }
 
         WriteResult result = await commit.Task.ConfigureAwait(false);
+        _recent.NoteCommit(commit.Changes, result, NowMs);
         return result.IsOutage() && commit.Sent is var (batch, place) ? ResultOf(batch, place, result) : result;
     }
 

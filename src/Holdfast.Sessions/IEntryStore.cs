@@ -79,4 +79,10 @@ public interface IEntryStore
         WantsValue wantsValue,
         CancellationToken cancellationToken
     ) => Snapshot.ReadPiecemealAsync(keys, wantsValue, ReadAsync, cancellationToken);
+
+    /// <summary>
+    /// Returns what this process has read or written for a key a moment ago, or null. The copy may be outdated. A change can begin from it
+    /// without a round trip, because its commit checks the version.
+    /// </summary>
+    internal Entry? Recall(SessionKey key) => null;
 }

@@ -76,6 +76,11 @@ internal sealed partial class Transaction
             return new(Conflict());
         }
 
+        if (HasUncheckedReads && Changes <= Changes.OptionalRenewals) // no commit has to succeed
+        {
+            return CheckReadsAndCommitAsync();
+        }
+
         if (Changes == Changes.None)
         {
             return _moments <= 1 ? new(Attempt.Done.Instance)
@@ -87,6 +92,9 @@ internal sealed partial class Transaction
         CommitNeeds.Check(service.Store, slots, Relaxation);
         return HasPagesToSave(slots) ? SavePagesAndSendAsync(slots) : SendAsync(slots);
     }
+
+    private async ValueTask<Attempt> CheckReadsAndCommitAsync() =>
+        await CheckReadsAsync() is Attempt.Conflict conflict ? conflict : await CommitAsync();
 
     private ValueTask<Attempt> SendAsync(KeySlot[] slots)
     {
@@ -104,10 +112,12 @@ internal sealed partial class Transaction
     }
 
     /// <summary>If one snapshot shows all that the commands have seen, they took effect at its moment. That needs no write.</summary>
-    private async ValueTask<Attempt> CheckReadsAsync()
+    public async ValueTask<Attempt> CheckReadsAsync()
     {
+        var hadUncheckedReads = HasUncheckedReads;
+        (HasUncheckedReads, _moments) = (false, 1);
         List<KeySlot> seen = [.. UsedSlots().Where(slot => service.Store.Supports(slot.Key, Need.Conditions))];
-        if (seen.Count <= 1)
+        if (seen.Count <= (hadUncheckedReads ? 0 : 1))
         {
             return Attempt.Done.Instance;
         }

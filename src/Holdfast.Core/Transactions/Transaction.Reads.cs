@@ -39,6 +39,11 @@ internal sealed partial class Transaction
     /// <summary>The operation of the running command. As in Redis, one that writes or deletes has neither hits nor misses.</summary>
     public Operation Running { get; set; } = Operation.Write;
 
+    /// <summary>Whether the commands have seen a copy of <see cref="IEntryStore.Recall"/>. No reply leaves before the store has confirmed it.</summary>
+    public bool HasUncheckedReads { get; private set; }
+
+    private bool MayRecall => MayWrite && !runner.HadConflict;
+
     private bool LooksUp => (Running & (Operation.Write | Operation.Delete)) == 0;
 
     /// <summary>Returns null for a missing key. A key beyond the limit is missing too, because keys come from cookies.</summary>
@@ -109,6 +114,13 @@ internal sealed partial class Transaction
             if (_expected is [_, _, ..] && slot.Lacks(reads))
             {
                 await ReadExpectedAsync();
+            }
+
+            if (MayRecall && reads == Reads.Values && slot.Lacks(reads) && service.Store.Recall(key) is { } copy)
+            {
+                HasUncheckedReads = true;
+                TakeOne(slot, copy, keepsValue: true);
+                slot.DependOn(Dependency.Expiry);
             }
 
             if (slot.Lacks(reads))

@@ -28,6 +28,9 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
     /// <summary>The start of the nonce, which is new for each put. A renewal keeps the version.</summary>
     public long Version => Kind == ChangeKind.Put ? EntrySeal.WriteIdOf(Entry) : BasisVersion;
 
+    /// <summary>What a read finds after the change; null for nothing, and if its value is only borrowed.</summary>
+    public Entry? Result { get; init; }
+
     public ChangeKind KindOfRow => Entry.Length > 0 ? ChangeKind.Put : Kind;
 
     /// <summary>True if a user could be logged in again, were this change lost. A new value can be that of an emptied session.</summary>
@@ -75,8 +78,28 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
             BasisEndsAtMs = change.IgnoresUpToMs > 0 ? -change.IgnoresUpToMs : change.Basis.EndsAtMs,
             EndsAtMs = change.EndsAtMs,
             Entry = entry,
+            Result = ResultOf(change, entry, nowMs) is { } result
+                ? result with
+                {
+                    TtlSeconds = TtlStamp.Round(ttlSeconds),
+                }
+                : null,
         };
     }
+
+    private static Entry? ResultOf(in Change change, byte[] entry, long nowMs) =>
+        change switch
+        {
+            { Kind: ChangeKind.Put, IsValueImmutable: true } => new BytesValue(
+                change.EntryKind,
+                change.Value.First,
+                change.EndsAtMs,
+                EntrySeal.WriteIdOf(entry),
+                nowMs
+            ).Entry,
+            { Kind: ChangeKind.Renew } => change.Basis with { EndsAtMs = change.EndsAtMs },
+            _ => null,
+        };
 
     /// <summary>The usual renewal repeats the TTL, and seals nothing. A large value keeps its old TTL stamp.</summary>
     private static (EntryKind Kind, ReadOnlySequence<byte> Value)? ValueToSeal(in Change change, int ttlSeconds) =>

@@ -23,6 +23,9 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
     /// <summary>The key of database 0 that the store reports as damaged.</summary>
     public string? DamagedKey { get; set; }
 
+    /// <summary>What the store recalls of each key.</summary>
+    public Dictionary<SessionKey, Entry?> Copies { get; } = [];
+
     public IEntryStore Store => _store;
 
     public string Name => _engine.Name;
@@ -62,6 +65,8 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
     public ValueTask CloseAsync() => _engine.CloseAsync();
 
     public Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken) => _engine.ReadStatusAsync(cancellationToken);
+
+    public Entry? Recall(SessionKey key) => Copies.GetValueOrDefault(key);
 
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {

@@ -56,6 +56,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     /// <summary>Whether the work has begun to wait for the storage. It has then been counted as a failed request.</summary>
     public bool HasWaited => _outage is not null;
 
+    public bool HadConflict => _conflicts > 0;
+
     public bool HoldsLock => _ticket is { Granted.IsCompleted: true };
 
     public TimeSpan Age => service.Time.GetElapsedTime(work.ArrivedAt);
@@ -82,6 +84,10 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                     await work.RunAsync();
                     attempt = FindLock(transaction) ?? await transaction.EndAsync();
                 }
+            }
+            catch (OperationException limit) when (transaction is { HasUncheckedReads: true, HasSentCommit: false })
+            {
+                attempt = await ConfirmAsync(limit, transaction);
             }
             catch (Exception exception)
             {
@@ -235,6 +241,19 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
         catch (Exception exception)
         {
             return await RecoverAsync(AttemptOf(exception, transaction), transaction);
+        }
+    }
+
+    /// <summary>A refusal counts only if the values that have caused it are current.</summary>
+    private async Task<Attempt> ConfirmAsync(OperationException limit, Transaction transaction)
+    {
+        try
+        {
+            return await transaction.CheckReadsAsync() as Attempt.Conflict ?? AttemptOf(limit, transaction);
+        }
+        catch (Exception exception)
+        {
+            return AttemptOf(exception, transaction);
         }
     }
 
