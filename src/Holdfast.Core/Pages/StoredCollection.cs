@@ -131,7 +131,7 @@ internal sealed class StoredCollection : IPageSource
                 }
 
                 (pages[missing[read]], bytes) = (page, bytes + page.Length);
-                cache?.Offer(Id, address, page);
+                cache?.Add(Id, address, page);
             }
 
             return bytes;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace Holdfast.Values.Paging;
 
@@ -13,6 +14,7 @@ internal ref struct PageReader(ReadOnlyMemory<byte> bytes)
 
     public readonly int Position => _at;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long ReadStamp()
     {
         var stamp = BinaryPrimitives.TryReadInt64LittleEndian(_span[_at..], out var read)
@@ -22,6 +24,7 @@ internal ref struct PageReader(ReadOnlyMemory<byte> bytes)
         return stamp;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long ReadNumber(long most = long.MaxValue)
     {
         var number = 0L;
@@ -39,9 +42,11 @@ internal ref struct PageReader(ReadOnlyMemory<byte> bytes)
     }
 
     /// <summary>A number of things that follow, each of which takes at least one byte.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int ReadCount() =>
         ReadNumber() is var count && count <= _span.Length - _at ? (int)count : throw new DamagedValueException();
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlyMemory<byte> ReadBytes()
     {
         var length = ReadCount();

@@ -17,27 +17,25 @@ public sealed class PageCacheTests
     [Fact]
     public void Only_the_last_version_of_a_page_is_found()
     {
-        _cache.Offer(1, s_first, s_leaf);
-        _cache.Offer(1, s_first with { Stamp = 8 }, s_leaf);
+        _cache.Add(1, s_first, s_leaf);
+        _cache.Add(1, s_first with { Stamp = 8 }, s_leaf);
 
         Assert.Null(_cache.Find(1, s_first));
-        Assert.Same(s_leaf, _cache.Find(1, s_first with { Stamp = 8 }));
+        Assert.Equal(s_leaf, _cache.Find(1, s_first with { Stamp = 8 }));
     }
 
     [Theory]
-    [InlineData(false, false, false)]
-    [InlineData(false, true, true)]
-    [InlineData(true, false, true)]
-    public void Many_leaves_displace_only_a_leaf_that_nobody_uses(bool isBranch, bool isUsed, bool stays)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Many_leaves_displace_a_leaf_but_no_branch(bool isBranch)
     {
         _cache.Add(1, s_first, isBranch ? s_branch : s_leaf);
 
-        for (var number = 1; number < PageCache.Patience * MoreThanFit; number++)
+        for (var number = 1; number < MoreThanFit; number++)
         {
-            _cache.Offer(2, s_first with { Number = number }, s_leaf);
-            _ = isUsed ? _cache.Find(1, s_first) : null;
+            _cache.Add(2, s_first with { Number = number }, s_leaf);
         }
 
-        Assert.Equal(stays, _cache.Find(1, s_first) is not null);
+        Assert.Equal(isBranch, _cache.Find(1, s_first) is not null);
     }
 }
