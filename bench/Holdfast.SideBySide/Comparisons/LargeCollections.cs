@@ -30,6 +30,8 @@ internal static class LargeCollections
         ("`ZRANK`", (size, item, _) => [$"ZRANK z{size} {NameOf(item)}"]),
         ("`ZRANGEBYSCORE`, 10 items", (size, item, _) => [$"ZRANGEBYSCORE z{size} {item} +inf LIMIT 0 10"]),
         ("`ZADD`", (size, item, step) => [$"ZADD z{size} {size + step} {NameOf(item)}"]),
+        ("`ZCARD`", (size, _, _) => [$"ZCARD z{size}"]),
+        ("`EXPIRE`", (size, _, _) => [$"EXPIRE z{size} 86400"]),
     ];
 
     public static async Task RunAsync(ComparisonRun run)
