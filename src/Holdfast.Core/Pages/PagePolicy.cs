@@ -16,7 +16,7 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
     );
     private static readonly Limitation s_turnedOff = new(
         "redis.page_bytes is 0",
-        "Remove redis.page_bytes to allow large collections."
+        "Shorten the collection, or remove redis.page_bytes to allow large collections."
     );
     private static readonly Limitation s_olderPeer = new(
         "an instance of version 0.4 may share the storage",
