@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Holdfast.Postgres.Requests;
-using Holdfast.Sealing;
 using Holdfast.Sessions;
 
 namespace Holdfast.Postgres;

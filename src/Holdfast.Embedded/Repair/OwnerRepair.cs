@@ -42,7 +42,7 @@ internal sealed class OwnerRepair(List<Generation> generations)
         ILookup<long, byte[]> roots = found
             .OrderByDescending(root => OrderOf(root.Key))
             .ThenByDescending(root =>
-                owners.GetValueOrDefault(root.Collection)?.Name.SequenceEqual(root.Key[^EntrySeal.NameBytes..])
+                owners.GetValueOrDefault(root.Collection)?.Name.SequenceEqual(root.Key.AsSpan(^EntrySeal.NameBytes))
             )
             .ToLookup(root => root.Collection, root => root.Key);
         using WriteBatch batch = new();
