@@ -36,7 +36,7 @@ internal sealed class CollectionImport(OldStore old, Intake intake, PageCalls ca
     public async Task<List<Change>> ReadSealedAsync(int database, long rootCursor, SealedEntry root, long collection)
     {
         intake.DemandPages();
-        var (upload, cursor) = (new PageUpload(collection, calls), 0L);
+        var (upload, cursor, bytes) = (new PageUpload(collection, calls), 0L, 0L);
         Change owner;
         do
         {
@@ -48,7 +48,8 @@ internal sealed class CollectionImport(OldStore old, Intake intake, PageCalls ca
                 );
             }
 
-            owner = new PageOwner(database, root.Name, lastNumber).ToPut(collection);
+            bytes += pages.Sum(page => (long)page.Bytes.Length);
+            owner = new PageOwner(database, root.Name, lastNumber) { Bytes = bytes }.ToPut(collection);
             await upload.WriteAsync([
                 owner,
                 .. pages.Select(page => new Change(ChangeKind.Put, PageKeys.Page(collection, page.Number))

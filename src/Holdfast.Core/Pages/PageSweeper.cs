@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
@@ -24,35 +25,31 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
     /// <summary>The paged collections that the last whole sweep has left; null before the first.</summary>
     public int? Collections { get; private set; }
 
-    /// <summary>Returns none for a store without pages.</summary>
-    public static IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops(
-        IEntryStore store,
-        IMeterFactory meters,
-        TimeProvider time,
-        ILogger logger
-    )
-    {
-        if (store.Capabilities.PageOwners is not { } owners)
-        {
-            return [];
-        }
+    /// <summary>About their size in each database.</summary>
+    public IReadOnlyDictionary<int, long> Bytes { get; private set; } = new Dictionary<int, long>();
 
-        PageSweeper sweeper = new(store, owners, time, logger);
+    /// <summary>Returns null for a store without pages.</summary>
+    public static PageSweeper? For(IEntryStore store, TimeProvider time, ILogger logger) =>
+        store.Capabilities.PageOwners is { } owners ? new(store, owners, time, logger) : null;
+
+    public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops(IMeterFactory meters)
+    {
         _ = meters
             .Create(RequestMetrics.MeterName)
             .CreateObservableGauge(
                 "holdfast_paged_collections",
-                () => sweeper.Collections ?? double.NaN,
+                () => Collections ?? double.NaN,
                 null,
                 "Large collections that lie in pages, which version 0.4 cannot read. NaN until they are counted."
             );
-        return [("pages", sweeper.RunAsync)];
+        return [("pages", RunAsync)];
     }
 
     /// <summary>Looks at each collection once. An outage ends the sweep, and the status reports it.</summary>
     public async Task SweepAsync(CancellationToken stopping)
     {
         var (cursor, kept) = (0L, 0);
+        ConcurrentDictionary<int, long> bytes = [];
         do
         {
             (var listed, var collections, cursor) = await owners.ListAsync(cursor, stopping);
@@ -64,7 +61,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
 
             foreach (var some in collections.Chunk(CollectionsAtOnce))
             {
-                var results = await Task.WhenAll(some.Select(collection => SweepAsync(collection, stopping)));
+                var results = await Task.WhenAll(some.Select(collection => SweepAsync(collection, bytes, stopping)));
                 Array.ForEach(results, Report);
                 if (Array.Exists(results, result => result.IsOutage()))
                 {
@@ -75,7 +72,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
             }
         } while (cursor != 0);
 
-        Collections = kept;
+        (Collections, Bytes) = (kept, bytes);
     }
 
     [LoggerMessage(
@@ -94,9 +91,9 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
         }
     }
 
-    /// <summary>Returns <see cref="WriteResult.Exists"/> for a collection in use.</summary>
+    /// <summary>Returns <see cref="WriteResult.Exists"/> for a collection in use, and adds its size to that of its database.</summary>
     /// <remarks>A rename and the end of an upload rewrite the owner's record. So while the record is unchanged, a missing root stays missing.</remarks>
-    private async Task<WriteResult> SweepAsync(long collection, CancellationToken stopping)
+    private async Task<WriteResult> SweepAsync(long collection, ConcurrentDictionary<int, long> bytes, CancellationToken stopping)
     {
         var read = await store.ReadAsync(OwnerKey.Of(collection), stopping);
         using var value = read.Entry?.Value;
@@ -116,6 +113,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
 
         if (rooted == collection)
         {
+            bytes.AddOrUpdate(owner.Database, owner.Bytes, (_, sum) => sum + owner.Bytes);
             return WriteResult.Exists;
         }
 

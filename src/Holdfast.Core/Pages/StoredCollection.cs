@@ -39,10 +39,14 @@ internal sealed class StoredCollection : IPageSource
 
     public PagedCollection Value { get; }
 
+    private long Bytes => Value.Trees.Sum(tree => tree.Top.Bytes);
+
     public static StoredCollection Create(SessionKey key, EntryKind kind, PageContext context) =>
         new(key, kind, RandomNumberGenerator.GetBytes(HeadBytes), context);
 
     public static StoredCollection Of(PagedCollection value) => (StoredCollection)value.Pager.Source;
+
+    public PageOwner OwnerAt(SessionKey key) => PageOwner.Of(key, Value.Pager.LastNumber) with { Bytes = Bytes };
 
     /// <summary>Ends the use of the value. The commit must demand that the root is still the one that was read.</summary>
     /// <param name="key">Another one after a rename.</param>
@@ -68,9 +72,9 @@ internal sealed class StoredCollection : IPageSource
             }
         }
 
-        if (writesOwner || key != _key || Value.Pager.HasGrown)
+        if (writesOwner || key != _key || Value.Pager.HasGrown || StepOf(Bytes) != StepOf(Value.Pager.OpenedBytes))
         {
-            changes.Add(PageOwner.Of(key, Value.Pager.LastNumber).ToPut(Id));
+            changes.Add(OwnerAt(key).ToPut(Id));
         }
 
         return new(Id, Value.Kind.ToPaged(), [.. _head.Span, .. writes.Root], changes, writes);
@@ -141,6 +145,9 @@ internal sealed class StoredCollection : IPageSource
             Array.ForEach(entries, entry => entry?.Value.Dispose());
         }
     }
+
+    /// <summary>The owner's record follows the size in steps of 5 %, so that few edits rewrite it.</summary>
+    private static int StepOf(long bytes) => (int)Math.Log(bytes + 1, newBase: 1.05);
 
     private PageCipher CreateCipher() => new(_head[EntryKinds.CollectionIdBytes..]);
 

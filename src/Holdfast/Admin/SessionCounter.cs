@@ -1,4 +1,5 @@
 using Holdfast.Operations;
+using Holdfast.Pages;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;
@@ -6,7 +7,8 @@ using Holdfast.Transactions;
 namespace Holdfast.Admin;
 
 /// <summary>Sums up the databases for operators. <see cref="KeyspaceCounts"/> decides how often the store is walked. Thread-safe.</summary>
-internal sealed class SessionCounter(SessionService service)
+/// <param name="pages">Knows the size of the large collections. Null for a store without pages.</param>
+internal sealed class SessionCounter(SessionService service, PageSweeper? pages = null)
 {
     /// <summary>The status and the metrics are needed most while the storage hangs.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
@@ -91,8 +93,17 @@ internal sealed class SessionCounter(SessionService service)
         var (result, counts) = await keyspace.ReadAllAsync(withHidden: true);
         return result.Status == StoreStatus.Ok
             ? SessionCount.Of(
-                counts.ConvertAll(one => new DatabaseCount(one.Database, one.Count.Keys, one.Count.Bytes, one.Count.IsEstimate))
+                counts.ConvertAll(one => new DatabaseCount(
+                    one.Database,
+                    one.Count.Keys,
+                    BytesOf(one.Database, one.Count),
+                    one.Count.IsEstimate
+                ))
             )
             : SessionCount.Unknown($"the storage failed ({result.Reason}).");
     }
+
+    /// <summary>A count without a size is that of the other store of a move.</summary>
+    private long BytesOf(int database, KeyCount count) =>
+        count.Bytes == 0 ? 0 : count.Bytes + (pages?.Bytes.GetValueOrDefault(database) ?? 0);
 }

@@ -149,7 +149,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         doors.Sessions.Pages.AllPeersReadPages = () => _peers is null || _peers.ReadRows()?.All(row => row.ReadsPages) is true;
         var hosts = _engine.Capabilities.Hosts;
         StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], doors.Sessions.Users.Read, _time);
-        SessionCounter sessions = new(doors.Sessions);
+        var sweeper = PageSweeper.For(_store, _time, _logger);
+        SessionCounter sessions = new(doors.Sessions, sweeper);
         SessionMetrics.Register(meters, sessions);
         HttpRouter router = new(
             _options.Service, _options.Admin.Only, doors.Http, Operators(sessions), Actions(history, doors, sessions, mover), _kestrel.IsAdmin, _logger);
@@ -175,7 +176,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             .. doors.Sessions.Users.Loops(),
             .. _peers?.Loops() ?? [],
             .. _names?.Loops() ?? [],
-            .. PageSweeper.Loops(_store, meters, _time, _logger),
+            .. sweeper?.Loops(meters) ?? [],
             .. StoreChecks(_store, meters),
             .. BackupLoop(),
         ];

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Json.Nodes;
 using Holdfast.Pages;
 using Holdfast.Sessions;
 using Xunit;
@@ -200,6 +201,22 @@ public sealed class LargeCollectionTests
 
         Assert.Equal(":0\r\n", await client.AskAsync("HLEN", "k"));
         Assert.InRange((await _recorder.Store.Capabilities.PageOwners!.ListAsync(0, default)).Collections.Count, 0, 1);
+    }
+
+    [Fact]
+    public async Task The_size_of_the_sessions_includes_the_pages_of_a_collection_that_has_shrunk()
+    {
+        await using var server = await EmbeddedServer.StartAsync();
+        await using var client = await server.ConnectAsync();
+        await FillAsync(client, "RPUSH", "#", count: 10_000);
+
+        await client.TellAsync("LTRIM k 0 4999");
+
+        await Eventually.TrueAsync(
+            async () =>
+                (long?)JsonNode.Parse(await server.AdminAsync("/admin/sessions"))!["bytes"] is > 5000 * 36 and < 5000 * 50,
+            "the size of 5,000 items"
+        );
     }
 
     private static string NameOf(int item) => $"item-{item:D31}";

@@ -18,6 +18,9 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
     /// <summary>Whether the save has raised <see cref="LastNumber"/>.</summary>
     public bool HasGrown { get; private set; }
 
+    /// <summary>The size of the rows of all trees before any edit.</summary>
+    public long OpenedBytes { get; private set; }
+
     public FreeNumbers FreeNumbers => _free;
 
     public IPageSource Source => source;
@@ -36,6 +39,7 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
         }
 
         (LastNumber, _free, var tops) = PageFormat.DecodeRoot(root);
+        OpenedBytes = tops.Sum(top => top.Bytes);
         return tops.Count == trees ? tops : throw new DamagedValueException();
     }
 
