@@ -1,4 +1,3 @@
-using Holdfast.Acceptance.Redis;
 using Xunit;
 
 namespace Holdfast.Acceptance.Postgres;
