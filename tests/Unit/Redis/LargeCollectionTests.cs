@@ -214,7 +214,7 @@ public sealed class LargeCollectionTests
 
         await Eventually.TrueAsync(
             async () =>
-                (long?)JsonNode.Parse(await server.AdminAsync("/admin/sessions"))!["bytes"] is > 5000 * 36 and < 5000 * 50,
+                (long?)JsonNode.Parse(await server.ReadStatusAsync())!["sessions"]!["bytes"] is > 5000 * 36 and < 5000 * 50,
             "the size of 5,000 items"
         );
     }
