@@ -31,6 +31,9 @@ internal sealed record SweepProgress(string Run, IReadOnlyList<SweepStep> Steps,
     /// <summary>True if keys are left that can no longer be handed over, because their ledger is gone.</summary>
     public bool HasLostLedger { get; init; }
 
+    /// <summary>True if the store could not read a key or one of its pages.</summary>
+    public bool HasDamage { get; init; }
+
     /// <param name="cursor">0 after the last page of the step.</param>
     public SweepProgress After(long cursor) => this with { Cursor = cursor, Steps = cursor == 0 ? [.. Steps.Skip(1)] : Steps };
 }

@@ -13,7 +13,7 @@ internal sealed partial class Courier
     private static bool IsRoot(Change copy) => copy.EntryKind.IsPaged();
 
     /// <summary>Returns false if the key must be mirrored again.</summary>
-    private async Task<bool> TryMirrorPagedAsync(int database, Change root)
+    private async Task<bool> TryMirrorPagedAsync(int database, Change root, Action<SessionKey, WriteResult>? damaged)
     {
         try
         {
@@ -26,11 +26,12 @@ internal sealed partial class Courier
         }
         catch (StoreFailedException failure) when (failure.IsDamaged)
         {
-            return true; // as with a damaged entry, each request for the key reports it
+            damaged?.Invoke(root.Key, failure.Result);
+            return true;
         }
     }
 
-    private async Task HandOverLargeAsync(int database, Change copy, Action<SessionKey, WriteResult>? damaged)
+    private async Task HandOverLargeAsync(int database, Change copy, Action<SessionKey, WriteResult> damaged)
     {
         var key = copy.Key;
         try
@@ -48,7 +49,7 @@ internal sealed partial class Courier
         }
         catch (StoreFailedException failure) when (failure.IsDamaged)
         {
-            damaged?.Invoke(key, failure.Result);
+            damaged(key, failure.Result);
         }
     }
 

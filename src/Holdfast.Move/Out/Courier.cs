@@ -28,14 +28,16 @@ internal sealed partial class Courier(
     /// <summary>Before the switch. Returns how many of the keys are live, and how many another program has written to Redis.</summary>
     /// <param name="repeat">Gets each key that has changed meanwhile. This call may have overwritten the newer copy of another instance.</param>
     /// <param name="postpone">Gets the keys of paged collections, whose copies take long. Null to copy them too.</param>
+    /// <param name="damaged">Gets each key that the store cannot read.</param>
     public async Task<(long Live, long Foreign)> MirrorAsync(
         IEnumerable<SessionKey> keys,
         Action<SessionKey> repeat,
-        Action<SessionKey>? postpone = null
+        Action<SessionKey>? postpone = null,
+        Action<SessionKey, WriteResult>? damaged = null
     )
     {
         var (live, foreign) = (0L, 0L);
-        await foreach (var (database, stored) in ReadAsync(keys))
+        await foreach (var (database, stored) in ReadAsync(keys, damaged))
         {
             live += stored.Count(copy => copy.Kind == ChangeKind.Put);
             if (IsUnneeded(database, stored))
@@ -45,7 +47,7 @@ internal sealed partial class Courier(
 
             foreach (var root in stored.Where(IsRoot))
             {
-                if (postpone is not null || !await TryMirrorPagedAsync(database, root))
+                if (postpone is not null || !await TryMirrorPagedAsync(database, root, damaged))
                 {
                     (postpone ?? repeat)(root.Key);
                 }
@@ -77,14 +79,15 @@ internal sealed partial class Courier(
     }
 
     /// <summary>After the switch. Lets Redis alone decide about these keys. Returns those that the store still has.</summary>
-    /// <param name="damaged">Gets each key that the store cannot read.</param>
+    /// <param name="damaged">Gets each key that the store cannot read. Its copy is deleted, because nobody can check it for a logout.</param>
     public async Task<List<SessionKey>> HandOverAsync(
         IEnumerable<SessionKey> keys,
         Action<SessionKey, WriteResult>? damaged = null
     )
     {
         List<SessionKey> held = [];
-        await foreach (var (database, stored) in ReadAsync(keys, damaged))
+        List<(SessionKey Key, WriteResult Damage)> unreadable = [];
+        await foreach (var (database, stored) in ReadAsync(keys, NoteDamage))
         {
             var live = stored.Where(copy => copy.Kind == ChangeKind.Put).Select(put => put.Key).ToList();
             held.AddRange(live);
@@ -105,11 +108,19 @@ internal sealed partial class Courier(
 
             foreach (var large in isLarge[true])
             {
-                await HandOverLargeAsync(database, large, damaged);
+                await HandOverLargeAsync(database, large, NoteDamage);
             }
         }
 
+        foreach (var (key, damage) in unreadable)
+        {
+            await ledger.WriteAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value, [new(ChangeKind.Delete, key)], handsOver: true);
+            damaged?.Invoke(key, damage);
+        }
+
         return held;
+
+        void NoteDamage(SessionKey key, WriteResult damage) => unreadable.Add((key, damage));
     }
 
     /// <summary>Returns a put for each live key and a delete for each missing one, in parts that fit one script.</summary>

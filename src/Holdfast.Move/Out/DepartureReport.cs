@@ -63,7 +63,7 @@ internal static class DepartureReport
             _ when last is null =>
                 $"Holdfast is copying its sessions to {target}. Do not switch a server yet. 'holdfast move status' shows the progress.",
             _ when last.Left == 0 =>
-                $"{target} has a copy of all sessions, and Holdfast keeps it current. Run 'holdfast move finish' before you switch a server.",
+                $"{target} has a copy of all {(last.HasDamage ? "readable " : "")}sessions, and Holdfast keeps it current. Run 'holdfast move finish' before you switch a server.",
             _ =>
                 $"Holdfast keeps a copy of its sessions current in {target}. {DescribeLeft(last, now)} Run 'holdfast move finish' before you switch a server.",
         };
@@ -90,6 +90,13 @@ internal static class DepartureReport
         {
             yield return Invariant($"Something else writes to Redis: {foreign:N0} of its keys are no copies. ")
                 + "If that is a web server, point it back at Holdfast until 'move finish': its changes to sessions are overwritten.";
+        }
+
+        if (state.LastSweep is { HasDamage: true })
+        {
+            yield return state.IsForwarding
+                ? "Some keys were damaged, and are missing in Redis. If one was an index of sessions, let the application rebuild it."
+                : "Some keys are damaged, and will be missing in Redis. On the embedded store, run 'holdfast repair' before 'move finish'.";
         }
 
         if (state.LastSweep is { HasLostLedger: true })
