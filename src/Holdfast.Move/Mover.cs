@@ -122,11 +122,13 @@ internal sealed class Mover : IAsyncDisposable
             }
 
             await look;
-            if (!_hasWarned && CutoverWarning is { } warning)
+            var warning = CutoverWarning;
+            if (warning is not null && !_hasWarned)
             {
-                _hasWarned = true;
                 _logger.CutoverWillWait(warning);
             }
+
+            _hasWarned = warning is not null;
 
             var isIdle = _routes.HasState && _departures.Current is null && _old is null;
             await Task.Delay(isIdle ? s_idleInterval : s_interval, _time, stopping);

@@ -6,7 +6,7 @@ local entries, reply_bytes = {}, 0
 local function estimate(key, kind, count)
   local sample = kind == 'list' and redis.call('LRANGE', key, 0, 8)
     or kind == 'zset' and redis.call('ZRANGE', key, 0, 8)
-    or redis.call(kind == 'hash' and 'HSCAN' or 'SSCAN', key, 0)[2]
+    or redis.pcall(kind == 'hash' and 'HSCAN' or 'SSCAN', key, 0)[2] or {} -- the user may lack the right
   local sizes = {}
   for index = 1, math.min(#sample, 30), kind == 'hash' and 2 or 1 do
     sizes[#sizes + 1] = 4 + #sample[index] + (kind == 'hash' and 4 + #sample[index + 1] or kind == 'zset' and 8 or 0)
@@ -34,10 +34,10 @@ for index = 2, #KEYS do
   local key, bytes, items, sample = KEYS[index], 0, false, false
   local kind = redis.call('TYPE', key).ok
   local count = counters[kind] and redis.call(counters[kind], key) or 0
-  if count > estimated_above and may_use_items(kind) then
+  if count > estimated_above then
     bytes, sample = estimate(key, kind, count)
   end
-  if bytes <= (count > most_items and tonumber(ARGV[8]) or most_bytes) then
+  if bytes <= (count > most_items and may_use_items(kind) and tonumber(ARGV[8]) or most_bytes) then
     bytes, items = read(key, kind)
   end
   local version = items and ARGV[6] == '1' and version_of(kind, items) or '0'

@@ -24,6 +24,16 @@ local function indexes_of(key, element)
   return indexes
 end
 
+-- A sum, because even a read can change the order of a scan: it lets Redis go on with a rehash.
+local function add_unordered(digest, items, width)
+  local sum = tonumber(digest) or 0
+  for index = 1, #items, width do
+    local hash = redis.sha1hex(width == 1 and items[index] or cmsgpack.pack(items[index], items[index + 1]))
+    sum = (sum + tonumber(string.sub(hash, 1, 12), 16)) % 2 ^ 48
+  end
+  return string.format('%.0f', sum)
+end
+
 -- Continues the digest of a collection over one part, or over all that are left. Returns it with the next cursor, which is 0 at the end.
 local function digest_of(key, digest, cursor, count, extent)
   local kind = redis.call('TYPE', key).ok
@@ -31,12 +41,13 @@ local function digest_of(key, digest, cursor, count, extent)
     local items
     if kind == 'hash' or kind == 'set' then
       cursor, items = unpack(redis.call(kind == 'hash' and 'HSCAN' or 'SSCAN', key, cursor, 'COUNT', count))
+      digest = add_unordered(digest, items, kind == 'hash' and 2 or 1)
     else
       local last = cursor + count - 1
       items = kind == 'list' and redis.call('LRANGE', key, cursor, last) or redis.call('ZRANGE', key, cursor, last, 'WITHSCORES')
       cursor = last + 1 < redis.call(counters[kind], key) and tostring(last + 1) or '0'
+      digest = version_of(digest, items)
     end
-    digest = version_of(digest, items)
   until cursor == '0' or extent == 'Part'
   return { digest, cursor }
 end

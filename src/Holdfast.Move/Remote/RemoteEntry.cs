@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Holdfast.Move.Old;
+using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
 using Holdfast.Values;
@@ -20,6 +21,9 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
 
     /// <summary>Lua's unpack takes only a few thousand values. The number is even, for pairs.</summary>
     private const int ArgumentsPerEdit = 1_000;
+
+    /// <summary>The commit of a watch hashes all items in one script, and all clients of the other store wait for it.</summary>
+    private const int MaxWatchedItems = 250_000;
 
     private const int OverheadBytes = 200;
     private const int LeastRoom = 1024 * 1024;
@@ -120,6 +124,14 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
     /// <summary>Makes each change of an item a conflict. The other store hashes part by part, and only the commit hashes all at once.</summary>
     public async ValueTask<long> ReadDigestAsync()
     {
+        if (found.Count > MaxWatchedItems)
+        {
+            throw OperationException.Beyond(
+                $"while a move forwards, WATCH takes no collection of more than {MaxWatchedItems} items",
+                "Use a script in the application, or keep this client on the other store."
+            );
+        }
+
         var (digest, cursor, count) = (found.Type, 0L, OldCollection.ChunkItemsOf(found));
         do
         {

@@ -51,9 +51,6 @@ public sealed class ForwardedIndexTests : IAsyncLifetime
     {
         await new IndexedSite(1_600, 5_500).FillAsync(_redis.Address);
         await _redis.Address.AskAsync("HSET h a 1", "SADD s a", "ZADD z 9000 a");
-
-        // Reads let Redis finish its rehashing, which changes the order of a scan.
-        await _redis.Address.AskAsync([.. Enumerable.Repeat("HGET h a", 1_024), .. Enumerable.Repeat("SISMEMBER s a", 1_024)]);
         await using var holdfast = await Moves.StartEmbeddedAsync(_folder, _redis.Address);
         await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
         string[] write = ["SET", "done", "1"];
@@ -65,6 +62,15 @@ public sealed class ForwardedIndexTests : IAsyncLifetime
             await _redis.Address.AskAsync(edits.Split(','));
             Assert.Equal("*-1\r\n", await IndexedSite.RunAsync(client, [write]));
         }
+    }
+
+    [Fact]
+    public async Task A_watch_that_would_block_the_old_store_is_refused()
+    {
+        await _redis.Address.AskAsync($"RPUSH l {string.Join(' ', Enumerable.Range(0, 250_001))}");
+        await using var holdfast = await Moves.StartEmbeddedAsync(_folder, _redis.Address);
+
+        Assert.Contains("more than 250000 items", await holdfast.Redis!.AskAsync("WATCH l"));
     }
 
     [Fact]
@@ -108,6 +114,7 @@ public sealed class ForwardedIndexTests : IAsyncLifetime
         using var target = await RealRedis.StartAsync();
         await holdfast.MoveOutAsync(target);
         await target.Address.UntilReplyAsync(":1\r\n", "EXISTS l");
+        await Eventually.TrueAsync(() => holdfast.Output.Split(Warning).Length > 2, "the second line in the log");
         Assert.Contains(Warning, await holdfast.MoveAsync(0, "status"));
         Assert.DoesNotContain(Warning, await holdfast.FinishAsync());
     }
