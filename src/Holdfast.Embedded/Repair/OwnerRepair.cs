@@ -29,6 +29,7 @@ internal sealed class OwnerRepair(List<Generation> generations)
     public void Apply(RocksDatabase database, CancellationToken cancellationToken)
     {
         Dictionary<long, long> lastNumbers = [];
+        Dictionary<long, long> sizes = [];
         List<(long Collection, byte[] Key)> found = [];
         database.ReadAll(Visit);
 
@@ -54,6 +55,7 @@ internal sealed class OwnerRepair(List<Generation> generations)
             Change put = new PageOwner(KeyRange.Of(root).Number, root[^EntrySeal.NameBytes..], lastNumber)
             {
                 NeedsCheck = true,
+                Bytes = sizes.GetValueOrDefault(collection),
             }.ToPut(collection);
             batch.Put(new EntryKey(put.Key.Utf8.Span, new byte[EntryKey.DigestBytes]), default, put.Value);
         }
@@ -74,6 +76,7 @@ internal sealed class OwnerRepair(List<Generation> generations)
             )
             {
                 lastNumbers[collection] = Math.Max(number, lastNumbers.GetValueOrDefault(collection));
+                sizes[collection] = sizes.GetValueOrDefault(collection) + entry.Length;
             }
         }
     }

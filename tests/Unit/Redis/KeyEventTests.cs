@@ -49,6 +49,24 @@ public sealed class KeyEventTests
     }
 
     [Fact]
+    public async Task A_collection_in_pages_has_one_event_and_its_pages_have_none()
+    {
+        await using var server = await StartAsync();
+        await using var subscriber = await server.Server.RedisAddress!.SubscribeAsync(Events);
+        await using var client = await server.ConnectAsync();
+        var items = string.Join(' ', Enumerable.Range(0, 5000));
+        await client.PipelineAsync($"SADD a {items}", $"RPUSH b {items}", "PEXPIRE b 1000");
+
+        await client.TellAsync("LTRIM b 0 3999");
+        await client.TellAsync("DEL a");
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await client.TellAsync("LLEN b");
+
+        await subscriber.AssertHearsAsync("message __keyevent@0__:del a");
+        await subscriber.AssertHearsAsync("message __keyevent@0__:expired b");
+    }
+
+    [Fact]
     public async Task With_listing_each_expired_key_has_its_event_within_a_minute_and_a_renewed_one_has_none()
     {
         await using var server = await StartAsync();

@@ -17,6 +17,9 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
 
     /// <summary>The last check of each collection.</summary>
     private readonly ConcurrentDictionary<long, Task> _checks = [];
+
+    /// <summary>The collections whose survey has found a loss. A rebuild that waits for room does not read all pages again.</summary>
+    private readonly HashSet<long> _damaged = [];
     private readonly Lock _lock = new();
     private Task _last = Task.CompletedTask;
 
@@ -66,6 +69,11 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
     private async Task MendAsync(StoredCollection collection, PageOwner owner, Change unchanged, PageContext context)
     {
         var (key, value) = (unchanged.Key, collection.Value);
+        if (_damaged.Contains(collection.Id))
+        {
+            DemandRoomFor(value);
+        }
+
         CollectionSalvage salvage = new(value, collection.ReadAnyVersionAsync, owner.LastNumber);
         if (await salvage.SurveyAsync())
         {
@@ -74,15 +82,8 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
             return;
         }
 
-        // Each request would otherwise fill the disk anew, and stop the writes of all other keys.
-        if (store.Capabilities.FreeSpace?.BytesForValues < value.TotalSize * (value is PagedSortedSet ? 2 : 1))
-        {
-            throw _calls.FailureOf(
-                StoreOperation.Write,
-                new(StoreStatus.OutOfSpace, "the disk has no room to rebuild a large collection after the repair: free space")
-            );
-        }
-
+        _damaged.Add(collection.Id);
+        DemandRoomFor(value);
         CollectionBuilder builder = new(key, value.Kind, context);
         var saved = await salvage.CopyToAsync(builder);
         var put = await builder.FinishAsync();
@@ -95,5 +96,17 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
         };
         await _calls.UploadAsync(saved == 0 ? [unchanged with { Kind = ChangeKind.Delete }] : [root, .. put.Changes]);
         Rebuilt(logger, value.TypeName, owner.Database, saved, value.Count);
+    }
+
+    /// <summary>Each request would otherwise fill the disk anew, and stop the writes of all other keys.</summary>
+    private void DemandRoomFor(PagedCollection value)
+    {
+        if (store.Capabilities.FreeSpace?.BytesForValues < value.TotalSize * (value is PagedSortedSet ? 2 : 1))
+        {
+            throw _calls.FailureOf(
+                StoreOperation.Write,
+                new(StoreStatus.OutOfSpace, "the disk has no room to rebuild a large collection after the repair: free space")
+            );
+        }
     }
 }
