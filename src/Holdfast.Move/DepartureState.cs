@@ -44,6 +44,9 @@ internal sealed record DepartureState(int Number, string Id, string Target, Depa
     public bool IsLaterThan(DepartureState? other) => other is null || (Number, Phase).CompareTo((other.Number, other.Phase)) > 0;
 
     /// <summary>A sweep belongs to one phase.</summary>
+    /// <summary>True once a key could not be handed over, because it is damaged.</summary>
+    public bool HasDroppedDamage { get; init; }
+
     public DepartureState Enter(DeparturePhase phase) => this with { Phase = phase, Sweep = null, NextSweepMs = 0 };
 }
 

@@ -31,7 +31,7 @@ internal sealed record SweepProgress(string Run, IReadOnlyList<SweepStep> Steps,
     /// <summary>True if keys are left that can no longer be handed over, because their ledger is gone.</summary>
     public bool HasLostLedger { get; init; }
 
-    /// <summary>True if the store could not read a key or one of its pages.</summary>
+    /// <summary>True if the mirror could not read a key or one of its pages.</summary>
     public bool HasDamage { get; init; }
 
     /// <param name="cursor">0 after the last page of the step.</param>

@@ -37,7 +37,9 @@ for index = 2, #KEYS do
   if count > estimated_above then
     bytes, sample = estimate(key, kind, count)
   end
-  if bytes <= (count > most_items and may_use_items(kind) and tonumber(ARGV[8]) or most_bytes) then
+  -- Without the rights for items, only the whole read can serve. So an estimate must be far too high to spare it.
+  if bytes <= (count > most_items and tonumber(ARGV[8]) or most_bytes)
+    or (bytes <= 4 * most_bytes and not may_use_items(kind)) then
     bytes, items = read(key, kind)
   end
   local version = items and ARGV[6] == '1' and version_of(kind, items) or '0'

@@ -41,7 +41,7 @@ local function digest_of(key, digest, cursor, count, extent)
     local items
     if kind == 'hash' or kind == 'set' then
       cursor, items = unpack(redis.call(kind == 'hash' and 'HSCAN' or 'SSCAN', key, cursor, 'COUNT', count))
-      digest = add_unordered(digest, items, kind == 'hash' and 2 or 1)
+      digest = is_redis and add_unordered(digest, items, kind == 'hash' and 2 or 1) or version_of(digest, items)
     else
       local last = cursor + count - 1
       items = kind == 'list' and redis.call('LRANGE', key, cursor, last) or redis.call('ZRANGE', key, cursor, last, 'WITHSCORES')

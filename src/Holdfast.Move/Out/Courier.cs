@@ -114,6 +114,11 @@ internal sealed partial class Courier(
 
         foreach (var (key, damage) in unreadable)
         {
+            await (
+                record.Current.HasDroppedDamage
+                    ? Task.CompletedTask
+                    : record.UpdateAsync(state => state with { HasDroppedDamage = true })
+            );
             await ledger.WriteAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value, [new(ChangeKind.Delete, key)], handsOver: true);
             damaged?.Invoke(key, damage);
         }

@@ -92,7 +92,7 @@ internal static class DepartureReport
                 + "If that is a web server, point it back at Holdfast until 'move finish': its changes to sessions are overwritten.";
         }
 
-        if (state.LastSweep is { HasDamage: true })
+        if (state is { HasDroppedDamage: true } or { IsForwarding: false, LastSweep.HasDamage: true })
         {
             yield return state.IsForwarding
                 ? "Some keys were damaged, and are missing in Redis. If one was an index of sessions, let the application rebuild it."

@@ -64,10 +64,7 @@ internal sealed class SweepPages(
             run,
             [.. corrected.Select(database => new SweepStep(SweepKind.Correct, database)), .. ofStore],
             counts.Sum(count => count.Keys)
-        )
-        {
-            HasDamage = phase == DeparturePhase.Leftover && record.Current.LastSweep is { HasDamage: true },
-        };
+        );
     }
 
     /// <summary>Does the next page. A page that is done twice changes nothing.</summary>
@@ -137,12 +134,13 @@ internal sealed class SweepPages(
         IEnumerable<SessionKey> keys
     )
     {
-        var hasDamage = sweep.HasDamage;
-        var (live, foreign) = state.IsForwarding
-            ? ((await courier.HandOverAsync(keys, NoteDamage)).Count, 0)
-            : await courier.MirrorAsync(keys, queue.NoteChanged, damaged: NoteDamage);
-        return (sweep with { Foreign = sweep.Foreign + foreign, HasDamage = hasDamage }, live);
+        if (!state.IsForwarding)
+        {
+            var hasDamage = sweep.HasDamage;
+            var (live, foreign) = await courier.MirrorAsync(keys, queue.NoteChanged, damaged: (_, _) => hasDamage = true);
+            return (sweep with { Foreign = sweep.Foreign + foreign, HasDamage = hasDamage }, live);
+        }
 
-        void NoteDamage(SessionKey key, WriteResult damage) => hasDamage = true;
+        return (sweep, (await courier.HandOverAsync(keys)).Count);
     }
 }

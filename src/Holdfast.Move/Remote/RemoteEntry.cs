@@ -23,7 +23,7 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
     private const int ArgumentsPerEdit = 1_000;
 
     /// <summary>The commit of a watch hashes all items in one script, and all clients of the other store wait for it.</summary>
-    private const int MaxWatchedItems = 250_000;
+    private const int MaxWatchedBytes = 20 * 1024 * 1024;
 
     private const int OverheadBytes = 200;
     private const int LeastRoom = 1024 * 1024;
@@ -124,10 +124,11 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
     /// <summary>Makes each change of an item a conflict. The other store hashes part by part, and only the commit hashes all at once.</summary>
     public async ValueTask<long> ReadDigestAsync()
     {
-        if (found.Count > MaxWatchedItems)
+        var most = Math.Max(MaxWatchedBytes, Transaction.Service.Limits.CommandValueBytes.Most);
+        if (found.Bytes > most)
         {
             throw OperationException.Beyond(
-                $"while a move forwards, WATCH takes no collection of more than {MaxWatchedItems} items",
+                $"while a move forwards, WATCH takes no collection of more than {most} bytes",
                 "Use a script in the application, or keep this client on the other store."
             );
         }

@@ -67,10 +67,10 @@ public sealed class ForwardedIndexTests : IAsyncLifetime
     [Fact]
     public async Task A_watch_that_would_block_the_old_store_is_refused()
     {
-        await _redis.Address.AskAsync($"RPUSH l {string.Join(' ', Enumerable.Range(0, 250_001))}");
+        await _redis.Address.AskAsync($"RPUSH l {string.Join(' ', Enumerable.Repeat(new string('x', 10_000), 2_200))}");
         await using var holdfast = await Moves.StartEmbeddedAsync(_folder, _redis.Address);
 
-        Assert.Contains("more than 250000 items", await holdfast.Redis!.AskAsync("WATCH l"));
+        Assert.Contains("WATCH takes no collection of more than", await holdfast.Redis!.AskAsync("WATCH l"));
     }
 
     [Fact]

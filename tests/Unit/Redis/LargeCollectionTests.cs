@@ -113,6 +113,19 @@ public sealed class LargeCollectionTests
     }
 
     [Fact]
+    public async Task A_store_without_pages_keeps_the_limit_and_says_why()
+    {
+        _recorder.HasPages = false;
+        await using var server = await StartAsync(options => options.Redis.MaxValueBytes = Mebibyte);
+        await using var client = await server.ConnectAsync();
+        string item = new('x', 600_000);
+        await client.AskAsync("RPUSH", "k", item);
+
+        Assert.Contains("this storage keeps a collection in one entry", await client.AskAsync("RPUSH", "k", item));
+        Assert.Equal(":1\r\n", await client.AskAsync("LLEN", "k"));
+    }
+
+    [Fact]
     public async Task A_collection_that_has_shrunk_is_one_entry_again_and_keeps_its_expiry()
     {
         await using var server = await StartAsync();

@@ -26,13 +26,16 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
     /// <summary>What the store recalls of each key.</summary>
     public Dictionary<SessionKey, Entry?> Copies { get; } = [];
 
+    /// <summary>False to keep each collection in one entry, as Cassandra does.</summary>
+    public bool HasPages { get; set; } = true;
+
     public IEntryStore Store => _store;
 
     public string Name => _engine.Name;
 
     public long NowMs => _store.NowMs;
 
-    Capabilities IEntryStore.Capabilities => _store.Capabilities;
+    Capabilities IEntryStore.Capabilities => HasPages ? _store.Capabilities : _store.Capabilities with { PageOwners = null };
 
     EngineCapabilities IEngine.Capabilities => _engine.Capabilities;
 
