@@ -19,9 +19,10 @@ internal sealed class Gatherer<TRequest, TResult>
     private const long LeastBytes = 4 * 1024;
 
     /// <summary>A statement costs far more than a row, so a smaller batch is not worth a second connection.</summary>
-    private const int CrowdKeys = 16;
+    private const int CrowdKeys = 32;
 
-    private static readonly TimeSpan s_crowdPatience = TimeSpan.FromMilliseconds(2);
+    /// <summary>Longer than a commit on a busy server. Otherwise load would split the batches, and so add to itself.</summary>
+    private static readonly TimeSpan s_crowdPatience = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _lock = new();
     private readonly Queue<TRequest> _queue = [];
