@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli;
+using Holdfast.Hosting;
 using Holdfast.Systems;
 
 const string ExitCodes = """
@@ -12,6 +13,11 @@ const string ExitCodes = """
     """;
 
 Platform.Current.PrepareProcess(); // before any file is created, because files contain sessions
+if (args is ["serve", ..])
+{
+    Preloading.Begin();
+}
+
 Terminal terminal = new();
 var serve = ServeCommand.Create(terminal);
 var proxy = ProxyCommand.Create(terminal);

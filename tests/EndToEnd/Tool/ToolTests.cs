@@ -1,5 +1,8 @@
 using System.IO.Compression;
 using System.Net;
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Xunit;
 
@@ -36,7 +39,10 @@ public sealed partial class ToolTests(PackedClone clone) : IDisposable
         Assert.Equivalent(new[] { rocksDb, sodium }, libraries, strict: true);
         AssertSame($"{built}/runtimes/{platform}/native/{rocksDb}", package);
         AssertSame($"{built}/runtimes/{platform}/native/{sodium}", package);
-        AssertSame($"{built}/holdfast.dll", package);
+        Assert.Equal(
+            (Describe(File.ReadAllBytes($"{built}/holdfast.dll")).Build, platform == RuntimeInformation.RuntimeIdentifier),
+            Describe(Read("holdfast.dll", package))
+        );
         AssertSame(clone.Combine("src/Holdfast/PACKAGE.md"), package);
     }
 
@@ -87,12 +93,28 @@ public sealed partial class ToolTests(PackedClone clone) : IDisposable
         Assert.Contains("DotnetToolSettings.xml", dnx.Printed, StringComparison.Ordinal); // which that package lacks
     }
 
-    private static void AssertSame(string file, ZipArchive package)
+    private static void AssertSame(string file, ZipArchive package) =>
+        Assert.True(
+            File.ReadAllBytes(file).AsSpan().SequenceEqual(Read(Path.GetFileName(file), package)),
+            $"The package has another {file}"
+        );
+
+    private static byte[] Read(string name, ZipArchive package)
     {
-        using Stream packed = Assert.Single(package.Entries, entry => entry.Name == Path.GetFileName(file)).Open();
+        using Stream packed = Assert.Single(package.Entries, entry => entry.Name == name).Open();
         using MemoryStream bytes = new();
         packed.CopyTo(bytes);
-        Assert.True(File.ReadAllBytes(file).AsSpan().SequenceEqual(bytes.ToArray()), $"The package has another {file}");
+        return bytes.ToArray();
+    }
+
+    private static (Guid Build, bool IsPrecompiled) Describe(byte[] assembly)
+    {
+        using PEReader image = new(new MemoryStream(assembly));
+        var metadata = image.GetMetadataReader();
+        return (
+            metadata.GetGuid(metadata.GetModuleDefinition().Mvid),
+            image.PEHeaders.CorHeader!.ManagedNativeHeaderDirectory.Size > 0
+        );
     }
 
     private async Task ServeSessionAsync(string program, params string[] prefix)
