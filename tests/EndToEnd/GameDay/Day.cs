@@ -69,8 +69,8 @@ internal sealed class Day(TimeSpan pause) : IDisposable
         TimeSpan began = RunClock.Now;
         await Task.WhenAll(happening.Happen(store), AdmitLatecomersAsync());
         await Task.WhenAll(crowds.Values.Select(crowd => crowd.RecoverAsync()));
-        await RunClock.WaitAsync(store.Instances.Length > 0 ? AlarmWait.TotalSeconds : 0);
-        var statuses = await Task.WhenAll(store.Instances.Select(instance => instance.ReadStatusAsync()));
+        await RunClock.WaitAsync(store.Admins.Length > 0 ? AlarmWait.TotalSeconds : 0);
+        var statuses = await Task.WhenAll(store.Admins.Select(Instance.ReadStatusAsync));
 
         Outcome[] outcomes = await Task.WhenAll(crowds.Values.Select(crowd => crowd.EndAsync()));
         return new EventResult(happening, began, crowds.Keys.Zip(outcomes).ToDictionary(), watch.Stall)

@@ -5,10 +5,10 @@ namespace Holdfast.Acceptance.GameDay;
 
 /// <summary>What holds for the users of an event behind the proxy.</summary>
 /// <param name="IsOrderly">Whether no page may fail at all.</param>
-/// <param name="HasSecondInstance">Without one, commands wait for longer than Rails does.</param>
-internal sealed record ProxyPromise(bool IsOrderly, bool HasSecondInstance)
+/// <param name="ServesWithinASecond">Otherwise commands wait for longer than Rails does.</param>
+internal sealed record ProxyPromise(bool IsOrderly, bool ServesWithinASecond)
 {
-    public bool Spares(string framework) => HasSecondInstance || framework != Framework.Named("rails").Title;
+    public bool Spares(string framework) => ServesWithinASecond || framework != Framework.Named("rails").Title;
 }
 
 /// <summary>The events in which the applications use <c>holdfast proxy</c>.</summary>
@@ -20,6 +20,8 @@ internal static class ProxyEvents
         [
             OfOne("restart", "orderly restart", isOrderly: true),
             OfOne("crash", "`kill -9`", isOrderly: false),
+            OfPackage("restart", "orderly restart", ["restart"]),
+            OfPackage("crash", "`kill -9`", ["kill", "--signal=KILL"]),
             .. OfTwo("postgres", "PostgreSQL", () => new RoutedPostgres()),
             .. OfTwo("cassandra", "Cassandra", () => new LabCassandra()),
         ];
@@ -38,7 +40,18 @@ internal static class ProxyEvents
             }
         ) with
         {
-            BehindProxy = new(isOrderly, HasSecondInstance: false),
+            BehindProxy = new(isOrderly, ServesWithinASecond: false),
+        };
+
+    private static Event OfPackage(string name, string title, string[] command) =>
+        Event.Of(
+            $"proxy-package-{name}",
+            $"proxy, embedded, the package: {title}",
+            () => new PackagedInstance(),
+            store => store.EndProcessAsync(command)
+        ) with
+        {
+            BehindProxy = new(IsOrderly: name == "restart", ServesWithinASecond: true),
         };
 
     private static IEnumerable<Event> OfTwo(string storageName, string storageTitle, Func<ICuttableStorage> create)
@@ -76,7 +89,7 @@ internal static class ProxyEvents
                 }
             ) with
             {
-                BehindProxy = new(IsOrderly: name == "stops", HasSecondInstance: true),
+                BehindProxy = new(IsOrderly: name == "stops", ServesWithinASecond: true),
             };
     }
 

@@ -18,15 +18,6 @@ internal sealed class RealSystemd : IServiceManager
     /// <param name="unit">The service that the other members start, end and watch.</param>
     public static async Task<RealSystemd> BootAsync(string folder, string unit = "holdfast")
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for a control group and a mount namespace");
-        ForeignProgram.SkipUnlessInstalled("/lib/systemd/systemd");
-        string script = RepositoryRoot.Combine("tests", "EndToEnd", "Systemd", "start-manager");
-        ProcessStartInfo start = new(script, [folder, Path.Combine(AppContext.BaseDirectory, "holdfast")])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardError = true,
-        };
-
         // While the file 'hold' exists, the service stays between two processes.
         await File.WriteAllTextAsync(
             Path.Combine(Directory.CreateDirectory(Path.Combine(folder, $"units/{unit}.service.d")).FullName, "hold.conf"),
@@ -37,6 +28,16 @@ internal sealed class RealSystemd : IServiceManager
             Environment={HoldfastProcess.LongDeadline.Name}={HoldfastProcess.LongDeadline.Value}
             """
         );
+        return await BootAsShippedAsync(folder, Path.Combine(AppContext.BaseDirectory, "holdfast"), unit);
+    }
+
+    /// <summary>Keeps the timeouts of the unit and of the program. <see cref="EndProcessAsync"/> does not work then.</summary>
+    public static async Task<RealSystemd> BootAsShippedAsync(string folder, string program, string unit = "holdfast")
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for a control group and a mount namespace");
+        ForeignProgram.SkipUnlessInstalled("/lib/systemd/systemd");
+        string script = RepositoryRoot.Combine("tests", "EndToEnd", "Systemd", "start-manager");
+        ProcessStartInfo start = new(script, [folder, program]) { RedirectStandardInput = true, RedirectStandardError = true };
         RealSystemd systemd = new(Process.Start(start)!, folder, unit);
         await Eventually.TrueAsync(
             () => systemd._script.HasExited || File.Exists(systemd.PathOf("run/systemd/private")),

@@ -13,6 +13,9 @@ internal interface IStore : IAsyncDisposable
     /// <summary>The real Redis has none.</summary>
     Instance[] Instances => [];
 
+    /// <summary>The admin port of each instance.</summary>
+    Uri[] Admins => [.. Instances.Select(instance => instance.Process.Admin)];
+
     Task StartAsync();
 
     /// <summary>Runs when the users have logged in, and so the applications have connected.</summary>

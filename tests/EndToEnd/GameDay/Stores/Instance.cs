@@ -39,10 +39,12 @@ internal sealed class Instance : IAsyncDisposable
     /// <summary>Waits until it has found the other instance on its storage.</summary>
     public Task WaitForPeerAsync() => PeerTests.UntilStatesAsync(_process!, "Serving", "Serving");
 
-    public async Task<StatusView> ReadStatusAsync()
+    public Task<StatusView> ReadStatusAsync() => ReadStatusAsync(Process.Admin);
+
+    public static async Task<StatusView> ReadStatusAsync(Uri address)
     {
         using HttpClient admin = new();
-        return (await admin.GetFromJsonAsync(new Uri(Process.Admin, StatusEndpoints.StatusPath), AdminJson.Default.StatusView))!;
+        return (await admin.GetFromJsonAsync(new Uri(address, StatusEndpoints.StatusPath), AdminJson.Default.StatusView))!;
     }
 
     public Task StopAsync() => EndAsync(HoldfastProcess.SigTerm);
