@@ -34,6 +34,12 @@ internal enum Operation
     /// <summary>Redis only. The same page within a lock, as with phpredis: SET with NX before it, and a script that deletes the lock after it.</summary>
     LockedPage,
 
+    /// <summary>Redis only. A page of Express or PHP: GET, then EXPIRE.</summary>
+    RenewalPage,
+
+    /// <summary>Redis only. A page of Laravel: GET, then SETEX.</summary>
+    WritePage,
+
     /// <summary>Redis only. Writes every session once, as a hash like that of Spring Session.</summary>
     FillHashes,
 

@@ -23,7 +23,7 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
     public int Steps =>
         operation switch
         {
-            Operation.Page or Operation.MemberChange => 2,
+            Operation.Page or Operation.RenewalPage or Operation.WritePage or Operation.MemberChange => 2,
             Operation.HashPage => 3,
             Operation.LockedPage => 4,
             _ => 1,
@@ -47,7 +47,8 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
         _prepared++;
         switch (operation, step)
         {
-            case (Operation.GetHit, _) or (Operation.Page, 0) or (Operation.LockedPage, 1):
+            case (Operation.GetHit, _) or (Operation.LockedPage, 1):
+            case (Operation.Page or Operation.RenewalPage or Operation.WritePage, 0):
                 _request.Array(2).Text("GET"u8).Text(Key(session));
                 _reply.Text(sessions.Value(session));
                 break;
@@ -59,7 +60,11 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
             case (Operation.Page, 1) or (Operation.LockedPage, 2) when SessionSet.Mix((ulong)(session + _prepared)) % 10 == 0:
                 Set(session);
                 break;
-            case (Operation.Page, 1) or (Operation.LockedPage, 2):
+            case (Operation.WritePage, 1):
+                _request.Array(4).Text("SETEX"u8).Text(Key(session)).Text(LifeSeconds).Text(sessions.Value(session));
+                _reply.Ok();
+                break;
+            case (Operation.Page or Operation.RenewalPage, 1) or (Operation.LockedPage, 2):
                 _request.Array(3).Text("EXPIRE"u8).Text(Key(session)).Text(LifeSeconds);
                 _reply.Integer(1);
                 break;

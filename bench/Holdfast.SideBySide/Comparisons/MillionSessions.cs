@@ -114,27 +114,11 @@ internal sealed class MillionSessions(ComparisonRun run)
         var took = s_time.GetElapsedTime(began);
         var first = Generator.Of(sessions, Operation.GetHit)(contestant, _settings.RoundLength * FirstRounds, round: -1);
         ComparisonRun.Say($"{contestant.Name} started in {took.TotalSeconds:F2} s, then had a p99 of {first.P99Ms:F1} ms.");
-        _restarts.Add(new Restart(contestant.Name, sessions.Count, took, first, await RestAsync(contestant)));
+        var rest = contestant.Rest(s_restPatience) is { } waited
+            ? $"{waited.TotalSeconds:F0} s"
+            : $"over {s_restPatience.TotalSeconds} s";
+        _restarts.Add(new Restart(contestant.Name, sessions.Count, took, first, rest));
         return contestant;
-    }
-
-    /// <summary>Waits until the server uses no processor when nobody asks. Returns how long that took, for the table.</summary>
-    private static async Task<string> RestAsync(Contestant contestant)
-    {
-        var began = s_time.GetTimestamp();
-        var window = TimeSpan.FromMilliseconds(300);
-        while (s_time.GetElapsedTime(began) < s_restPatience)
-        {
-            var waited = s_time.GetElapsedTime(began);
-            var before = contestant.ProcessorTime;
-            await Task.Delay(window, s_time);
-            if (contestant.ProcessorTime - before < window / 10)
-            {
-                return $"{waited.TotalSeconds:F0} s";
-            }
-        }
-
-        return $"over {s_restPatience.TotalSeconds} s";
     }
 
     private void ReadAtRandom(List<Contestant> all, SessionSet sessions, Action<Contestant> loadFiles)

@@ -21,6 +21,29 @@ internal sealed class Contestant(string name, Dialect dialect, int port, IReadOn
     public TimeSpan CompilationTime =>
         processes.Aggregate(TimeSpan.Zero, (sum, process) => sum + process.ProcessorTimeOfThreads(".NET Tiered"));
 
+    private IReadOnlyList<ServerProcess> Processes => processes;
+
+    /// <summary>This server, with the processor time of those behind it.</summary>
+    public Contestant With(IEnumerable<Contestant> others) =>
+        new(Name, Dialect, Port, [.. processes, .. others.SelectMany(other => other.Processes)]);
+
+    /// <summary>Waits until the server uses no processor when nobody asks. Returns how long that took; null if it took too long.</summary>
+    public TimeSpan? Rest(TimeSpan patience)
+    {
+        var window = TimeSpan.FromMilliseconds(300);
+        for (var waited = TimeSpan.Zero; waited < patience; waited += window)
+        {
+            var before = ProcessorTime;
+            Task.Delay(window, TimeProvider.System).Wait();
+            if (ProcessorTime - before < window / 10)
+            {
+                return waited;
+            }
+        }
+
+        return null;
+    }
+
     public long Resident(string kind) => processes.Sum(process => process.Resident(kind));
 
     public Task KillAsync() => Task.WhenAll(processes.Select(process => process.KillAsync()));

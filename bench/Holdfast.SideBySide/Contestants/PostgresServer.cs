@@ -12,14 +12,25 @@ internal sealed partial class PostgresServer : IDisposable
     private readonly string _programs;
     private readonly string _folder;
 
-    public PostgresServer(string folder)
+    /// <param name="primary">If given, this server becomes its synchronous standby.</param>
+    public PostgresServer(string folder, PostgresServer? primary = null)
     {
         _programs = Directory.Exists(Versions)
             ? Path.Combine(Directory.GetDirectories(Versions).Max()!, "bin")
             : throw new InvalidOperationException("Debian's package postgresql is not installed.");
         _folder = folder;
         File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111);
-        RunAsOwner("initdb", "-D", Data, "-U", "bench", "-A", "trust", "--no-locale");
+        if (primary is null)
+        {
+            RunAsOwner("initdb", "-D", Data, "-U", "bench", "-A", "trust", "--no-locale");
+        }
+        else
+        {
+            RunAsOwner("pg_basebackup", "-D", Data, "-d", primary.Url, "--write-recovery-conf", "--checkpoint=fast");
+            primary.Ask("ALTER SYSTEM SET synchronous_standby_names = '*'");
+            primary.Ask("SELECT pg_reload_conf()");
+        }
+
         var options = $"-p {Port} -c listen_addresses=127.0.0.1 -c unix_socket_directories=";
         RunAsOwner("pg_ctl", "start", "-D", Data, "-l", Path.Combine(folder, "log"), "-o", options);
     }

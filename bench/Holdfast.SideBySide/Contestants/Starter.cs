@@ -61,12 +61,12 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
         return AnsweringAsync(name, StartRedis(name, program, port, rewritesLog), port);
     }
 
-    public async Task<Contestant> ProxyAsync(Build build, Contestant instance)
+    public async Task<Contestant> ProxyAsync(Build build, params Contestant[] instances)
     {
         var port = ServerProcess.FreePort();
         var configuration = Path.Combine(DataOf(build.Name), "proxy.yaml");
         await File.WriteAllTextAsync(configuration, "admin.listen_port: 0\n");
-        var options = $"--redis {port} --to 127.0.0.1:{instance.Port}".Split(' ');
+        string[] options = ["--redis", $"{port}", "--to", string.Join(',', instances.Select(one => $"127.0.0.1:{one.Port}"))];
         return await AnsweringAsync(
             build.Name,
             Start(build.Name, build.Program, ["proxy", "--config", configuration, .. options]),
