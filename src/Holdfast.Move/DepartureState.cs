@@ -37,6 +37,9 @@ internal sealed record DepartureState(int Number, string Id, string Target, Depa
     /// <summary>True if sessions were given up that Redis does not have.</summary>
     public bool IsCutShort { get; init; }
 
+    /// <summary>True once a key could not be handed over, because it is damaged.</summary>
+    public bool HasDroppedDamage { get; init; }
+
     /// <summary>Whether Redis is the source of truth.</summary>
     [JsonIgnore]
     public bool IsForwarding => Phase is >= DeparturePhase.HandingOver and <= DeparturePhase.Done;
@@ -44,9 +47,6 @@ internal sealed record DepartureState(int Number, string Id, string Target, Depa
     public bool IsLaterThan(DepartureState? other) => other is null || (Number, Phase).CompareTo((other.Number, other.Phase)) > 0;
 
     /// <summary>A sweep belongs to one phase.</summary>
-    /// <summary>True once a key could not be handed over, because it is damaged.</summary>
-    public bool HasDroppedDamage { get; init; }
-
     public DepartureState Enter(DeparturePhase phase) => this with { Phase = phase, Sweep = null, NextSweepMs = 0 };
 }
 
