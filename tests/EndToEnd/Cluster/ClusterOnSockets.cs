@@ -57,6 +57,7 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
         }
 
         _driver = new RealTimeDriver(scheduler, TimeProvider.System, catchesUp: true);
+        scheduler.Clock = () => TimeProvider.System.GetUtcNow() - scheduler.Epoch; // so the nodes follow a step of the wall clock
         _transport = new SocketTransport(_cluster, _driver, new TransportOptions { HoldUp = client => HoldUp(client) }, TimeProvider.System, NullLogger.Instance);
     }
 
