@@ -31,7 +31,7 @@ internal enum Operation
     /// <summary>Redis only. The work of a page: GET, then EXPIRE, or in one of ten a SET.</summary>
     Page,
 
-    /// <summary>Redis only. The same page within a lock, as with phpredis: SET with NX before it, and a script that deletes the lock after it.</summary>
+    /// <summary>Redis only. As phpredis does: takes a lock with SET NX, runs <see cref="Page"/>, and deletes the lock with a script.</summary>
     LockedPage,
 
     /// <summary>Redis only. A page of Express or PHP: GET, then EXPIRE.</summary>

@@ -23,7 +23,7 @@ internal sealed class Contestant(string name, Dialect dialect, int port, IReadOn
 
     private IReadOnlyList<ServerProcess> Processes => processes;
 
-    /// <summary>This server, with the processor time of those behind it.</summary>
+    /// <summary>Returns a contestant on the same port that also counts the other servers' processor time.</summary>
     public Contestant With(IEnumerable<Contestant> others) =>
         new(Name, Dialect, Port, [.. processes, .. others.SelectMany(other => other.Processes)]);
 

@@ -79,7 +79,7 @@ internal sealed partial class Courier(
     }
 
     /// <summary>After the switch. Lets Redis alone decide about these keys. Returns those that the store still has.</summary>
-    /// <param name="damaged">Gets each key that the store cannot read. Its copy is deleted, because nobody can check it for a logout.</param>
+    /// <param name="damaged">Gets each key that the store cannot read. The copy in Redis is deleted, because an outdated copy could undo a logout.</param>
     public async Task<List<SessionKey>> HandOverAsync(
         IEnumerable<SessionKey> keys,
         Action<SessionKey, WriteResult>? damaged = null

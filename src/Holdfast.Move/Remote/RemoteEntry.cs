@@ -22,7 +22,7 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
     /// <summary>Lua's unpack takes only a few thousand values. The number is even, for pairs.</summary>
     private const int ArgumentsPerEdit = 1_000;
 
-    /// <summary>The commit of a watch hashes all items in one script, and all clients of the other store wait for it.</summary>
+    /// <summary>EXEC hashes a watched collection in one script, which blocks all clients of the other store.</summary>
     private const int MaxWatchedBytes = 20 * 1024 * 1024;
 
     private const int OverheadBytes = 200;
