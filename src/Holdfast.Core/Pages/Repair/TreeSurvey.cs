@@ -30,7 +30,7 @@ internal sealed class TreeSurvey(Func<long, ValueTask<byte[]?>> read, HashSet<lo
             var (number, stamp) = child.Address!.Value;
             var bytes = await read(number);
             var isIntact = bytes is not null && PageFormat.StampOf(bytes) == stamp && intact.Add(number);
-            Part part = new(index == 0 ? lowKey : child.LowKey.ToArray(), number, child.Height, IsGap: !isIntact);
+            Part part = new(index == 0 ? lowKey : child.LowKey.ToArray(), number, child.Height, child.Lineage, IsGap: !isIntact);
             if (isIntact && !child.IsLeaf)
             {
                 await WalkAsync(PageFormat.Decode(bytes), part.LowKey);
@@ -50,7 +50,7 @@ internal sealed class TreeSurvey(Func<long, ValueTask<byte[]?>> read, HashSet<lo
     }
 
     /// <summary>Returns the rows of the intact leaves, in order.</summary>
-    /// <param name="followsOtherVersions">True to go on below a branch of another version. Most of its children are still the same.</param>
+    /// <param name="followsOtherVersions">True to go on below another version of a branch, if it has the same lineage.</param>
     public async IAsyncEnumerable<Row> ReadRowsAsync(bool followsOtherVersions = false)
     {
         foreach (var row in _topRows)
@@ -58,9 +58,7 @@ internal sealed class TreeSurvey(Func<long, ValueTask<byte[]?>> read, HashSet<lo
             yield return row;
         }
 
-        foreach (
-            var part in _parts.Where(part => !part.IsGap || (followsOtherVersions && part.Height > 0 && intact.Add(part.Number)))
-        )
+        foreach (var part in _parts.Where(part => !part.IsGap || (followsOtherVersions && part.Height > 0)))
         {
             if (await TryReadAsync(part) is { } page)
             {
@@ -75,7 +73,12 @@ internal sealed class TreeSurvey(Func<long, ValueTask<byte[]?>> read, HashSet<lo
     }
 
     private async Task<Page?> TryReadAsync(Part part) =>
-        await read(part.Number) is { } bytes && PageFormat.HeightOf(bytes) == part.Height ? PageFormat.Decode(bytes) : null;
+        await read(part.Number) is { } bytes
+        && PageFormat.HeightOf(bytes) == part.Height
+        && PageFormat.Decode(bytes) is var page
+        && page.Lineage == part.Lineage
+            ? page
+            : null;
 
-    private readonly record struct Part(ReadOnlyMemory<byte> LowKey, long Number, int Height, bool IsGap);
+    private readonly record struct Part(ReadOnlyMemory<byte> LowKey, long Number, int Height, long? Lineage, bool IsGap);
 }

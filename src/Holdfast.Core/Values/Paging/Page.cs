@@ -14,6 +14,10 @@ internal sealed class Page(int height)
     /// <summary>Null for a new page, and for the top of a tree, which lies in the root.</summary>
     public PageAddress? Address { get; set; }
 
+    /// <summary>A random number that the versions of a branch share until it splits or merges. Null if the next save must draw it.</summary>
+    /// <remarks>A list has no keys, and page numbers are reused. So only this tells a repair that two versions cover the same part.</remarks>
+    public long? Lineage { get; set; }
+
     /// <summary>No key below this page is lower, and all keys of its left neighbour are. A first child has no such bound.</summary>
     public ReadOnlyMemory<byte> LowKey { get; set; }
 
@@ -107,6 +111,7 @@ internal sealed class Page(int height)
             right.LowKey = right.Children[0].LowKey;
         }
 
+        Lineage = null;
         right.Recount();
         Recount();
         return right;
@@ -125,7 +130,7 @@ internal sealed class Page(int height)
             Children.Edit().AddRange(right.Children);
         }
 
-        IsEdited = true;
+        (IsEdited, Lineage) = (true, null);
         Recount();
     }
 

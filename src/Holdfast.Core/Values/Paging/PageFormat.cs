@@ -8,11 +8,15 @@ namespace Holdfast.Values.Paging;
 /// A page has a stamp, and then either a node or a free list.
 /// A node has its height plus 1, a count, and then the rows or children. A row is a key and a value.
 /// A child is a low key, a page number, a stamp, a row count and a size.
+/// A branch has its <see cref="Page.Lineage"/> at the end, both as a node and as a child.
 /// A free list has a 0, a count, and the <see cref="FreeNumbers"/>. The number and stamp of the next list's page follow, or two zeros.
 /// Each edit rewrites a branch on each level, so children take few bytes. Damage is a <see cref="DamagedValueException"/>.
 /// </remarks>
 internal static class PageFormat
 {
+    /// <summary>Takes three bytes.</summary>
+    public const long MaxLineage = (1 << 21) - 1;
+
     private const int MaxHeight = 32;
     private const long MaxBytes = 1L << 40;
 
@@ -97,6 +101,7 @@ internal static class PageFormat
         PageReader reader = new(bytes);
         Page child = new(height);
         (child.LowKey, child.Address, child.Count, child.Bytes) = ReadChild(ref reader);
+        child.Lineage = ReadLineage(ref reader, height);
         return child;
     }
 
@@ -108,6 +113,16 @@ internal static class PageFormat
             (int)reader.ReadNumber(int.MaxValue),
             reader.ReadNumber(MaxBytes)
         );
+
+    private static long? ReadLineage(ref PageReader reader, int height) => height > 0 ? reader.ReadNumber(MaxLineage) : null;
+
+    private static void WriteLineage(ref PageWriter writer, Page page)
+    {
+        if (!page.IsLeaf)
+        {
+            writer.WriteNumber(page.Lineage ?? 0); // a top has no parent, and needs none
+        }
+    }
 
     private static void Write(ref PageWriter writer, Page page)
     {
@@ -138,7 +153,10 @@ internal static class PageFormat
             writer.WriteStamp(child.Address.Value.Stamp);
             writer.WriteNumber(child.Count);
             writer.WriteNumber(child.Bytes);
+            WriteLineage(ref writer, child);
         }
+
+        WriteLineage(ref writer, page);
     }
 
     private static void Write(ref PageWriter writer, FreeNumbers free)
@@ -203,10 +221,12 @@ internal static class PageFormat
         {
             var start = reader.Position;
             var child = ReadChild(ref reader);
+            ReadLineage(ref reader, page.Height - 1);
             places[index] = new(start, reader.Position, child.Count);
             (count, bytes) = (count + child.Count, bytes + child.Bytes);
         }
 
+        page.Lineage = ReadLineage(ref reader, page.Height);
         return count is > 0 and <= int.MaxValue ? ((int)count, bytes) : throw new DamagedValueException();
     }
 }

@@ -7,7 +7,7 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
     private const int RowBytes = 32;
 
     /// <summary>A <see cref="Page"/> without its content.</summary>
-    private const int ChildBytes = 112;
+    private const int ChildBytes = 128;
 
     private readonly List<long> _freed = [];
     private FreeNumbers _free = new([], More: null);
@@ -113,6 +113,7 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
         Array.ForEach(tops, top => AddEditedBelow(top, edited));
         foreach (var page in edited)
         {
+            page.Lineage ??= stamp & PageFormat.MaxLineage;
             var bytes = PageFormat.Encode(page, stamp);
             page.Unload(); // the bytes take the place of the content in the budget
             page.Address = new(page.Address?.Number ?? await TakeNumberAsync(), stamp);
