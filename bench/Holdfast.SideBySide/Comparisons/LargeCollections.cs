@@ -26,6 +26,7 @@ internal static class LargeCollections
         ("`HSET`", (size, item, step) => [$"HSET h{size} {NameOf(item)} {step:D16}"]),
         ("`SREM`, `SADD`", (size, item, _) => [$"SREM s{size} {NameOf(item)}", $"SADD s{size} {NameOf(item)}"]),
         ("`RPUSH`, `LPOP`", (size, item, _) => [$"RPUSH l{size} {NameOf(item)}", $"LPOP l{size}"]),
+        ("`LPUSH`, `RPOP`", (size, item, _) => [$"LPUSH l{size} {NameOf(item)}", $"RPOP l{size}"]),
         ("`HGET`", (size, item, _) => [$"HGET h{size} {NameOf(item)}"]),
         ("`ZRANK`", (size, item, _) => [$"ZRANK z{size} {NameOf(item)}"]),
         ("`ZRANGEBYSCORE`, 10 items", (size, item, _) => [$"ZRANGEBYSCORE z{size} {item} +inf LIMIT 0 10"]),

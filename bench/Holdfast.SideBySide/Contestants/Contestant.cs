@@ -33,9 +33,7 @@ internal sealed class Contestant(string name, Dialect dialect, int port, IReadOn
         var window = TimeSpan.FromMilliseconds(300);
         for (var waited = TimeSpan.Zero; waited < patience; waited += window)
         {
-            var before = ProcessorTime;
-            Task.Delay(window, TimeProvider.System).Wait();
-            if (ProcessorTime - before < window / 10)
+            if (processes[0].ProcessorTimeWithin(window) < window / 10)
             {
                 return waited;
             }

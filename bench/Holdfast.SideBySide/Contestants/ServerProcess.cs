@@ -116,6 +116,13 @@ internal sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>Asks the process to end, waits, and makes it end if it does not.</summary>
+    /// <summary>Waits, and returns the processor time that the server has used meanwhile.</summary>
+    public TimeSpan ProcessorTimeWithin(TimeSpan window)
+    {
+        var before = ProcessorTime;
+        return _process.WaitForExit(window) ? throw new InvalidOperationException("The server has ended.") : ProcessorTime - before;
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (!_process.HasExited)

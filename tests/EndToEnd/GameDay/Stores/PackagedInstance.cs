@@ -12,8 +12,6 @@ internal sealed class PackagedInstance : IStore
     /// <summary>An empty store would start faster than that of a real site.</summary>
     private const int OtherSessions = 300_000;
 
-    private static readonly Lazy<Task<string>> s_program = new(FindProgramAsync);
-
     private readonly TemporaryFolder _folder = new();
     private RealSystemd? _systemd;
     private ProxyProcess? _proxy;
@@ -37,7 +35,7 @@ internal sealed class PackagedInstance : IStore
             storage.embedded.path: data
             """
         );
-        _systemd = await RealSystemd.BootAsShippedAsync(_folder.Path, await s_program.Value);
+        _systemd = await RealSystemd.BootAsShippedAsync(_folder.Path, await FindProgramAsync());
         await ManagedService.ServeAsync(_systemd);
         await RunAsync("redis-benchmark", $"-h 127.0.0.1 -p {port} -q -t set -d 1024 -P 16 -r 1000000000 -n {OtherSessions}");
         _proxy = await ProxyProcess.StartAsync([new Uri($"redis://127.0.0.1:{port}")]);
@@ -62,6 +60,7 @@ internal sealed class PackagedInstance : IStore
         _folder.Dispose();
     }
 
+    /// <summary>Only the first build takes minutes.</summary>
     private static async Task<string> FindProgramAsync()
     {
         if (Environment.GetEnvironmentVariable("HOLDFAST_GAME_DAY_NATIVE") is { Length: > 0 } given)
