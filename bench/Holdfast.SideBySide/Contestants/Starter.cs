@@ -97,7 +97,11 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
     public Task<Contestant> GarnetAsync(string name, string program)
     {
         var port = ServerProcess.FreePort();
-        return AnsweringAsync(name, Start(name, program, "--bind", "127.0.0.1", "--port", $"{port}", "-m", "512m"), port);
+        return AnsweringAsync(
+            name,
+            Start(name, program, "--bind", "127.0.0.1", "--port", $"{port}", "-m", "512m", "--lua"),
+            port
+        );
     }
 
     public async Task<Contestant> BareAsync(string name)
