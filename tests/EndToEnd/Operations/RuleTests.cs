@@ -89,7 +89,8 @@ public sealed class RuleTests
             Assert.Contains(alert.Annotations["dashboard"].Split('/')[^1], dashboards);
             string[] parts = alert.Annotations["runbook_url"].Split('#');
             Assert.EndsWith("/docs/runbook.md", parts[0], StringComparison.Ordinal);
-            Assert.Contains(parts[1], anchors);
+            Assert.Equal(name.ToLowerInvariant(), parts[1]);
+            Assert.Single(anchors, anchor => anchor == parts[1]);
         });
     }
 

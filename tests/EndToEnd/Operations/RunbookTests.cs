@@ -5,22 +5,28 @@ namespace Holdfast.Acceptance.Operations;
 /// <summary>docs/runbook.md, by its shape: whoever is woken finds in every section what it means and what to do, and what it looks like.</summary>
 public sealed class RunbookTests
 {
-    private static readonly string[] s_parts = ["Means.", "Users feel.", "Confirm.", "Do.", "Undo."];
-
     private static string[] Lines { get; } = File.ReadAllLines(RepositoryRoot.Combine("docs", "runbook.md"));
 
     [Theory]
     [MemberData(nameof(RuleTests.Names), MemberType = typeof(RuleTests))]
-    public void The_section_of_an_alert_says_what_it_means_what_users_feel_how_to_confirm_what_to_do_and_how_to_undo(string alert)
+    public void The_section_of_an_alert_says_what_it_means_then_how_to_confirm_it_then_what_to_do(string alert)
     {
-        string[] section = [.. Lines.SkipWhile(line => line != $"## {alert}").Skip(1).TakeWhile(line => !line.StartsWith("# ", StringComparison.Ordinal)
-            && !line.StartsWith("## ", StringComparison.Ordinal))];
-        int[] starts = [.. s_parts.Select(part => Array.FindIndex(section, line => line.StartsWith($"**{part}**", StringComparison.Ordinal)))];
+        string[] section = [.. Lines.SkipWhile(line => line != $"### {alert}").Skip(1).TakeWhile(line => !line.StartsWith('#'))];
+        int action = Array.FindIndex(section, line => line.StartsWith("**Do.**", StringComparison.Ordinal));
 
-        Assert.DoesNotContain(-1, starts);
-        Assert.Equal(starts.Order(), starts);
-        Assert.True(HasCommandWithOutput(section[starts[2]..starts[3]]), $"{alert}: no command with its output tells how to confirm it");
+        Assert.True(action > 0, $"{alert}: no section says what to do");
+        Assert.True(char.IsLetter(section.First(line => line.Length > 0)[0]), $"{alert}: the section does not begin with its meaning");
+        Assert.True(HasCommandWithOutput(section[..action]), $"{alert}: no command with its output tells how to confirm it");
+        Assert.DoesNotContain(section[..action], line => line.StartsWith("**Undo.**", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void An_undo_stands_only_where_there_is_something_to_undo() =>
+        Assert.DoesNotContain(Lines, line => line == "**Undo.**" || line.StartsWith("**Undo.** Nothing", StringComparison.Ordinal));
+
+    [Fact]
+    public void The_page_begins_with_users_who_get_logged_out() =>
+        Assert.Equal("## Users get logged out", Lines.First(line => line.StartsWith("## ", StringComparison.Ordinal)));
 
     /// <summary>A block in which a line follows a command and is none itself.</summary>
     private static bool HasCommandWithOutput(string[] lines)
