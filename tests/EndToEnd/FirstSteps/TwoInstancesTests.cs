@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.FirstSteps;
 
-/// <summary>Types the commands of the README's section "Two instances with PostgreSQL", with free ports in place of its own.</summary>
+/// <summary>Types the commands of the manual's section "Two instances with PostgreSQL", with free ports in place of its own.</summary>
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed partial class TwoInstancesTests
 {
@@ -16,8 +16,8 @@ public sealed partial class TwoInstancesTests
     public async Task A_user_stays_logged_in_while_each_instance_is_killed()
     {
         ForeignProgram.SkipUnlessInstalled("/usr/bin/redis-cli");
-        string readme = await File.ReadAllTextAsync(RepositoryRoot.Combine("README.md"));
-        string[] lines = Section().Match(readme).Value.Split('\n');
+        string page = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "operate", "proxy.md"));
+        string[] lines = Section().Match(page).Value.Split('\n');
         await using var postgres = await RealPostgres.StartPrimaryAsync();
         _ports["5432"] = $"{postgres.Port}";
         await RealPostgres.AskAsync(postgres.Port, "DROP DATABASE sessions", "postgres");

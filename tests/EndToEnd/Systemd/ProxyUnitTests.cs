@@ -65,7 +65,7 @@ public sealed class ProxyUnitTests : IDisposable
     [Fact]
     public async Task In_the_upgrade_of_the_manual_the_new_proxy_runs_before_the_instance_stops()
     {
-        string manual = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "deploy.md"));
+        string manual = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "operate", "upgrading.md"));
         await using RealSystemd systemd = await ServeAsync();
         long firstStart = await TimeOfAsync("ActiveEnter", Unit);
 
