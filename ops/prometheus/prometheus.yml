@@ -1,6 +1,7 @@
 # Prometheus for Holdfast. Nothing here needs a change for a new site: who is asked stands in targets/.
-# Every 5 s: a coordinator that fails everything is then told in half a minute, at 15 s in more than a whole one
-# (docs/internals/decisions/monitoring.md says what a scrape costs).
+# Every 5 s: a coordinator that fails everything is then told in half a minute, at 15 s in more than a whole one.
+# The rules look at the last 30 s, so at 15 s one lost scrape would leave a rule without a value.
+# Each instance costs about 300 samples a second.
 global:
   scrape_interval: 5s
   scrape_timeout: 4s

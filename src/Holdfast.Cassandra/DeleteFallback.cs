@@ -7,6 +7,10 @@ namespace Holdfast.Cassandra;
 /// Deletes a session in all data centres. If that fails, is forbidden or would take too long, a delete in the local one
 /// is enough. Cassandra still forwards the delete, and keeps hints for unreachable nodes.
 /// </summary>
+/// <remarks>
+/// Both steps share one deadline, of which the first gets half. Two deadlines would exceed the three seconds that MediaWiki
+/// waits.
+/// </remarks>
 /// <param name="cluster">The client.</param>
 /// <param name="everywhere">The delete at EACH_QUORUM.</param>
 /// <param name="locally">The delete at LOCAL_QUORUM.</param>

@@ -32,6 +32,9 @@ internal sealed record SettingEntry(string Path, int Line, EntryKind Kind, strin
 /// Turns a YAML file into a flat list of settings. Reads the parser's events, so that every error has its line. Limits the depth
 /// and the expansion of aliases, and refuses tags.
 /// </summary>
+/// <remarks>
+/// .NET's configuration library loses the lines and ignores unknown names. YamlDotNet's object reader stops at the first mistake.
+/// </remarks>
 internal sealed class YamlSettingsFile(string text, Action<int, string> report)
 {
     private const int MaxBytes = 256 * 1024;

@@ -4,7 +4,10 @@ namespace Holdfast.Embedded;
 /// Decides whether a read of a table file may stay on a thread that many sockets share. From the page cache, the read costs less than a
 /// change of threads. RocksDB cannot tell the page cache from the disk, so this goes by how long the last reads took.
 /// </summary>
-/// <remarks>Threads may lose each other's updates. That only changes the thread of a read.</remarks>
+/// <remarks>
+/// Threads may lose each other's updates. That only changes the thread of a read. Up to five slow reads in a row run on a socket
+/// thread before reads move to the pool. If the disk stops during one of them, all sockets of that thread wait.
+/// </remarks>
 internal sealed class DiskPace(TimeProvider time)
 {
     // Reads stay while fewer than one in nine is slow. After a start, the first ones leave.

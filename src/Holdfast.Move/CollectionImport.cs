@@ -6,7 +6,10 @@ using Holdfast.Values;
 namespace Holdfast.Move;
 
 /// <summary>Uploads the pages of a large collection of the old store, and returns the changes for the commit that makes it visible.</summary>
-/// <remarks>Each failure is a <see cref="StoreFailedException"/>.</remarks>
+/// <remarks>
+/// The import waits for the cutover, because direct clients change the old store until then. Serving during the import would need
+/// a durable log of edits, which all instances lay over each read. Each failure is a <see cref="StoreFailedException"/>.
+/// </remarks>
 internal sealed class CollectionImport(OldStore old, Intake intake, PageCalls calls)
 {
     /// <summary>Each part rewrites all pages. This takes a million session ids at once.</summary>

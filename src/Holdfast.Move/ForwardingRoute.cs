@@ -7,6 +7,7 @@ namespace Holdfast.Move;
 /// <summary>
 /// Sends every request to the other store of a move. Application servers then see the same sessions, whichever store they use.
 /// </summary>
+/// <remarks>Receipts for commits in doubt would stay as keys in the site's Redis, and few writes would need one.</remarks>
 /// <param name="store">The new store. It keeps only the service's own entries so far.</param>
 /// <param name="changeOver">Called when the fence is there. Returns the route that the request takes instead.</param>
 internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake intake, Func<Task<IRoute>> changeOver) : IRoute

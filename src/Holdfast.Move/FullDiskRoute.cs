@@ -4,7 +4,11 @@ using Holdfast.Sessions;
 namespace Holdfast.Move;
 
 /// <summary>Reads and deletes sessions that are not copied yet, while the new store has no space to take them.</summary>
-/// <remarks>Each failure is a <see cref="StoreFailedException"/>.</remarks>
+/// <remarks>
+/// PostgreSQL has no reserve for marks, so this route deletes a key in the old store. A copier may hold the deleted value
+/// already. So the route also deletes the <c>CopyTicket</c>, and all copiers fetch their values again. Each failure is a
+/// <see cref="StoreFailedException"/>.
+/// </remarks>
 internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore store)
 {
     /// <summary>For a key that the new store has just lacked.</summary>

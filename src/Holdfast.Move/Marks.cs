@@ -7,6 +7,7 @@ namespace Holdfast.Move;
 /// Entries of the new store that say: nothing more comes from the old store for this key, or for this database. Without them, a session
 /// that was deleted would look like one that is not copied yet.
 /// </summary>
+/// <remarks>The name of a mark is the public half of the key's hash, because a sealed entry reveals no more of its key.</remarks>
 internal sealed class Marks(string moveId)
 {
     /// <summary>A mark lives so much longer than the old entry that it hides.</summary>

@@ -11,7 +11,7 @@ namespace Holdfast.Move;
 /// Leads one instance through a move: it follows the state that all instances share, and takes the steps of a move in. An instance
 /// without <c>move.from</c> has one too, so that it never serves half of the sessions.
 /// </summary>
-/// <remarks>docs/internals/decisions/moves.md has the reasons.</remarks>
+/// <remarks>docs/internals/design/moves.md has the reasons.</remarks>
 internal sealed class Mover : IAsyncDisposable
 {
     private static readonly TimeSpan s_shortInterval = TimeSpan.FromMilliseconds(250);

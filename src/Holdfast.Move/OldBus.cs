@@ -9,6 +9,10 @@ using StackExchange.Redis;
 namespace Holdfast.Move;
 
 /// <summary>Passes messages through the old store while a move forwards, so that they reach the subscribers of both sides.</summary>
+/// <remarks>
+/// Each message is published on one bus, and a subscriber listens on every bus that may be in use. So the end of a move loses and
+/// repeats no message. Each subscriber has its own connection to the old store, which keeps the order across its channels.
+/// </remarks>
 /// <param name="findRoute">Waits for the first route.</param>
 internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpan timeout, TimeProvider time, ILogger logger)
     : IOldBus

@@ -3,6 +3,10 @@ using Holdfast.Move.Old;
 namespace Holdfast.Move;
 
 /// <summary>Keeps what the state of a move says about the old store up to date. Each failure is a <see cref="StoreFailedException"/>.</summary>
+/// <remarks>
+/// The fence also proves that the old store has not gone back to a state before the cutover. So a missing fence is written again
+/// only if the same Redis process has evicted keys in the meantime.
+/// </remarks>
 internal sealed class SourceWatch(OldStore old, MoveRecord record, TimeProvider time, ILogger logger)
 {
     /// <summary>The old store's count of evicted keys when this instance last saw the fence.</summary>

@@ -5,7 +5,11 @@ using Holdfast.Sessions;
 namespace Holdfast.Postgres;
 
 /// <summary>The copies behind <see cref="IEntryStore.Recall"/>, by the keys of their rows, in a table of a fixed size. Thread-safe.</summary>
-/// <remarks>An outdated copy only costs a conflict. So threads may overwrite each other's notes, and a flush needs none.</remarks>
+/// <remarks>
+/// An outdated copy only costs a conflict. So threads may overwrite each other's notes, and a flush needs none. A copy saves HSET
+/// or EXPIRE the round trip of its read, because the commit checks the version anyway. A transaction without a commit checks the
+/// version with a read. The table holds up to 32 MiB of decrypted values, until other keys take their places.
+/// </remarks>
 internal sealed class RecentEntries
 {
     public const int MaxValueBytes = 8 * 1024;

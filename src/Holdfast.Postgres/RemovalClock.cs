@@ -6,6 +6,7 @@ namespace Holdfast.Postgres;
 /// The clock for removing expired rows: the primary's time, as far as it is <see cref="ConfirmedTime">confirmed</see>. An instance has
 /// no record of the past, so it begins with the time of its own machine. Thread-safe.
 /// </summary>
+/// <remarks>Rows are lost if an instance starts while both its own clock and the primary's are ahead.</remarks>
 /// <param name="primaryMs">The time by which entries end.</param>
 internal sealed class RemovalClock(Func<long> primaryMs, TimeProvider machine)
 {

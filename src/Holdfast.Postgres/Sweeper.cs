@@ -11,6 +11,11 @@ using static Holdfast.Postgres.Connecting.Commands;
 namespace Holdfast.Postgres;
 
 /// <summary>Removes ended entries and old receipts in small batches. Each instance does, and none waits for a lock.</summary>
+/// <remarks>
+/// Only the due time of a row is indexed, and its expiry is not. So a renewal can stay within its page (a HOT update). A stub
+/// keeps the header and the nonce, which has the TTL. That is why a renewal with another TTL writes an entry of up to 64 KiB
+/// again.
+/// </remarks>
 /// <param name="history">For so long, the stub of an expired session stays.</param>
 internal sealed class Sweeper(
     HostWatch hosts,

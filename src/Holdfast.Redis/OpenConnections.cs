@@ -7,6 +7,10 @@ namespace Holdfast.Redis;
 /// Looks after the connections whose commands take long, with one timer for all. It closes the connections of all clients while the
 /// instance is out of the pool.
 /// </summary>
+/// <remarks>
+/// A client that has given up must not write later. But nc closes its side and still waits for replies, and a logout must take
+/// effect on a slow disk. So a close cancels commands only in an outage. Only Linux reveals a close while bytes are unread.
+/// </remarks>
 internal sealed class OpenConnections(ConnectedClients clients, ServiceHealth health, TimeProvider time)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(100);

@@ -6,7 +6,10 @@ using static Holdfast.Scripting.Instructions;
 namespace Holdfast.Scripting;
 
 /// <summary>Replaces the instructions that the interpreter does not run within limits, or not as Lua 5.1 does.</summary>
-/// <remarks>Each becomes a jump to a call at the end of its function, and a jump back. So no other jump changes.</remarks>
+/// <remarks>
+/// Each becomes a jump to a call at the end of its function, and a jump back. So no other jump changes. This class rewrites
+/// compiled code, so run the comparison with Redis after each update of LuaCSharp.
+/// </remarks>
 internal sealed class Detours
 {
     private readonly List<Instruction> _code;

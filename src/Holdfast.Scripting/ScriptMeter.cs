@@ -1,6 +1,10 @@
 namespace Holdfast.Scripting;
 
 /// <summary>Measures the time and the memory of one script on its thread, and ends the script at a limit.</summary>
+/// <remarks>
+/// .NET counts allocations for each thread, so a script stays on one thread, and its garbage counts too. A script with very slow
+/// instructions, such as arithmetic on a string of megabytes, can overrun its time by some seconds.
+/// </remarks>
 /// <param name="becomeLong">Called once, when the script is no longer short. It may wait or throw.</param>
 internal sealed class ScriptMeter(TimeProvider time, Action becomeLong)
 {

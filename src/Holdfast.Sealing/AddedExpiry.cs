@@ -6,6 +6,7 @@ namespace Holdfast.Sealing;
 /// An expiry for an entry whose id is unknown. Only the id could make a tag for the new header. So a bit of the header's version says
 /// that the tag is still that of the entry without an expiry.
 /// </summary>
+/// <remarks>So the tag does not protect an added expiry.</remarks>
 internal static class AddedExpiry
 {
     public const byte Flag = 0x80;

@@ -10,6 +10,10 @@ namespace Holdfast.Sealing;
 /// <remarks>
 /// The edit has the header, a nonce, the length of the new value (4 bytes), the length of the edit (4), the write id of the edited entry (8),
 /// the encrypted edit and a tag. The tag covers all of this, so an edit fits only the entry for which it was made.
+/// <para>
+/// Version 0.4 wrote an edit for a small change of a collection of 16 KiB or more. Each read that misses the cache applies the
+/// edit, until the next write replaces the entry.
+/// </para>
 /// </remarks>
 internal static class EditedEntry
 {

@@ -8,6 +8,9 @@ namespace Holdfast.Sealing;
 /// Version 1 is a byte for the version and eight for the expiry. It is written whenever it is enough. Version 2 adds a byte for the kind, two
 /// for the length of the sealed id, and that id. Version 3 has the same, and begins an <see cref="EditedEntry"/>.
 /// Each can have an <see cref="AddedExpiry"/>.
+/// <para>
+/// Numbers are little-endian. The expiry stays readable, because compaction removes expired entries without their ids.
+/// </para>
 /// </remarks>
 /// <param name="ExpiresAtMs">Milliseconds since the Unix epoch; 0 for never.</param>
 /// <param name="SealedIdBytes">0 if the id is not stored.</param>

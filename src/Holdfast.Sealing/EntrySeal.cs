@@ -7,9 +7,14 @@ namespace Holdfast.Sealing;
 
 /// <summary>
 /// The name under which a session is stored, and the secret that encrypts its value. Both are halves of the SHA-512 of the id, so
-/// only the id opens the value (docs/internals/decisions/encryption.md).
+/// only the id opens the value (docs/internals/design/entries.md).
 /// </summary>
-/// <remarks>An entry has the header, a nonce, the encrypted value and a tag. The tag authenticates the header, too.</remarks>
+/// <remarks>
+/// An entry has the header, a nonce, the encrypted value and a tag. The tag authenticates the header, too. The first half of the
+/// hash is the name, and the second is the key for AES-256-GCM. The nonce has 12 bytes, and the tag 16. Each write draws a new
+/// nonce, which ends in a <c>TtlStamp</c>. In the root of a paged collection, the value begins with the collection's id, which is
+/// authenticated but not encrypted.
+/// </remarks>
 internal readonly ref struct EntrySeal
 {
     public const int NameBytes = 32;

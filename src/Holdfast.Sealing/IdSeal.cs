@@ -7,6 +7,9 @@ namespace Holdfast.Sealing;
 /// <summary>Encrypts the id of an entry with a secret that is not on the disk of the data, so that keys can be listed.</summary>
 /// <remarks>
 /// The nonce is the start of the id's hash. So a nonce comes again only with the same id, however often entries are written.
+/// <para>
+/// The cipher is AES-256-GCM, and its key comes from <c>listing.key_file</c> through HKDF. The length of the id stays visible.
+/// </para>
 /// </remarks>
 /// <param name="secret">At least 32 secret bytes.</param>
 /// <param name="previous">The secret that it replaces; empty for none.</param>

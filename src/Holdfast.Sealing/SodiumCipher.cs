@@ -2,7 +2,11 @@ using System.Runtime.InteropServices;
 
 namespace Holdfast.Sealing;
 
-/// <summary>The cipher of libsodium, from the package of its makers (docs/internals/decisions/encryption.md).</summary>
+/// <summary>The cipher of libsodium, from the package of its makers.</summary>
+/// <remarks>
+/// Each value has its own key, and .NET's key setup in OpenSSL takes longer than the encryption. This class calls libsodium
+/// directly, because the .NET bindings allocate locked memory for each key. <c>PlatformCipher</c> writes the same bytes.
+/// </remarks>
 internal sealed partial class SodiumCipher : Cipher
 {
     private const string Library = "libsodium";

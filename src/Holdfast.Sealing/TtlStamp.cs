@@ -1,7 +1,12 @@
 namespace Holdfast.Sealing;
 
 /// <summary>The TTL of an entry, in the last three bytes of its nonce: 11 bits of a marker, 2 for a unit, and 11 for a count.</summary>
-/// <remarks>Earlier releases accept any nonce, so the format stays. docs/internals/decisions/encryption.md has the price.</remarks>
+/// <remarks>
+/// Earlier releases accept any nonce, so the format stays. A field in the header would have kept operators from going back to
+/// 0.4. The nonce keeps 72 random bits. Each id has its own key, so a collision matters only among versions of one session: for a
+/// million of those, its chance is 2^-33. The nonces of 0.4 and earlier are all random, so one in 2,048 of those entries shows a
+/// wrong TTL.
+/// </remarks>
 internal static class TtlStamp
 {
     private const int Marker = 0x5A7;

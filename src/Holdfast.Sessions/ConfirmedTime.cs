@@ -2,8 +2,9 @@ namespace Holdfast.Sessions;
 
 /// <summary>
 /// The time that has certainly come, even if the wall clock is ahead. It advances with the steady clock. A step of the wall clock
-/// counts only after it has held for <see cref="Hold"/> (docs/internals/decisions/rocksdb.md).
+/// counts only after it has held for <see cref="Hold"/> (docs/internals/design/entries.md).
 /// </summary>
+/// <remarks>A fixed wait after each start would not cover later jumps, and would keep a full disk full.</remarks>
 /// <param name="Confirmed">Null if nothing is known about the store's past.</param>
 /// <param name="Candidate">An earlier reading of the wall clock, plus the steady time since then.</param>
 /// <param name="Held">For how long the wall clock has not been behind the candidate.</param>

@@ -6,7 +6,7 @@ namespace Holdfast.Sessions;
 /// </summary>
 internal delegate ValueTask<WriteResult> Resolver(CancellationToken cancellationToken);
 
-/// <summary>Builds the results of commits that are in doubt (docs/internals/decisions/waiting.md).</summary>
+/// <summary>Builds the results of commits that are in doubt (docs/internals/design/transactions.md).</summary>
 internal static class Doubts
 {
     /// <summary>Whether the storage was away, so that a later attempt may succeed.</summary>

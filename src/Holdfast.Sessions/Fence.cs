@@ -3,7 +3,7 @@ using System.Text;
 namespace Holdfast.Sessions;
 
 /// <summary>
-/// Stops the writes of one connection after its proxy has given up on them. docs/internals/decisions/proxy.md has the reasons.
+/// Stops the writes of one connection after its proxy has given up on them. docs/internals/design/failover.md has the reasons.
 /// </summary>
 /// <remarks>
 /// A store with conditions commits only while <see cref="Key"/> has no entry. A store that orders writes by timestamps writes only within

@@ -7,7 +7,7 @@ namespace Holdfast.Sessions;
 /// cancelled.</item>
 /// <item>Keys and values are borrowed until the returned task completes, even if the task fails.</item>
 /// <item>A commit with the result <see cref="StoreStatus.Ok"/> is as durable as the store promises. One that failed or was cancelled may still
-/// take effect. The program sends an unavailable commit again, unless its result is a doubt (docs/internals/decisions/waiting.md).</item>
+/// take effect. The program sends an unavailable commit again, unless its result is a doubt (docs/internals/design/transactions.md).</item>
 /// <item>All members may be called concurrently.</item>
 /// </list>
 /// </remarks>

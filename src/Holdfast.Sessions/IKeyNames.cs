@@ -1,6 +1,6 @@
 namespace Holdfast.Sessions;
 
-/// <summary>Mends the entries that lists leave out (docs/internals/decisions/encryption.md). No member brings back an entry that has ended.</summary>
+/// <summary>Mends the entries that lists leave out. No member brings back an entry that has ended.</summary>
 internal interface IKeyNames
 {
     /// <summary>Null if the store has no secret for names.</summary>

@@ -16,7 +16,11 @@ internal enum TombstoneKind : byte
     Observed = (byte)'3',
 }
 
-/// <summary>The entry that a logout leaves in the store (docs/internals/decisions/logouts.md).</summary>
+/// <summary>The entry that a logout leaves in the store (docs/internals/design/transactions.md).</summary>
+/// <remarks>
+/// It is stored as a byte for its kind, and eight big-endian bytes for each of its times. A final tombstone has a key of its own,
+/// because 0.4.0 takes any entry there for final.
+/// </remarks>
 /// <param name="ArrivedAtMs">When the logout reached Holdfast, by the store's clock. A final tombstone has no time.</param>
 /// <param name="ReplacedAtMs">The arrival of the <see cref="TombstoneKind.Logout"/> that an observed one has replaced; 0 for none.</param>
 internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs = 0, long ReplacedAtMs = 0)

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Holdfast.Testing;
 
-/// <summary>Looks into the journal of a data folder, by the layout in docs/internals/decisions/journal.md.</summary>
+/// <summary>Looks into the journal of a data folder, by the layout that <c>Sector</c> and <c>FrameWriter</c> describe.</summary>
 internal static class JournalFiles
 {
     public const int Sector = 512;

@@ -4,7 +4,10 @@ using Holdfast.Sessions;
 namespace Holdfast.Cassandra.Atomic;
 
 /// <summary>Reads and changes entries by lightweight transactions. A failure is a <see cref="ClusterFailedException"/>, or a doubt.</summary>
-/// <remarks>docs/internals/decisions/atomic-keys.md has the reasons.</remarks>
+/// <remarks>
+/// A delete writes its row also for a missing key, because the login may still be on its way from another data centre.
+/// docs/internals/design/cassandra.md has the reasons.
+/// </remarks>
 /// <param name="plain">Kask's table, which may still have a key from the time before its pattern.</param>
 internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore plain, TimeProvider time)
 {

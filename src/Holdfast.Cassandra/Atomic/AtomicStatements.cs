@@ -3,6 +3,10 @@ using Holdfast.Cql;
 namespace Holdfast.Cassandra.Atomic;
 
 /// <summary>The statements for the atomic table and for the table of the patterns. A cluster that only Kask has set up lacks both.</summary>
+/// <remarks>
+/// A coordinator gets no requests until its statements are prepared. So these start with an id that no node knows, and the client
+/// prepares them when a node answers Unprepared.
+/// </remarks>
 internal sealed class AtomicStatements
 {
     public AtomicStatements(CassandraStoreOptions options, SessionStatements plain)

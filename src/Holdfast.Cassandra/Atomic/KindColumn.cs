@@ -8,6 +8,9 @@ namespace Holdfast.Cassandra.Atomic;
 /// <remarks>
 /// Version 0.3 takes each number that it does not know for a list, but fails on a null. Later versions refuse an unknown number, so a
 /// further kind can have its number.
+/// <para>
+/// A row outlives its entry, so 0.3 also fails on an expired sorted set. <c>holdfast schema downgrade</c> rewrites those rows.
+/// </para>
 /// </remarks>
 internal static class KindColumn
 {

@@ -7,6 +7,10 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Cassandra.Atomic;
 
 /// <summary>Follows the patterns of the cluster, and places each key by them. It adds those that all instances have. Thread-safe.</summary>
+/// <remarks>
+/// An instance that cannot read the patterns uses its last copy. So it can miss a new pattern if it alone is cut off for more
+/// than 30 seconds. It catches up with its next read.
+/// </remarks>
 internal sealed class PatternWatch : IAsyncDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);

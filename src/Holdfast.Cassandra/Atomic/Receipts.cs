@@ -6,7 +6,10 @@ namespace Holdfast.Cassandra.Atomic;
 /// The last version that each writer has given a row, with its time. A writer whose answer was lost finds its version here, even after
 /// others have written. It has only one write of a key on its way, so one receipt for each writer is enough.
 /// </summary>
-/// <remarks>A receipt is three numbers of eight bytes: the writer, the version and the time.</remarks>
+/// <remarks>
+/// A receipt is three numbers of eight bytes: the writer, the version and the time. A list of the last versions would not do: a
+/// busy lock would push a version out of any short list within one timeout.
+/// </remarks>
 internal static class Receipts
 {
     private const int Bytes = 3 * sizeof(long);

@@ -5,9 +5,14 @@ namespace Holdfast.Access;
 
 /// <summary>Says how long the answer to a password waits, so that guessing is slow. It refuses nobody. Thread-safe.</summary>
 /// <remarks>
-/// If only wrong passwords waited, a guesser would take each silence for a no, and go on. So the right password waits too, behind the
-/// wrong ones of its address. That must not slow the site, which can share its address with a guesser. So it ends for an address
-/// once that has logged in (docs/internals/decisions/passwords.md).
+/// If only wrong passwords waited, a guesser would take each silence for a no, and go on. So the right password waits too, behind
+/// the wrong ones of its address. That must not slow the site, which can share its address with a guesser. So it ends for an
+/// address once that has logged in.
+/// <para>
+/// Blocking an address would let a guesser behind the site's proxy lock the site out after a restart. With one rate for all
+/// addresses, any guesser could slow the site. Longer waits would fill <c>limits.max_connections</c>. The proxy sends the logins
+/// of a pipeline one at a time, so that their waits do not add up to a hang.
+/// </para>
 /// </remarks>
 internal sealed class Guesses
 {

@@ -9,6 +9,10 @@ namespace Holdfast.Health;
 /// Finds out that acknowledged sessions are gone. Each round writes one session and reads older ones through the next coordinator.
 /// Three misses in a row are a loss: a single coordinator with stale data is none.
 /// </summary>
+/// <remarks>
+/// A missing session is not read again at the level ALL. That would hide what one data centre has lost, whose users are logged
+/// out.
+/// </remarks>
 internal sealed class SentinelSessions
 {
     private const int ReadsPerRound = 10;

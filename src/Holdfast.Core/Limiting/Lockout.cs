@@ -4,6 +4,10 @@ using Holdfast.Configuration;
 namespace Holdfast.Limiting;
 
 /// <summary>A limit of connections that keeps new clients out.</summary>
+/// <remarks>
+/// A refused connection has had no chance to log in, so the holders of the open connections decide whether strangers are the
+/// cause. If probes without a login hold over a tenth of the limit, an application's leak is only a warning.
+/// </remarks>
 /// <param name="Holder">The address that has most connections.</param>
 /// <param name="Held">How many that address has.</param>
 /// <param name="IsByStrangers">True if the clients that have logged in would leave room.</param>

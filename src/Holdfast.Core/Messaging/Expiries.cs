@@ -6,6 +6,7 @@ using Holdfast.Telemetry;
 namespace Holdfast.Messaging;
 
 /// <summary>Finds the keys for the event <c>expired</c>: those that commands meet, and those that the store can list. Thread-safe.</summary>
+/// <remarks>The instance that removes an entry sends its event. Only one can, so subscribers get the event once.</remarks>
 /// <param name="isOn">Whether the event is on.</param>
 /// <param name="found">Gets each expired key once, among all instances.</param>
 internal sealed class Expiries(IEntryStore store, Func<bool> isOn, Action<ExpiredKeys> found, TimeProvider time, ILogger logger)

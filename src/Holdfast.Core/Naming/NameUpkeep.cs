@@ -5,6 +5,10 @@ using Holdfast.Telemetry;
 namespace Holdfast.Naming;
 
 /// <summary>Makes keys listable in the background: those that clients read, and those of the previous secret. It counts the others.</summary>
+/// <remarks>
+/// A read only queues its key. The store then replaces the entry's bytes if they are unchanged, and keeps the version and the
+/// expiry. An ordinary write could undo a logout, and would break a WATCH.
+/// </remarks>
 internal sealed partial class NameUpkeep
 {
     // Each rest lasts so many times as long as the work before it.

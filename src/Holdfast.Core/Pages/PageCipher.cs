@@ -5,7 +5,10 @@ using Holdfast.Values;
 namespace Holdfast.Pages;
 
 /// <summary>Encrypts pages with the secret in their root. The store's own encryption cannot hide them, because their keys are no secret.</summary>
-/// <remarks>A stored page has a nonce, the text in AES-256-GCM, and a tag. The tag also covers the page's number.</remarks>
+/// <remarks>
+/// A stored page has a nonce, the text in AES-256-GCM, and a tag. The tag also covers the page's number. The nonce has 96 random
+/// bits. Among 2^32 versions of one collection's pages, the chance of a collision is 2^-33.
+/// </remarks>
 internal readonly struct PageCipher(ReadOnlyMemory<byte> secret)
 {
     public const int SecretBytes = 32;

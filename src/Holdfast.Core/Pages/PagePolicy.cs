@@ -8,6 +8,10 @@ using Holdfast.Values.Paging;
 namespace Holdfast.Pages;
 
 /// <summary>Decides which collections lie in pages, and how large one may grow. Thread-safe.</summary>
+/// <remarks>
+/// Version 0.4 answers a root with an error, and never as a missing key. So an instance creates no pages while the list of
+/// instances has one of that version. A large collection that 0.4 has written gets its pages at its next write.
+/// </remarks>
 internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits limits)
 {
     private static readonly Limitation s_noPages = new(

@@ -7,7 +7,7 @@ using Holdfast.Values.Paging;
 
 namespace Holdfast.Pages;
 
-/// <summary>Connects a <see cref="PagedCollection"/> to the entries of a store. docs/internals/decisions/collections.md has the reasons.</summary>
+/// <summary>Connects a <see cref="PagedCollection"/> to the entries of a store. docs/internals/design/entries.md has the reasons.</summary>
 /// <remarks>The entry of its key has the collection's id, the secret of its pages, and then the root of <see cref="PageFormat"/>.</remarks>
 internal sealed class StoredCollection : IPageSource
 {

@@ -4,6 +4,11 @@ using System.Text.Json;
 namespace Holdfast.Peers;
 
 /// <summary>Asks peers for their state. Thread-safe.</summary>
+/// <remarks>
+/// It asks <c>/readyz</c>, because a load balancer reaches that path already, and a new path could hide a session of the same
+/// name. With the header <c>Holdfast-Peer</c>, the answer has ids that show whether the address still leads to the listed
+/// instance.
+/// </remarks>
 /// <param name="ownId">An address that leads back to this instance is not the peer's.</param>
 internal sealed class PeerClient(string ownId, TimeProvider time) : IDisposable
 {

@@ -2,8 +2,13 @@ namespace Holdfast.Peers;
 
 /// <summary>
 /// Decides whether an instance that cannot read leaves the pool: only if a peer can serve in its place, or if it is cut off from
-/// everything. It has no clock and no lock. docs/internals/decisions/peers.md has the reasons.
+/// everything. It has no clock and no lock. docs/internals/design/failover.md has the reasons.
 /// </summary>
+/// <remarks>
+/// A client's successful read counts, so a slow instance does not push its load onto its peers. Peers that were silent before the
+/// outage do not count, so a firewall between instances takes none out. Time is counted in ticks, so a pause of the process is no
+/// outage.
+/// </remarks>
 internal sealed class PoolRule
 {
     public const string PeerServes = "it cannot read the storage, and another instance can";

@@ -2,10 +2,11 @@ using Holdfast.Sessions.Counting;
 
 namespace Holdfast.Telemetry;
 
-/// <summary>
-/// Counts durations for a fixed number of series. A histogram gets the sums once a second and before a scrape
-/// (docs/internals/decisions/monitoring.md).
-/// </summary>
+/// <summary>Counts durations for a fixed number of series. A histogram gets the sums once a second and before a scrape.</summary>
+/// <remarks>
+/// A histogram of the OpenTelemetry SDK is slow when processors contend for it, so each processor counts in its own memory. The
+/// minimum and maximum that a collector gets are therefore averages. Sampling would miss the slowest 0.1 % of the requests.
+/// </remarks>
 /// <param name="series">How many series.</param>
 /// <param name="bounds">Upper bounds of the buckets, ascending and inclusive, as in Prometheus. One more bucket counts longer durations.</param>
 internal sealed class DurationTally(int series, IReadOnlyList<double> bounds)

@@ -5,9 +5,14 @@ using Holdfast.Systems;
 namespace Holdfast.Threading;
 
 /// <summary>
-/// Lets a socket thread send its replies together, after it has been round all sockets that are ready. A program with many connections is
-/// then woken once for all of them, and the commit thread sends nothing itself (docs/internals/decisions/threads.md). Thread-safe.
+/// Lets a socket thread send its replies together, after it has been round all sockets that are ready. A program with many
+/// connections is then woken once for all of them, and the commit thread sends nothing itself. Thread-safe.
 /// </summary>
+/// <remarks>
+/// With 32 clients, rounds give 1.45 times the rate of GET, and 1.22 times that of HTTP POST. Sending a lone reply at once gives
+/// one client 1.09 times the rate of SET. <c>SocketThreading</c> has the method. Waking the commit thread only at the end of a
+/// round is no faster. On Windows, .NET has no socket threads, and each reply leaves at once.
+/// </remarks>
 /// <param name="requestEnd">Makes the socket thread call <see cref="End"/> soon. Any thread may call it. Null for no waiting.</param>
 internal sealed class SocketRound(Action? requestEnd) : ICriticalNotifyCompletion
 {

@@ -1,9 +1,13 @@
 namespace Holdfast.Cql.Connections;
 
 /// <summary>
-/// Decides when requests share one send, like Nagle's algorithm in TCP. While two recent requests have no response, further requests wait.
-/// A response or the next tick sends them together (docs/internals/decisions/connections.md).
+/// Decides when requests share one send, like Nagle's algorithm in TCP. While two recent requests have no response, further
+/// requests wait. A response or the next tick sends them together.
 /// </summary>
+/// <remarks>
+/// A request can wait for one more round trip, but a send for each request costs 27 % more processor time at full load. A pool
+/// thread that sends after a moment costs as much as it saves. Signalling the socket thread depends on .NET's internals.
+/// </remarks>
 internal sealed class WriteCoalescing
 {
     /// <summary>With 1, a single slow request would delay the others.</summary>

@@ -1,6 +1,11 @@
 namespace Holdfast.Cql.Coordinators;
 
 /// <summary>One measurement of a coordinator's clock.</summary>
+/// <remarks>
+/// An offset of 10 ms beyond the uncertainty gets a warning. An instance that is 50 ms behind loses nearly every write that
+/// directly follows one through another instance. Instances compare only with the nodes, so two can be 20 ms apart without a
+/// warning.
+/// </remarks>
 /// <param name="Offset">How far it is ahead of ours.</param>
 /// <param name="Uncertainty">The true offset differs by at most this.</param>
 /// <param name="At">When it was measured.</param>

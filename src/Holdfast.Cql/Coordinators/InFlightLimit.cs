@@ -6,6 +6,10 @@ namespace Holdfast.Cql.Coordinators;
 /// Limits the requests of a coordinator to the number that it can serve within the deadline (J. Little's law). With more, an overloaded cluster
 /// would serve none in time.
 /// </summary>
+/// <remarks>
+/// Cassandra also works on requests whose client has given up. The limit costs a little under a mild overload: if a simulated
+/// cluster can serve 500 requests a second and gets 700, a service built like Kask serves 2 % more.
+/// </remarks>
 /// <param name="deadline">How long a request may take.</param>
 internal sealed class InFlightLimit(TimeSpan deadline)
 {

@@ -8,6 +8,11 @@ namespace Holdfast.Cql.Coordinators;
 /// Quorum probes: the store's own prepared read, through one coordinator, for an absent key of each replica set. A failed
 /// probe is repeated through another coordinator. If that fails too, the cluster is the reason.
 /// </summary>
+/// <remarks>
+/// Probes do not write, so only failed requests eject a node that fails only writes. With less than a quorum alive, no node
+/// passes: requests at LOCAL_ONE still work, but the instance is not ready. Healthy nodes get few probes, because the full rate
+/// would take 8,000 requests a second with 150 nodes in each of two data centres.
+/// </remarks>
 internal sealed class ProbeRunner(
     ClusterLock core, CqlClusterOptions options, (CqlStatement Statement, int Number) read, CoordinatorPool pool, Random random, ICoordinatorListener listener)
 {

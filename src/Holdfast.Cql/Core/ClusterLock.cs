@@ -20,6 +20,10 @@ internal sealed class DeferredAction(Action action) : IDeferredAction
 /// The one lock of a cluster's state, and its clock. Sending, completing requests and logging are deferred until the lock is released, so
 /// that no code outside of the client runs under it. A thread must not enter it twice.
 /// </summary>
+/// <remarks>
+/// A request holds the lock for less than a microsecond. A connection handles several responses each time, because one at a time
+/// costs a read a fifth more processor time.
+/// </remarks>
 internal sealed class ClusterLock
 {
     [ThreadStatic]

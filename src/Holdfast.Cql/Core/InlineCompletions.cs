@@ -1,9 +1,8 @@
 namespace Holdfast.Cql.Core;
 
 /// <summary>
-/// Lets the first callers of each receive continue on the thread that received their response, because waking another thread costs more than
-/// most callers do. The thread pool runs the others, so that no response waits for long.
-/// docs/internals/decisions/connections.md.
+/// Lets the first callers of each receive continue on the thread that received their response, because waking another thread
+/// costs more than most callers do. The thread pool runs the others, so that no response waits for long.
 /// </summary>
 internal static class InlineCompletions
 {

@@ -4,6 +4,7 @@ namespace Holdfast.Cql.Execution;
 /// <remarks>
 /// Such a write must not open the range's circuit. Reads would have to wait, and each read would close the circuit
 /// and release all writes again. The write is repeated after growing pauses instead. Not thread-safe.
+/// <para>A write is sent at most 11 times. Without these repeats, a short overload would fail logins.</para>
 /// </remarks>
 internal sealed class FailingWrites
 {

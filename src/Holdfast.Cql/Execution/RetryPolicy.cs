@@ -22,6 +22,9 @@ internal enum RetryDecision
 }
 
 /// <summary>Decides after each failed attempt, and limits the retries.</summary>
+/// <remarks>
+/// A node that cannot read the permissions wrongly answers Unauthorized. So such a request fails only if all nodes refuse it.
+/// </remarks>
 internal sealed class RetryPolicy(CqlClusterOptions options)
 {
     /// <summary>Other coordinators that are asked at once after an Unavailable: with the first one, four agree.</summary>

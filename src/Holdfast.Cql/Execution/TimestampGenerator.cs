@@ -8,6 +8,9 @@ namespace Holdfast.Cql.Execution;
 /// Cassandra keeps the value with the highest timestamp. Several instances with different clocks write the same keys, so a new
 /// timestamp is also 1,000 µs higher than every write time that this process has read. Write times more than 10 s ahead of the
 /// clock are ignored: one instance with a broken clock would otherwise push the timestamps of all others ahead. Thread-safe.
+/// <para>
+/// The gap must not be much less than 1 ms: each renewal adds 1 µs, so fewer renewals would be enough to undo a delete.
+/// </para>
 /// </remarks>
 public sealed class TimestampGenerator
 {

@@ -1,6 +1,10 @@
 namespace Holdfast.Cql.Health;
 
 /// <summary>Decides when failures eject a coordinator, and when too few others serve for that.</summary>
+/// <remarks>
+/// Every kind of failure counts, because a node that is cut off can answer each request with ReadTimeout. Unprepared is the
+/// exception: it is normal after a restart.
+/// </remarks>
 internal sealed class EjectionPolicy(HealthOptions options)
 {
     /// <summary>The coordinator is bootstrapping.</summary>

@@ -1,8 +1,8 @@
 namespace Holdfast.Cql.Health;
 
 /// <summary>
-/// The numbers of coordinator health, with the reason beside each. They are defaults of a design, not of a protocol;
-/// changing one calls for a measurement and a decision record.
+/// The numbers of coordinator health, with the reason beside each. They are defaults of a design, not of a protocol; changing one
+/// calls for a measurement.
 /// </summary>
 public sealed record HealthOptions
 {

@@ -5,6 +5,11 @@ namespace Holdfast.Cql.Topology;
 /// <summary>
 /// What a node says about its own address. The address that was dialled can belong to all nodes, as that of a Kubernetes service does.
 /// </summary>
+/// <remarks>
+/// Before Cassandra 4.1, a node that listens on 0.0.0.0 does not report its address for clients. If each peer has the same
+/// address for clients and for other nodes, this node is assumed to have that too. Otherwise the contact points must be single
+/// nodes.
+/// </remarks>
 /// <param name="Rpc">Its address for clients. Before Cassandra 4.1, this is the address that it listens on, and may be 0.0.0.0.</param>
 /// <param name="Broadcast">Its address for other nodes.</param>
 internal sealed record OwnAddress(IPAddress? Rpc, IPAddress? Broadcast)

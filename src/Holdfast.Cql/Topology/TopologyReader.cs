@@ -8,6 +8,11 @@ using Holdfast.Cql.Routing;
 namespace Holdfast.Cql.Topology;
 
 /// <summary>Asks one node, over one connection, how it sees the ring: three small reads, one after another.</summary>
+/// <remarks>
+/// With a partitioner other than Murmur3, or with ScyllaDB's tablets, the client may pick a coordinator that is no replica. With
+/// more hosts than replicas, it can then only estimate how many replica sets lack a quorum. With an unknown replication strategy,
+/// it never fails over to another data centre.
+/// </remarks>
 internal sealed class TopologyReader : PendingResponse
 {
     private const string Local =

@@ -10,10 +10,12 @@ using Holdfast.Systems;
 namespace Holdfast.Embedded.Backup;
 
 /// <summary>
-/// Copies the running store as of one moment. RocksDB first takes the journal, and links its files into a folder beside the data, which is
-/// fast and needs almost no space. The files are then copied to the backup folder, if there is room for them
-/// (docs/internals/decisions/disk-failures.md).
+/// Copies the running store as of one moment. RocksDB first takes the journal, and links its files into a folder beside the data,
+/// which is fast and needs almost no space. The files are then copied to the backup folder, if there is room for them.
 /// </summary>
+/// <remarks>
+/// The links alone would be no backup: they share their bytes with the store, so damage to one is damage to both.
+/// </remarks>
 public static class StoreBackup
 {
     private const string StagingName = "backup-in-progress";

@@ -12,7 +12,7 @@ namespace Holdfast.Embedded.Commit;
 /// <remarks>
 /// The failed database serves reads until the next attempt to reopen it. If that attempt fails, the database is opened read-only. A damaged
 /// database stays closed, because reads would miss entries without an error
-/// (docs/internals/decisions/disk-failures.md).
+/// (docs/internals/design/durability.md).
 /// </remarks>
 /// <param name="open">Checks the database's files, opens it, and restarts the journal. Throws the exceptions of <c>DatabaseOpener</c>.</param>
 internal sealed class DatabaseRecovery(

@@ -6,8 +6,13 @@ namespace Holdfast.Embedded.Commit;
 /// Does work of the stop and of the next start during the drain, when no client waits for it. Only the commit thread uses this class.
 /// </summary>
 /// <remarks>
-/// For three quarters of the drain, the commits settle renewals. Then the journal is merged, so that the next start has little of it
-/// to replay (docs/internals/decisions/restarts.md).
+/// For three quarters of the drain, the commits settle renewals. Then the journal is merged, so that the next start has little of
+/// it to replay.
+/// <para>
+/// Rails waits only one second for a restart. So the stop writes just one more step of renewals, and the remaining keys can
+/// expire up to 10 % of their TTL late. After a drain of less than four seconds, the stop writes on, up to three seconds in
+/// total.
+/// </para>
 /// </remarks>
 internal sealed class StopPreparation(RenewalTable renewals, Action mergeSoon, TimeSpan began, TimeSpan drain)
 {

@@ -7,10 +7,10 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded.Expiry;
 
 /// <summary>
-/// Frees the space of expired, deleted and overwritten entries while the disk is short of it. RocksDB compacts after writes, and a full
-/// disk takes none. Each table file is rewritten alone, which needs room only for its live entries
-/// (docs/internals/decisions/disk-failures.md). Not thread-safe.
+/// Frees the space of expired, deleted and overwritten entries while the disk is short of it. RocksDB compacts after writes, and
+/// a full disk takes none. Each table file is rewritten alone, which needs room only for its live entries. Not thread-safe.
 /// </summary>
+/// <remarks>If even that room is missing, a pass borrows half of the file RESERVE. The other half stays for deletes.</remarks>
 /// <param name="merge">Gives RocksDB all of the journal.</param>
 internal sealed class SpaceReclaimer(
     DataDirectory folder,

@@ -6,7 +6,11 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Embedded.Files;
 
 /// <summary>Copies a database of format 1, whose keys and values are readable, to a new database that encrypts them.</summary>
-/// <remarks>Entries that look expired are copied too, because the clock may be ahead.</remarks>
+/// <remarks>
+/// Entries that look expired are copied too, because the clock may be ahead. The first start copies <c>db/</c> to
+/// <c>sessions/</c>, then writes the new number to FORMAT, and then deletes <c>db/</c>. Until FORMAT has changed, the old
+/// database is complete, and the next start begins again.
+/// </remarks>
 internal static class DatabaseConversion
 {
     private const int BatchBytes = 1024 * 1024;

@@ -6,6 +6,7 @@ namespace Holdfast.Embedded.Files;
 /// Finds the remedy for I/O errors that do not mean damaged data. With a full disk, for example, an operator must not restore an old
 /// backup. Errors are recognised by the texts of strerror(3), which RocksDB and .NET both use.
 /// </summary>
+/// <remarks>An unknown error counts as damage.</remarks>
 internal static class IoErrorAdvice
 {
     private static readonly (string Words, string Remedy)[] Known =

@@ -7,6 +7,10 @@ namespace Holdfast.Embedded.Journaling;
 /// <remarks>
 /// Keys are hashes, so buckets by their first bits are both a hash table and an order. A record keeps the one that it replaces. So the
 /// number of records at one moment is a snapshot.
+/// <para>
+/// A bucket has the keys whose hashes share 16 bits. A client that computes thousands of such ids slows the writes of those keys,
+/// until the generation ends.
+/// </para>
 /// </remarks>
 internal sealed class Generation(long number) : SharedResource
 {

@@ -6,11 +6,15 @@ namespace Holdfast.Embedded.Journaling;
 
 /// <summary>
 /// The log of the store. A commit is one frame in the file of the active generation. When that is full, the other file takes over, and
-/// RocksDB gets the records in the background (docs/internals/decisions/journal.md).
+/// RocksDB gets the records in the background (docs/internals/design/durability.md).
 /// </summary>
 /// <remarks>
 /// Only the commit thread may use it, except for the members that are marked as thread-safe. It takes no commit before
 /// <see cref="Restart"/>, nor after a failure until the next one. Failures are those of <see cref="DiskErrors"/>.
+/// <para>
+/// <c>Sector</c>, <c>JournalHeader</c>, <c>FrameWriter</c> and <c>JournalRecord</c> describe the format. All numbers are
+/// little-endian. The files keep replaced and deleted entries, encrypted, until they are overwritten or the store starts again.
+/// </para>
 /// </remarks>
 internal sealed class Journal : IDisposable
 {

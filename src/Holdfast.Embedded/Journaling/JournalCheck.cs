@@ -3,6 +3,10 @@ using System.Buffers.Binary;
 namespace Holdfast.Embedded.Journaling;
 
 /// <summary>What a journal file has of one generation.</summary>
+/// <remarks>
+/// The start drops a torn frame and all later frames. Damage in unused space is only logged. After a crash, the sector behind the
+/// last whole frame counts as unused only if one flipped bit explains its damage.
+/// </remarks>
 /// <param name="End">The position behind the whole frames at its start.</param>
 /// <param name="TornBytes">How far the sectors of unfinished writes reach beyond that.</param>
 /// <param name="Damage">The kind and the position of what no power cut explains, or null.</param>

@@ -3,6 +3,9 @@ using System.Buffers.Binary;
 namespace Holdfast.Embedded.Journaling;
 
 /// <summary>The first sector of a journal file. The header is synced before the first frame is written.</summary>
+/// <remarks>
+/// The sector's payload is the text <c>holdfast journal</c>, the generation (8 bytes) and <c>PreviousEnd</c> (8).
+/// </remarks>
 /// <param name="PreviousEnd">The file of the generation before must have whole frames up to this position.</param>
 internal readonly record struct JournalHeader(long Generation, long PreviousEnd)
 {

@@ -18,6 +18,10 @@ internal enum RecordKind : byte
 }
 
 /// <summary>One change, as the journal stores it and as reads find it.</summary>
+/// <remarks>
+/// Use a record only while you hold a reference to its generation. Afterwards, <c>RecordArena</c> reuses the record and its
+/// bytes.
+/// </remarks>
 internal sealed class JournalRecord
 {
     public const int HeaderBytes = 2 + sizeof(int);

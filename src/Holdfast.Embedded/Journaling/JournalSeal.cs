@@ -7,6 +7,12 @@ namespace Holdfast.Embedded.Journaling;
 /// Where the journal ended at a clean stop. A seal is an empty file with both numbers in its name. Such a file fits on a full disk and
 /// cannot be torn, and every copying tool notices a new name. The end is only a lower bound, so a leftover seal hides no write.
 /// </summary>
+/// <remarks>
+/// The file is <c>journal/GENERATION-END.seal</c>. The next start refuses a journal that ends earlier, and otherwise deletes the
+/// seal. A copy can lose the last frames, and so undo logouts: frames do not change a file's size, and rsync skips a file with
+/// the same size and second of change. So a clean stop also adds an empty sector to both files. Version 0.4.0 ignores the seal
+/// and that sector.
+/// </remarks>
 internal readonly record struct JournalSeal(long Generation, long End)
 {
     private const string Extension = ".seal";

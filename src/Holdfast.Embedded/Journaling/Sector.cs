@@ -20,6 +20,10 @@ internal enum SectorState
 /// <remarks>
 /// A sector begins with three numbers of four bytes: a checksum, the generation, and the count of the file's pages that were synced before.
 /// The payload follows. The checksum is the CRC-32C of the sector's position and of its other bytes.
+/// <para>
+/// A sector has 512 bytes, of which 500 are payload, and a page has 4 KiB. A sector is written if its checksum is valid and it
+/// has the file's generation. Zeros, or a valid sector of another generation, are not written. Anything else is damage.
+/// </para>
 /// </remarks>
 internal static class Sector
 {

@@ -6,8 +6,13 @@ using Holdfast.Sealing;
 
 namespace Holdfast.Embedded.Repair;
 
-/// <summary>Examines a closed store, and makes a new one of all that can be read (docs/internals/decisions/disk-failures.md).</summary>
-/// <remarks>Each failure is a <see cref="StoreOpenException"/>, or one of the <see cref="DiskErrors"/>.</remarks>
+/// <summary>Examines a closed store, and makes a new one of all that can be read.</summary>
+/// <remarks>
+/// The repair reads the files itself, because RocksDB needs a table file's footer and index, and its iterators end at a damaged
+/// block. Each dropped block could hold logouts. Sequence numbers order the versions of a key, so the manifest only tells which
+/// files are missing or left over. <c>TableRepairTests</c> fails if a new RocksDB changes its formats. Each failure is a
+/// <see cref="StoreOpenException"/>, or one of the <see cref="DiskErrors"/>.
+/// </remarks>
 internal sealed class StoreRepair : IDisposable
 {
     private const int BatchBytes = 1024 * 1024;

@@ -8,6 +8,10 @@ namespace Holdfast.Embedded.RocksDb;
 /// <remarks>
 /// The package's bindings are not used, because they are built by Reflection.Emit at start. That takes 350 ms and does not work ahead of
 /// time. A pointer that C owns is <c>nint</c>. An error is a C string that the caller must free.
+/// <para>
+/// After an update of the package, compare these declarations with the header. The tests of opening, expiry and backup find
+/// mistakes.
+/// </para>
 /// </remarks>
 internal static unsafe partial class NativeMethods
 {

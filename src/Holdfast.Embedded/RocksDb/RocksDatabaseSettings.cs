@@ -3,6 +3,9 @@ using static Holdfast.Embedded.RocksDb.NativeMethods;
 namespace Holdfast.Embedded.RocksDb;
 
 /// <summary>The options of RocksDB, with the reason for each choice.</summary>
+/// <remarks>
+/// Huge pages, interpolation search in the index, and compactions at the lowest priority were tried, and gain nothing.
+/// </remarks>
 internal static class RocksDatabaseSettings
 {
     // Small enough for a replay of the journal within a second.

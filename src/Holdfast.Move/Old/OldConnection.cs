@@ -7,6 +7,11 @@ using StackExchange.Redis.Configuration;
 namespace Holdfast.Move.Old;
 
 /// <summary>The connection to one address. It is opened at the first command. Each failure is a <see cref="StoreFailedException"/>.</summary>
+/// <remarks>
+/// StackExchange.Redis shares one connection among all requests, reconnects, and loads scripts again. <c>RespClient</c> does none
+/// of that. Subscribers use it all the same, because the library keeps no order between channels, and queues messages without a
+/// limit.
+/// </remarks>
 internal sealed class OldConnection : IAsyncDisposable
 {
     /// <summary>What the library sends by itself. It would show in the statistics that <c>move check</c> reads, and a Sentinel lacks ECHO.</summary>

@@ -4,7 +4,11 @@ using Holdfast.Configuration;
 namespace Holdfast.Move.Old;
 
 /// <summary>Finds the primary of an old store, and checks it before it gets a request. Thread-safe.</summary>
-/// <remarks>Each failure is a <see cref="StoreFailedException"/>.</remarks>
+/// <remarks>
+/// The library reconnects by itself, and a connection survives a change of role. So each script first compares the server's role
+/// and replication id with the recorded ones, and touches no key if either has changed. Each failure is a
+/// <see cref="StoreFailedException"/>.
+/// </remarks>
 internal sealed class OldPrimary : IAsyncDisposable
 {
     /// <summary>A primary that is refused is not connected to for each request.</summary>

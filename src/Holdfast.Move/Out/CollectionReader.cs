@@ -10,6 +10,9 @@ namespace Holdfast.Move.Out;
 /// Reads a paged collection in parts, while clients may change it. Each part comes from the root of its moment, as in a scan. Each failure
 /// is a <see cref="StoreFailedException"/>.
 /// </summary>
+/// <remarks>
+/// A move cannot send only the changes: pages are overwritten in place, so each commit would have to log its items.
+/// </remarks>
 internal sealed class CollectionReader(IEntryStore store, SessionKey key, PageLimits limits) : IMemoryMeter
 {
     private const int LeavesPerPart = 64;

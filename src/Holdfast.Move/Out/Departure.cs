@@ -5,7 +5,11 @@ using Holdfast.Sessions;
 namespace Holdfast.Move.Out;
 
 /// <summary>One attempt to move out, on one instance. Each failure is a <see cref="StoreFailedException"/>.</summary>
-/// <remarks>docs/internals/decisions/moves.md has the reasons.</remarks>
+/// <remarks>
+/// The fence lies in Holdfast's store, and looking for it costs each request a read. So <c>move finish</c> first arms all
+/// instances, and waits until each has confirmed that. An instance of version 0.4 never does. docs/internals/design/moves.md has
+/// the reasons.
+/// </remarks>
 internal sealed class Departure : IAsyncDisposable
 {
     private const int KeysPerRound = 1_000;

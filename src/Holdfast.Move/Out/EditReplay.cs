@@ -11,6 +11,7 @@ namespace Holdfast.Move.Out;
 /// Repeats those forwarded edits of a large collection that can be logouts on the store's copy: removals by name, and new values of
 /// fields. A second hand-over then undoes none. Thread-safe.
 /// </summary>
+/// <remarks>A Redis that loses the hand-over loses all other edits.</remarks>
 internal sealed class EditReplay(IEntryStore store)
 {
     private const int MaxAttempts = 32;

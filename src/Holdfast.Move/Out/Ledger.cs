@@ -8,7 +8,11 @@ namespace Holdfast.Move.Out;
 /// One sorted set in each database of the Redis that a move out fills. It tells which keys are copies, and which were handed over.
 /// ledger.lua has the rules. Each failure is a <see cref="StoreFailedException"/>.
 /// </summary>
-/// <remarks>It lies beside its keys, so a flush or an older snapshot affects both alike.</remarks>
+/// <remarks>
+/// It lies beside its keys, so a flush or an older snapshot affects both alike. Its members are hashes of keys, so a sweep can
+/// also count the sealed entries that Redis lacks. Deleting each key from the store at its hand-over would need no ledger, but a
+/// crash of Redis in that minute would lose idle sessions too.
+/// </remarks>
 internal sealed class Ledger(string id, OldStore redis)
 {
     /// <summary>Enough of a hash that no client can find two keys with one name.</summary>

@@ -5,6 +5,11 @@ using Holdfast.Values;
 namespace Holdfast.Move.Remote;
 
 /// <summary>A <see cref="RemoteEntry"/> as commands see it: the stored items, with the edits of the attempt laid over them.</summary>
+/// <remarks>
+/// A digest of a whole index would cost too much, and change with each login. So the commit's script repeats only the reads of
+/// the named items, compares their replies, and runs the edits. Relaying the client's commands would bypass the fence and the
+/// logouts.
+/// </remarks>
 /// <param name="counter">The command that counts the items.</param>
 internal abstract class RemoteCollection(RemoteEntry entry, string counter) : RemoteValue, ICollectionValue
 {

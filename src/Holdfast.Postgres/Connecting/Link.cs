@@ -8,6 +8,10 @@ namespace Holdfast.Postgres.Connecting;
 /// <remarks>
 /// Npgsql's own way to give up sends a cancel request. That blocks a thread on a frozen host, and it makes a commit visible
 /// that no standby has. So work gets no token, and a link gives up by closing its socket.
+/// <para>
+/// The socket is a private field of Npgsql. If an update moves the field, every test of this engine fails. A waiting backend does
+/// not notice the close, so the server itself times out a read or a wait for a lock, shortly before the instance does.
+/// </para>
 /// </remarks>
 internal sealed class Link : IAsyncDisposable
 {

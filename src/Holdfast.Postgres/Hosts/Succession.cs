@@ -3,6 +3,12 @@ using Holdfast.Postgres.Tables;
 namespace Holdfast.Postgres.Hosts;
 
 /// <summary>Remembers the server in use, and decides whether another one may take its place without undoing a logout.</summary>
+/// <remarks>
+/// A server's identity is <c>pg_postmaster_start_time()</c>, which every user of every provider may ask for. The timeline is not
+/// enough: it begins again after pg_upgrade as after a restore, and only the restore undoes logouts. So a new server must have
+/// the <c>Receipt</c> of the last logout. A promoted standby of the same cluster needs none, or each asynchronous failover would
+/// stop the site. One row that each logout updates would make all commits wait for it.
+/// </remarks>
 internal sealed class Succession
 {
     private TimeSpan _acknowledgedAt = TimeSpan.MinValue;

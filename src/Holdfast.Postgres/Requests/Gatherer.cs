@@ -6,6 +6,18 @@ namespace Holdfast.Postgres.Requests;
 /// A queue with several connections behind it. If all connections are free, the requests of one socket round are sent together. Later
 /// requests form the next batch, which waits for the running statement. A large or old batch takes another connection instead.
 /// </summary>
+/// <remarks>
+/// Small batches cost a third of the throughput. Waiting for the end of the round gives 1.16 times the rate of GET with 32
+/// clients. Continuing a request on the thread that reads the reply gives one client 1.35 times the rate. <c>SocketThreading</c>
+/// has the method.
+/// <para>
+/// Other trials had pages with EXPIRE from 32 clients, in the set-up of bench/results/recommended.md on two cores. They took
+/// turns for three to seven rounds, with tiered compilation off. Letting reads and commits take turns gained 21 %, but each read
+/// would wait for the standby. A proxy that uses one instance at a time gained 30 %, but further instances would add no capacity.
+/// SCHED_BATCH with own socket threads gained 23 %, but on a busy web server each command would wait for a time slice. One
+/// statement for all renewals of a batch gained 13 % at most.
+/// </para>
+/// </remarks>
 internal sealed class Gatherer<TRequest, TResult>
     where TRequest : Request<TResult>
 {

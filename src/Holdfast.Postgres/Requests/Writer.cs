@@ -13,6 +13,10 @@ namespace Holdfast.Postgres.Requests;
 /// <remarks>
 /// Each batch has a number, and leaves a receipt in its own transaction. So a batch whose answer was lost is simply sent
 /// again, to whichever host is the primary then. If its time runs out first, the receipt is read before the next batch replaces it.
+/// <para>
+/// After a timeout, the writer could safely go on under a new id. But each new id would leave another backend waiting for a lost
+/// standby.
+/// </para>
 /// </remarks>
 /// <param name="nowMs">The time by which entries end.</param>
 internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics metrics, WriteHealth health, Func<long> nowMs)

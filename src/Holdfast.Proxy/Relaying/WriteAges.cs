@@ -6,6 +6,11 @@ namespace Holdfast.Proxy.Relaying;
 /// <remarks>
 /// An age is never too great, or a logout could drop the login that follows it. So it comes from the proxy's clock alone. A wrong estimate of
 /// the instance's clock changes only the deadline.
+/// <para>
+/// The arrival is not converted to the instance's clock, which can stand still while a virtual machine pauses. The transit
+/// differs between attempts, so this class also keeps a write from looking older than an earlier delete of the same connection. A
+/// transaction has the age of its EXEC.
+/// </para>
 /// </remarks>
 internal sealed class WriteAges(TimeProvider time)
 {

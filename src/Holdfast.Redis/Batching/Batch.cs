@@ -13,6 +13,11 @@ namespace Holdfast.Redis.Batching;
 /// Commands that run in one transaction, in their order. One commit stores all their changes, so their order also holds in a crash.
 /// A batch may finish only its first commands. The others then run in later batches.
 /// </summary>
+/// <remarks>
+/// Separate commits would cost an fsync each. If they were sent without waiting, a conflict of one would let the next overtake
+/// it. The price is that a read between two writes fails with them in an outage. And if a batch edits a logged-out key several
+/// times, all edits are dropped, but each reply looks as if the earlier edits had applied.
+/// </remarks>
 internal sealed class Batch : IWork, IDisposable
 {
     /// <summary>A batch ends when its replies exceed the values that it has read by so much. They then leave before more are built.</summary>

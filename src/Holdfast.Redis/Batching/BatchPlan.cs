@@ -17,7 +17,11 @@ internal enum BatchKind
     Subscriptions,
 }
 
-/// <summary>Decides which commands may share one transaction. docs/internals/decisions/transactions.md has the reasons.</summary>
+/// <summary>Decides which commands may share one transaction.</summary>
+/// <remarks>
+/// Several commands may name a key with a final logout only if all of them edit it. Otherwise DEL and then SET would become one
+/// write, and leave no tombstone.
+/// </remarks>
 internal sealed class BatchPlan(SessionService sessions)
 {
     /// <summary>More keys would make PostgreSQL lock whole databases.</summary>

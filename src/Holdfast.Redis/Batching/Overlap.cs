@@ -9,6 +9,7 @@ namespace Holdfast.Redis.Batching;
 /// Runs the lanes of an <see cref="OverlapPlan"/> at the same time, each as one batch after the other. It may leave some commands
 /// unfinished.
 /// </summary>
+/// <remarks>Replies wait for the slowest lane, and commands that arrive meanwhile wait for the end of the overlap.</remarks>
 internal sealed class Overlap(Dispatcher dispatcher, List<List<PendingCommand>> lanes, long reserved)
 {
     /// <summary>A batch, its transaction and its request to the storage.</summary>

@@ -5,7 +5,11 @@ using Holdfast.Sessions;
 namespace Holdfast.Redis.Batching;
 
 /// <summary>Decides which commands of a pipeline may be in the storage at the same time. It does no I/O.</summary>
-/// <remarks>docs/internals/decisions/transactions.md has the reasons.</remarks>
+/// <remarks>
+/// On Cassandra, a batch has one key. Without lanes, a connection would serve one command for each round trip, and some clients
+/// have one connection for all users. A proxy gets a failed command back with all behind it, of which some may have run. So on a
+/// proxy's link, an overlap has only commands that the proxy can repeat.
+/// </remarks>
 internal static class OverlapPlan
 {
     /// <summary>A command with more keys runs alone, which bounds the memory of a plan.</summary>

@@ -7,7 +7,10 @@ namespace Holdfast.Redis.Batching;
 /// <summary>
 /// Lets the batches of several connections that wait for one key run as one. A hot set is then rewritten once for many logins. Thread-safe.
 /// </summary>
-/// <remarks>The first batch opens a group, and waits for the lock. Those that come meanwhile join the group, and the first runs them all.</remarks>
+/// <remarks>
+/// The first batch opens a group, and waits for the lock. Those that come meanwhile join the group, and the first runs them all.
+/// EXEC and scripts wait for the lock too, but each writes the value itself.
+/// </remarks>
 internal sealed class SharedBatches(SessionService sessions)
 {
     private const int MaxCommands = 1024;

@@ -12,7 +12,10 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Redis.Commands;
 
-/// <summary>What <c>holdfast proxy</c> asks of an instance. docs/internals/decisions/proxy.md describes the exchange.</summary>
+/// <summary>What <c>holdfast proxy</c> asks of an instance. docs/internals/design/failover.md describes the exchange.</summary>
+/// <remarks>
+/// An instance cannot tell a proxy from another client. So it clamps each window, and <c>FenceQuota</c> limits the fences.
+/// </remarks>
 internal static class ProxyCommands
 {
     /// <summary>No instance stays frozen for longer, and then goes on.</summary>

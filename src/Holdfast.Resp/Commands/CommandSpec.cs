@@ -7,6 +7,10 @@ namespace Holdfast.Resp.Commands;
 internal delegate CommandSpec? CommandLookup(ReadOnlySpan<byte> name);
 
 /// <summary>The part of a command's row that describes the command. The proxy sees only this part, and the server adds the method.</summary>
+/// <remarks>
+/// The program gives the proxy a <c>CommandLookup</c>. With a table of traits in this project, each command would need two rows
+/// that agree.
+/// </remarks>
 /// <param name="Name">In capitals.</param>
 /// <param name="Arity">As in Redis: the number of strings with the name, or minus their least number.</param>
 /// <param name="Operation">The effect on each key. The needed rights follow from this.</param>

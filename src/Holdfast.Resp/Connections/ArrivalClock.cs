@@ -7,6 +7,10 @@ namespace Holdfast.Resp.Connections;
 /// <remarks>
 /// Usually that is the time of the receive. After a pause, the bytes may have waited in the kernel, so the clock asks the kernel. A process
 /// that has received nothing from any client for a while was frozen, was starting, or has time for that system call.
+/// <para>
+/// Linux tells only when a TCP connection last got data, so all bytes that have waited get the time of the last one. Unix
+/// sockets, macOS and Windows have only the time of the receive.
+/// </para>
 /// </remarks>
 internal sealed class ArrivalClock(Socket? socket, TimeProvider time)
 {

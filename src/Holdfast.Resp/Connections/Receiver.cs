@@ -6,9 +6,14 @@ using Holdfast.Threading;
 namespace Holdfast.Resp.Connections;
 
 /// <summary>
-/// The one loop that reads from Redis clients. It keeps reading while a command waits or a send is blocked. So each command has its true
-/// time of arrival, and a client can send a long pipeline before it reads (docs/internals/decisions/reading.md).
+/// The one loop that reads from Redis clients. It keeps reading while a command waits or a send is blocked. So each command has
+/// its true time of arrival, and a client can send a long pipeline before it reads.
 /// </summary>
+/// <remarks>
+/// If the backlog is full and a send stays blocked, the receiver discards the backlog and all further input. The client can then
+/// finish its send, and reads the replies so far and one error. Redis buffers the replies instead, but a short command can have a
+/// reply of megabytes.
+/// </remarks>
 internal sealed class Receiver(ClientConnection connection, Backlog backlog, TimeProvider time)
 {
     public const int MaxChunkBytes = 32 * 1024;

@@ -3,7 +3,10 @@ using System.Globalization;
 namespace Holdfast.Resp.Protocol;
 
 /// <summary>The push message that keeps a client from giving up on a command that waits.</summary>
-/// <remarks>A connection that uses subscriptions gets none, because redis-py reads each push there as a message, and fails.</remarks>
+/// <remarks>
+/// A connection that uses subscriptions gets none, because redis-py reads each push there as a message, and fails. Pushes do not
+/// help <c>redis.asyncio</c>, whose timeout covers the whole reply.
+/// </remarks>
 internal static class WaitingPush
 {
     private static readonly byte[] s_push = ">1\r\n$16\r\nholdfast-waiting\r\n"u8.ToArray();

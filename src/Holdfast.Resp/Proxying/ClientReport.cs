@@ -4,6 +4,7 @@ using Holdfast.Users;
 namespace Holdfast.Resp.Proxying;
 
 /// <summary>What the clients of an instance experience, for the status of its proxies.</summary>
+/// <remarks>A probe needs no login. So where clients must log in, the report has no callers, addresses or paths.</remarks>
 /// <param name="Problems">Why requests or connections fail now, in sentences.</param>
 internal sealed record ClientReport(UserReport? Users, IReadOnlyList<string>? Problems)
 {

@@ -4,7 +4,7 @@ using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Proxying;
 
-/// <summary>This folder: what a proxy and an instance send each other. docs/internals/decisions/proxy.md describes the exchange.</summary>
+/// <summary>This folder: what a proxy and an instance send each other. docs/internals/design/failover.md describes the exchange.</summary>
 internal static class ProxyProtocol
 {
     /// <summary>The number of hexadecimal digits in the name of a link.</summary>

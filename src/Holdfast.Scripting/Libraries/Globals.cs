@@ -3,6 +3,10 @@ using Lua;
 namespace Holdfast.Scripting.Libraries;
 
 /// <summary>All that a script can name. The libraries of the interpreter are not among it: they know no limits, and reach files.</summary>
+/// <remarks>
+/// Each function must count its loops on the <c>ScriptMeter</c>, and check the memory limit before it allocates. All scripts
+/// share the libraries through read-only tables, so each run can have a new Lua state at little cost.
+/// </remarks>
 internal static class Globals
 {
     private static readonly LuaTable s_strings = StringLibrary.Create();

@@ -3,6 +3,11 @@ using Holdfast.Peers;
 namespace Holdfast.Admin;
 
 /// <summary>Findings about the other instances that share the storage.</summary>
+/// <remarks>
+/// Holdfast does not know how many instances a site should have, and a dead pod never returns under its name. So a dead instance
+/// is forgotten after ten minutes. A silent peer that still renews its row is behind a firewall, and is only a warning. There, a
+/// new peer looks dead until its first renewal, and a dead one looks alive for up to 40 seconds.
+/// </remarks>
 internal static class PeerFindings
 {
     /// <param name="instances">This instance first; empty if the engine has only one.</param>

@@ -2,7 +2,12 @@ using Holdfast.Engines;
 
 namespace Holdfast.Admin;
 
-/// <summary>Decides the state of an instance or a proxy. docs/internals/decisions/status.md has the reasons.</summary>
+/// <summary>Decides the state of an instance or a proxy.</summary>
+/// <remarks>
+/// The state does not change <c>/readyz</c>: a load balancer would move a leaking or refused client to the next instance, until
+/// none is left. Scripts wait for HEALTHY, and a port scanner or a typo must not block them. So a refusal counts only after a
+/// login, and only as a series. An application with a wrong password therefore leaves the state unchanged.
+/// </remarks>
 internal static class StatusRule
 {
     /// <summary>The worst finding gives the state and the summary, and the first one wins a tie. All others become warnings.</summary>

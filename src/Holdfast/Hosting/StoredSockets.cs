@@ -9,7 +9,12 @@ namespace Holdfast.Hosting;
 /// </summary>
 /// <remarks>
 /// A new process removes the sockets from the store, and stores them again once it serves. If the start fails, the ports close.
-/// So no client waits for a service that cannot start (docs/internals/decisions/restarts.md).
+/// So no client waits for a service that cannot start.
+/// <para>
+/// A socket unit is not the default, because the ports would be configured in two files, and a connection would start a stopped
+/// service. The program pauses by itself after a failed start, because <c>RestartSteps=</c> needs systemd 254, and Debian 12 has
+/// 252. A process that is killed during its start leaves the ports closed until the next one binds them.
+/// </para>
 /// </remarks>
 internal sealed class StoredSockets
 {

@@ -14,7 +14,7 @@ using Holdfast.Telemetry.Logging;
 
 namespace Holdfast.Proxying;
 
-/// <summary>The running proxy: its start, its loops and its stop. docs/internals/decisions/proxy.md has the reasons for its design.</summary>
+/// <summary>The running proxy: its start, its loops and its stop. docs/internals/design/failover.md has the reasons for its design.</summary>
 internal sealed class ProxyServer : IAsyncDisposable
 {
     private readonly HoldfastOptions _options;

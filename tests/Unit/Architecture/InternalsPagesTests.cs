@@ -8,7 +8,10 @@ public sealed partial class InternalsPagesTests
 {
     [Theory]
     [InlineData("architecture.md")]
-    [InlineData("cql-client.md")]
+    [InlineData("design/cassandra.md")]
+    [InlineData("design/durability.md")]
+    [InlineData("design/moves.md")]
+    [InlineData("design/transactions.md")]
     public void Each_method_that_a_page_names_exists(string page)
     {
         var sources = SourceTree.Files("src", "*.cs").ToLookup(path => Path.GetFileName(path).Split('.')[0], SourceTree.Read);

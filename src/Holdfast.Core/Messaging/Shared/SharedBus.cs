@@ -5,10 +5,14 @@ using Holdfast.Telemetry;
 namespace Holdfast.Messaging.Shared;
 
 /// <summary>
-/// Passes messages between instances through their storage. docs/internals/decisions/messages.md has the reasons. An instance without
-/// subscribers does nothing in the background.
+/// Passes messages between instances through their storage. An instance without subscribers does nothing in the background.
 /// </summary>
-/// <remarks>Each secret has its own registry and log. While a secret is replaced, an instance takes part in those of both.</remarks>
+/// <remarks>
+/// Each secret has its own registry and log. While a secret is replaced, an instance takes part in those of both. LISTEN and
+/// NOTIFY would not pass PgBouncer's transaction mode, take only 8,000 bytes, and lose messages during a reconnect. Connections
+/// between instances would need new ports and a second login. A table for messages would need grants and a migration, while
+/// entries already have batches, receipts and failover.
+/// </remarks>
 internal sealed class SharedBus : IMessageBus
 {
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(25);

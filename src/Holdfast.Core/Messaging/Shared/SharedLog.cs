@@ -7,6 +7,10 @@ namespace Holdfast.Messaging.Shared;
 /// The messages of all instances, in one order. Each batch is an entry with a number, and the head has the last number. Each failure is a
 /// <see cref="MessagingException"/>.
 /// </summary>
+/// <remarks>
+/// A sender commits the head and a batch on the condition that the head is unchanged, so all senders compete for the head. The
+/// keys contain a secret from <c>listing.key_file</c>, so the storage has no channel and no message in the clear.
+/// </remarks>
 /// <param name="secret">Is part of each key, so the storage cannot read the entries.</param>
 /// <param name="fingerprints">Of all secrets whose logs this instance follows.</param>
 internal sealed class SharedLog(OwnEntries entries, string secret, byte[][] fingerprints)

@@ -11,6 +11,9 @@ namespace Holdfast.Pages.Repair;
 /// Checks each paged collection at its first use after <c>holdfast repair</c>, and rebuilds it if it has lost pages. The repair itself
 /// cannot, because only the collection's key opens them. Thread-safe.
 /// </summary>
+/// <remarks>
+/// A check at the first bad page would come too late: writes on an outdated root overwrite leaves that could be saved.
+/// </remarks>
 internal sealed partial class RepairedCollections(IEntryStore store, ILogger logger)
 {
     private readonly DirectPageCalls _calls = new(store);

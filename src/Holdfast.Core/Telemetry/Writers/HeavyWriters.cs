@@ -7,6 +7,7 @@ namespace Holdfast.Telemetry.Writers;
 /// <remarks>
 /// A writer never gets more writes than it has made, and lacks at most one in <see cref="Capacity"/> of all writes. What it lacks goes to
 /// the rest of its caller, so the sums are exact. Once its tables have grown, it allocates nothing.
+/// <para>A metric with the client's address as its label would grow without a limit.</para>
 /// </remarks>
 internal sealed class HeavyWriters
 {

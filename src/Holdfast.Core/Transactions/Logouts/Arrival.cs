@@ -3,6 +3,10 @@ using Holdfast.Sessions;
 namespace Holdfast.Transactions.Logouts;
 
 /// <summary>When a request reached Holdfast, by the store's clock. The true time lies between the two bounds.</summary>
+/// <remarks>
+/// A logout takes the earlier bound, and a write the later one. So an error can spare an earlier write, but cannot drop a later
+/// one.
+/// </remarks>
 /// <param name="AgeMs">How long ago that was.</param>
 internal readonly record struct Arrival(long EarliestMs, long LatestMs, long AgeMs)
 {

@@ -4,6 +4,10 @@ using Holdfast.Transactions.Running;
 namespace Holdfast.Transactions.Logouts;
 
 /// <summary>The commit of the embedded store and PostgreSQL: sessions, tombstones and records in one call.</summary>
+/// <remarks>
+/// Each plain write has the condition that its key has no later tombstone, and reads the tombstone only after a conflict.
+/// Checking only writes that have waited would not do: a first attempt can lie unnoticed in the socket of a frozen PostgreSQL.
+/// </remarks>
 internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
     : Commit(service, runner, slots, flushed)
 {

@@ -4,7 +4,7 @@ namespace Holdfast.Transactions.Logouts;
 
 /// <summary>
 /// A write that reached Holdfast before a logout never undoes it. A write that is sent after the logout's reply is stored, unless the
-/// logout is final. This class does no I/O. docs/internals/decisions/logouts.md has the reasons.
+/// logout is final. This class does no I/O. docs/internals/design/transactions.md has the reasons.
 /// </summary>
 internal static class LogoutRule
 {

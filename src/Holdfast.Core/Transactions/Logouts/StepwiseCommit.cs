@@ -7,6 +7,10 @@ namespace Holdfast.Transactions.Logouts;
 /// <remarks>
 /// A logout writes its tombstone, and then deletes. A late write takes its timestamp or its row's version, and then looks for the
 /// tombstone. If it finds none, the delete is still to come, and wins.
+/// <para>
+/// A write cannot simply take its arrival as its timestamp. It would lose to an earlier DEL of the same pipeline, and to a lost
+/// attempt within the proxy's window. Atomic rows have no timestamps, and would still need the tombstone.
+/// </para>
 /// </remarks>
 internal sealed class StepwiseCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
     : Commit(service, runner, slots, flushed)

@@ -10,7 +10,7 @@ namespace Holdfast.Transactions.Running;
 
 /// <summary>
 /// Runs one work in a transaction, and owns all that follows an attempt which does not succeed: conflicts, locks, outages and doubts. Use
-/// it from one thread at a time. docs/internals/decisions/waiting.md has the reasons.
+/// it from one thread at a time. docs/internals/design/transactions.md has the reasons.
 /// </summary>
 internal sealed class Runner(SessionService service, WaitingClient client, IWork work) : IDisposable
 {

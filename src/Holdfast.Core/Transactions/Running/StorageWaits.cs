@@ -4,7 +4,8 @@ using Holdfast.Telemetry;
 
 namespace Holdfast.Transactions.Running;
 
-/// <summary>What all commands that wait for the storage share. docs/internals/decisions/waiting.md has the reasons. Thread-safe.</summary>
+/// <summary>What all commands that wait for the storage share. docs/internals/design/transactions.md has the reasons. Thread-safe.</summary>
+/// <remarks>New commands do not queue behind the retries, because on Cassandra an outage can concern only some keys.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle has nothing to release.")]
 internal sealed class StorageWaits
 {

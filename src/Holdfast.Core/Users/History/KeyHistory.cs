@@ -6,9 +6,14 @@ using Holdfast.Telemetry;
 namespace Holdfast.Users.History;
 
 /// <summary>
-/// Stores records as entries of the service. A key has up to three: its last delete, its last expiry, and its last failed request.
-/// docs/internals/decisions/lost-users.md has the reasons. Thread-safe.
+/// Stores records as entries of the service. A key has up to three: its last delete, its last expiry, and its last failed
+/// request. Thread-safe.
 /// </summary>
+/// <remarks>
+/// Writes get no record, which would double the cost of SET: an expired entry itself tells its expiry and TTL until it is
+/// removed. A tombstone cannot be the record of a delete, because its expiry encodes its time, a second DEL replaces it, and
+/// EXPIRE 0 leaves none. The record is a put without a condition in the same commit, so it causes no conflict.
+/// </remarks>
 /// <param name="retention"><c>sessions.history</c>.</param>
 internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProvider time, ILogger logger)
 {

@@ -6,7 +6,11 @@ namespace Holdfast.Users.Losses;
 /// Decides whether many users have lost their sessions at once. For each recent moment, the rule counts the older
 /// sessions that were lost since then, and the older sessions that were found. A user who has left is neither. This class does no I/O.
 /// </summary>
-/// <remarks>The limits come from SimulatedDayTests. docs/internals/decisions/lost-users.md has the reasons.</remarks>
+/// <remarks>
+/// The limits come from SimulatedDayTests. Rates would raise false alarms: bots raise the share of misses, and a lunch break
+/// lowers the hits. A dropped cookie leaves no miss, so it needs two signs: silence, and more logins than before. If nearly all
+/// users leave within one page, and as many others log in within a minute, that looks like a new cookie secret.
+/// </remarks>
 internal sealed class LossRule
 {
     private const int MinLost = 10;

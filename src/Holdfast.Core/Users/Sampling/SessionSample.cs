@@ -4,6 +4,11 @@ using Holdfast.Sessions;
 namespace Holdfast.Users.Sampling;
 
 /// <summary>Watches a bounded sample of the keys that clients find. This class does no I/O. Thread-safe.</summary>
+/// <remarks>
+/// A sample of requests would see too little of each session. So a key is watched if the hash of its id is below a limit, which
+/// halves when the sample is full. The hash ignores the prefix and the database, so a miss after a deployment meets the session
+/// that it means. Each instance has its own sample, because a shared one would need the storage whose loss it must notice.
+/// </remarks>
 /// <param name="seed">Keeps clients from choosing ids that the sample takes.</param>
 internal sealed class SessionSample(ulong seed)
 {

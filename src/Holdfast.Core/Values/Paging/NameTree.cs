@@ -8,6 +8,9 @@ namespace Holdfast.Values.Paging;
 /// <remarks>
 /// The tree sorts by the start of each name's SHA-512. That number is the cursor of a scan, so no edit can move a name past a cursor, and
 /// no client can choose many names with one cursor.
+/// <para>
+/// Names are spread over all pages, so a command with a thousand names in a far larger collection rewrites a thousand pages.
+/// </para>
 /// </remarks>
 internal sealed class NameTree(PageTree tree)
 {

@@ -5,7 +5,10 @@ namespace Holdfast.Values.Paging;
 /// <summary>
 /// A B+-tree that finds rows by key and by rank, and loads only the pages that it needs. Items are encrypted, so no engine could sort them.
 /// </summary>
-/// <remarks>One transaction uses it, one call at a time. After an exception it is unusable. This file has the reads.</remarks>
+/// <remarks>
+/// One transaction uses it, one call at a time. After an exception it is unusable. This file has the reads. Each branch counts
+/// the rows and bytes below each child. The counts give ranks, and the size of a read before its first leaf.
+/// </remarks>
 internal sealed partial class PageTree(Page top, Pager pager)
 {
     /// <summary>A walk reads up to so many full leaves at once.</summary>

@@ -6,9 +6,13 @@ using Holdfast.Threading;
 namespace Holdfast.Hosting.Receiving;
 
 /// <summary>
-/// A socket thread for Redis clients. .NET calls recv before waiting for input, and the call finds nothing right after a
-/// reply. This thread receives only when input has arrived (docs/internals/decisions/threads.md). Thread-safe.
+/// A socket thread for Redis clients. .NET calls recv before waiting for input, and the call finds nothing right after a reply.
+/// This thread receives only when input has arrived. Thread-safe.
 /// </summary>
+/// <remarks>
+/// Only Linux has this loop, and sends still go through .NET. One client gets 1.23 times the rate of GET, and 1.19 times from
+/// <c>BusyPolling</c> alone. <c>SocketThreading</c> has the method. The proxy would gain at most 10 %, so it has no such loop.
+/// </remarks>
 internal sealed class ReceiveLoop : IDisposable
 {
     private readonly ConcurrentDictionary<long, PolledStream> _streams = new();

@@ -5,9 +5,13 @@ using Holdfast.Systems;
 namespace Holdfast.Hosting.Receiving;
 
 /// <summary>
-/// Serves the inputs of a <see cref="ReceiveLoop"/>. If the first ones of a round mostly read files, a pool thread takes a
-/// share of the rest (docs/internals/decisions/threads.md).
+/// Serves the inputs of a <see cref="ReceiveLoop"/>. If the first ones of a round mostly read files, a pool thread takes a share
+/// of the rest.
 /// </summary>
+/// <remarks>
+/// The helper's replies leave at once, because waiting for the round slows random reads. Rounds of slow writes get no helper,
+/// because it would take the processor from the commit thread.
+/// </remarks>
 /// <param name="serve">Must be thread-safe, also for two inputs of one socket.</param>
 internal sealed class RoundInputs(Action<SocketInput> serve, int processors) : IThreadPoolWorkItem
 {

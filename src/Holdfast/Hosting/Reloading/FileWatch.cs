@@ -4,7 +4,10 @@ using Holdfast.Admin;
 namespace Holdfast.Hosting.Reloading;
 
 /// <summary>Notices renewed credentials without a signal. Thread-safe.</summary>
-/// <remarks>It polls, because the events of a file system miss a swapped link above the file, and writes from another machine.</remarks>
+/// <remarks>
+/// It polls, because the events of a file system miss a swapped link above the file, and writes from another machine. A change
+/// must rest before it counts, because half of a password or of a key prefix is valid too.
+/// </remarks>
 internal sealed class FileWatch(TimeProvider time)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);

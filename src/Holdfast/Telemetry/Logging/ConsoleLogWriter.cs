@@ -3,9 +3,14 @@ using System.Threading.Channels;
 namespace Holdfast.Telemetry.Logging;
 
 /// <summary>
-/// The bounded queue of log lines for standard output. A full queue drops lines and counts them. A slow reader of the output must not delay
-/// requests. .NET's console logger cannot replace it: docs/internals/decisions/monitoring.md.
+/// The bounded queue of log lines for standard output. A full queue drops lines and counts them. A slow reader of the output must
+/// not delay requests.
 /// </summary>
+/// <remarks>
+/// .NET's console logger cannot replace this class, even with <c>DropWrite</c>. After one failed write it closes its queue for
+/// good, and each thread writes its own lines. It also writes only to the process's console, so tests could not read the log of
+/// each server.
+/// </remarks>
 internal sealed class ConsoleLogWriter : IAsyncDisposable
 {
     public const int Capacity = 4096;
