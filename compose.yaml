@@ -1,4 +1,4 @@
-# Two instances of Holdfast on one PostgreSQL, and a proxy for Redis clients. See docs/containers.md.
+# Two instances of Holdfast on one PostgreSQL, and a proxy for Redis clients. See docs/operate/containers.md.
 #   (umask 077; echo "POSTGRES_PASSWORD=$(openssl rand -hex 24)" > .env)
 #   docker compose up --build --detach
 # No client needs a token: every program on this machine, and every container on this network, can use all sessions.

@@ -1,4 +1,4 @@
-# A configuration for one machine. Every setting, its range and its default: docs/configuration.md.
+# A configuration for one machine. Every setting, its range and its default: docs/reference/settings.md.
 # 'holdfast config check FILE' says what is wrong with a file, 'holdfast config show FILE' what is in force.
 
 # The name in the log, and the path before the key: MediaWiki's session store expects these.
@@ -9,14 +9,14 @@ base_uri: /sessions/v1/
 listen_address: 127.0.0.1
 #listen_port: 8080
 
-# The clients that may use sessions. 'holdfast token NAME --rights read,write,delete --add-to FILE' adds one. See docs/security.md.
+# The clients that may use sessions. 'holdfast token NAME --rights read,write,delete --add-to FILE' adds one. See docs/operate/security.md.
 #access:
 #  file: /etc/holdfast/access
 
-# Sessions for Redis clients: most web frameworks. See docs/redis.md.
+# Sessions for Redis clients: most web frameworks. See docs/connect/redis.md.
 #redis:
 #  listen_port: 6379
-#  password_file: /run/credentials/holdfast.service/password   # see docs/deploy.md
+#  password_file: /run/credentials/holdfast.service/password   # see docs/operate/security.md
 
 # How long a session lives when its request does not say.
 #default_ttl: 1d
@@ -27,7 +27,7 @@ listen_address: 127.0.0.1
 #  key: /etc/holdfast/key.pem
 #  client_ca: /etc/holdfast/clients.pem   # clients then need a certificate of this authority
 
-# A backup each day, of which the last seven stay. The systemd unit may write below /var/lib/holdfast only. See docs/backup.md.
+# A backup each day, of which the last seven stay. The systemd unit may write below /var/lib/holdfast only. See docs/storage/embedded.md.
 #backup:
 #  path: /var/lib/holdfast/backups
 #  interval: 1d

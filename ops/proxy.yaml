@@ -1,4 +1,4 @@
-# The configuration of holdfast-proxy.service. See docs/proxy.md, and docs/configuration.md for every setting.
+# The configuration of holdfast-proxy.service. See docs/operate/proxy.md, and docs/reference/settings.md for every setting.
 # 'holdfast config check FILE' says what is wrong with a file, 'holdfast config show FILE' what is in force.
 
 # The name in the log.
@@ -8,7 +8,7 @@ service_name: holdfast-proxy
 redis:
   listen_address: 127.0.0.1
   listen_port: 6379
-  # A Unix socket, alone or beside the port. It needs holdfast-proxy.socket: see docs/deploy.md.
+  # A Unix socket, alone or beside the port. It needs holdfast-proxy.socket: see docs/operate/proxy.md.
   #socket: /run/holdfast-proxy.sock
 
 proxy:

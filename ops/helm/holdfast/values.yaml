@@ -1,4 +1,4 @@
-# docs/containers.md has examples.
+# docs/operate/containers.md has examples.
 
 # Required: the image that you built from ops/Containerfile, with its tag.
 image: ""
@@ -12,7 +12,7 @@ replicas:
 # through DNS, so keep it longer than your cluster caches a name. Without proxies, 0 is enough.
 minReadySeconds: 35
 
-# Any setting of docs/configuration.md, nested as in a configuration file. Each becomes an environment variable.
+# Any setting of docs/reference/settings.md, nested as in a configuration file. Each becomes an environment variable.
 settings: {}
 
 # Settings that name a file, nested in the same way. Each value is SECRET/KEY: a key of an existing Secret.

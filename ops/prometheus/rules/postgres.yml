@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} finds no primary of PostgreSQL: it serves no session'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/runbook.md#postgresnoprimary
+          runbook_url: https://holdfast.example/docs/fix/README.md#postgresnoprimary
       - alert: PostgresCommitsWaiting
         expr: max by (job) (holdfast_postgres_commits_waiting) == 1
         for: 15s
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: 'The primary waits for a synchronous standby: nobody can log in or out'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/runbook.md#postgrescommitswaiting
+          runbook_url: https://holdfast.example/docs/fix/README.md#postgrescommitswaiting
       - alert: PostgresSecondPrimary
         expr: max by (job, host) (holdfast_postgres_host_state{state=~"replaced|rival"}) == 1
         for: 15s
@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: '{{ $labels.host }} runs as a primary beside another one: logouts can be undone'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/runbook.md#postgressecondprimary
+          runbook_url: https://holdfast.example/docs/fix/README.md#postgressecondprimary
       - alert: PostgresHostOut
         expr: sum by (job, instance, host) (holdfast_postgres_host_state{state=~"down|silent|starting"}) == 1
         for: 10m
@@ -33,7 +33,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} has not been able to use {{ $labels.host }} for ten minutes'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/runbook.md#postgreshostout
+          runbook_url: https://holdfast.example/docs/fix/README.md#postgreshostout
       - alert: PostgresNoSynchronousStandby
         expr: |
           max by (job) (holdfast_postgres_required_standbys) == 0
@@ -43,4 +43,4 @@ groups:
         annotations:
           summary: 'No commit waits for a standby: a failover would lose the newest sessions'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/runbook.md#postgresnosynchronousstandby
+          runbook_url: https://holdfast.example/docs/fix/README.md#postgresnosynchronousstandby

@@ -1,4 +1,4 @@
-# The objective (docs/monitoring.md): of 30 days' requests 99.95 % are answered without a 5xx and within 250 ms. A session that is confirmed
+# The objective (docs/operate/monitoring.md): of 30 days' requests 99.95 % are answered without a 5xx and within 250 ms. A session that is confirmed
 # lost counts as a bad request. Burn rate 1 spends the budget in 30 days; 14.4 spends 2 % of it in an hour.
 groups:
   - name: holdfast_slo_ratios
@@ -74,7 +74,7 @@ groups:
         annotations:
           summary: '{{ $labels.job }} fails or delays {{ $value | humanizePercentage }} of its requests: a month of budget in two days'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/runbook.md#budgetburnsfast
+          runbook_url: https://holdfast.example/docs/fix/README.md#budgetburnsfast
       - alert: BudgetBurns
         expr: |
           job:holdfast_slo_bad:ratio_rate6h > 6 * 0.0005
@@ -84,7 +84,7 @@ groups:
         annotations:
           summary: '{{ $labels.job }} fails or delays {{ $value | humanizePercentage }} of its requests: a month of budget in five days'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/runbook.md#budgetburns
+          runbook_url: https://holdfast.example/docs/fix/README.md#budgetburns
       - alert: BudgetBurnsSlowly
         expr: |
           job:holdfast_slo_bad:ratio_rate3d > 0.0005
@@ -94,4 +94,4 @@ groups:
         annotations:
           summary: '{{ $labels.job }} has failed or delayed {{ $value | humanizePercentage }} of three days of requests: more than the objective allows'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/runbook.md#budgetburnsslowly
+          runbook_url: https://holdfast.example/docs/fix/README.md#budgetburnsslowly

@@ -52,7 +52,7 @@ internal sealed class StorageFailures
             case StoreStatus.Unavailable when result.IsDamaged:
                 _logger.StorageFailed(
                     operation,
-                    $"{reason}; see 'A damaged entry' in docs/troubleshooting.md",
+                    $"{reason}; see 'A damaged entry' in docs/fix/README.md",
                     key.RequestId ?? Log.NoRequestId
                 );
                 Count(operation, Damaged);

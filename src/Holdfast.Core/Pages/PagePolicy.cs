@@ -16,7 +16,7 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
 {
     private static readonly Limitation s_noPages = new(
         "this storage keeps a collection in one entry",
-        "Raise that setting, or choose a storage with large collections (docs/redis.md#large-collections)."
+        "Raise that setting, or choose a storage with large collections (docs/connect/redis.md#large-collections)."
     );
     private static readonly Limitation s_turnedOff = new(
         "redis.page_bytes is 0",

@@ -40,7 +40,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
                 "holdfast_paged_collections",
                 () => Collections ?? double.NaN,
                 null,
-                "Large collections that lie in pages, which version 0.4 cannot read. NaN until they are counted."
+                "Large collections that lie in pages. NaN until they are counted."
             );
         return [("pages", RunAsync)];
     }

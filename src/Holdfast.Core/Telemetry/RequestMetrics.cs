@@ -81,7 +81,7 @@ internal sealed class RequestMetrics
     /// <summary>The last one stands for all other methods.</summary>
     private static int MethodIndex(string method) => Array.IndexOf(s_methods, method) is >= 0 and var index ? index : s_methods.Length - 1;
 
-    /// <summary>Classifies the requests as in docs/monitoring.md. Each request counts at most once.</summary>
+    /// <summary>Classifies the requests as in docs/operate/monitoring.md. Each request counts at most once.</summary>
     private IEnumerable<(string Result, long Count)> Judge() =>
         from at in Enumerable.Range(0, _series.Length)
         where _series[at].Code != ClientGone

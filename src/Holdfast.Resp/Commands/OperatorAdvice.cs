@@ -4,7 +4,7 @@ namespace Holdfast.Resp.Commands;
 internal static class OperatorAdvice
 {
     public const string Backup =
-        "For a backup, run 'holdfast backup', or use the tools of the database that has the sessions. See docs/backup.md.";
+        "For a backup, run 'holdfast backup', or use the tools of the database that has the sessions. See docs/storage/embedded.md.";
 
     /// <summary>Returns null for a command that has no counterpart.</summary>
     /// <param name="name">In capitals.</param>
@@ -16,7 +16,7 @@ internal static class OperatorAdvice
             "SYNC" => Backup, // redis-cli --rdb sends it
             "SHUTDOWN" => "Stop it with SIGTERM, as 'systemctl stop holdfast' does.",
             "MONITOR" => "'holdfast top' shows the load.",
-            "ACL" => "Callers and their rights are in the access file. See docs/security.md.",
+            "ACL" => "Callers and their rights are in the access file. See docs/operate/security.md.",
             _ => null,
         };
 }

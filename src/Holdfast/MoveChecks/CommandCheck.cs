@@ -84,13 +84,13 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
 
         if (name is "BGSAVE" or "LASTSAVE")
         {
-            return new("this needs backup.path, and a backup is a folder instead of dump.rdb. See docs/backup.md.", IsNote: true);
+            return new("this needs backup.path, and a backup is a folder instead of dump.rdb. See docs/storage/embedded.md.", IsNote: true);
         }
 
         if (name == "WAIT")
         {
             return new(
-                "after the move, this counts the replicas of Holdfast's storage, which may be 0. See docs/redis.md.",
+                "after the move, this counts the replicas of Holdfast's storage, which may be 0. See docs/connect/redis.md.",
                 IsNote: true
             );
         }

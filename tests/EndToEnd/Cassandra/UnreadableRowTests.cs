@@ -38,7 +38,7 @@ public sealed class UnreadableRowTests
         Assert.Contains("entry is damaged", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.Matches("reason=\"damaged\"} [1-9]", await http.GetStringAsync(new Uri(server.Admin, "metrics")));
         await Eventually.TrueAsync(
-            () => server.Output.Contains("docs/troubleshooting.md", StringComparison.Ordinal),
+            () => server.Output.Contains("docs/fix/README.md", StringComparison.Ordinal),
             "the remedy"
         );
     }

@@ -61,7 +61,7 @@ public sealed partial class FirstStepsTests : IDisposable
         }
     }
 
-    /// <summary>The first screens of README.md and getting-started.md: store a value, kill the server, start it again, read the value.</summary>
+    /// <summary>The first screens of README.md and of the page on HTTP: store a value, kill the server, start it again, read the value.</summary>
     [Fact]
     public Task The_first_screen_of_the_readme_keeps_its_promise() =>
         FollowReadmeAsync(() => Testing.HoldfastProcess.Start(_folder.FullName, s_serve, ("HOLDFAST__ADMIN__LISTEN_PORT", "0")));
@@ -73,7 +73,7 @@ public sealed partial class FirstStepsTests : IDisposable
         string readme = await File.ReadAllTextAsync(RepositoryRoot.Combine("README.md"));
         string firstScreen = readme[..readme.IndexOf("\n## ", StringComparison.Ordinal)];
         string[][] commands = [.. RedisCli().Matches(firstScreen).Select(match => match.Groups[1].Value.Split(' '))];
-        string page = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "getting-started.md"));
+        string page = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs/connect/http.md"));
         string[] curls = [.. Curl().Matches(page).Select(match => match.Value)];
         Assert.Contains("\ndotnet run --project src/Holdfast -c Release -- serve --redis 6379\n", firstScreen, StringComparison.Ordinal);
         Assert.Equal(2, commands.Length);
@@ -112,7 +112,7 @@ public sealed partial class FirstStepsTests : IDisposable
     /// <summary>Repeats the session of curl in the documentation. Only dates may differ.</summary>
     private static async Task AnswersAsInTheDocumentationAsync(Uri server)
     {
-        string page = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "getting-started.md"));
+        string page = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs/connect/http.md"));
         string session = Session().Match(page).Groups[1].Value;
         string[] steps = session.Split("$ curl -i ", StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(4, steps.Length);

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Frameworks;
 
-/// <summary>Each framework reaches the TLS port with its address from docs/security.md.</summary>
+/// <summary>Each framework reaches the TLS port with its address from docs/operate/security.md.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class TlsAddressTests : IDisposable
 {
@@ -75,7 +75,7 @@ public sealed class TlsAddressTests : IDisposable
 
     private ClientSetup ReadManual(string framework)
     {
-        var row = File.ReadLines(RepositoryRoot.Combine("docs", "security.md"))
+        var row = File.ReadLines(RepositoryRoot.Combine("docs/operate/security.md"))
             .Single(line => line.StartsWith($"| {framework} |", StringComparison.Ordinal));
         var address = row.Split('`')[^2].Replace("store.example:6380", _tls.Authority, StringComparison.Ordinal);
         Assert.Contains(_tls.Authority, address, StringComparison.Ordinal);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Logout;
 
-/// <summary>The applications in examples/, with the prefixes that docs/logout.md names. Each user can log in again at once.</summary>
+/// <summary>The applications in examples/, with the prefixes that docs/connect/logouts.md names. Each user can log in again at once.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class LogoutOfFrameworksTests : IDisposable
 {

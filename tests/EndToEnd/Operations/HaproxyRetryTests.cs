@@ -101,7 +101,7 @@ public sealed class HaproxyRetryTests : IDisposable
     [Fact]
     public void The_manual_shows_lines_of_the_file_in_their_sections()
     {
-        string manual = File.ReadAllText(RepositoryRoot.Combine("docs", "deploy.md"));
+        string manual = File.ReadAllText(RepositoryRoot.Combine("docs/operate/servers.md"));
         HashSet<string> shown = ReadLines(Regex.Match(manual, "(?s)```\n(defaults\n.*?)```").Groups[1].Value);
 
         Assert.NotEmpty(shown);

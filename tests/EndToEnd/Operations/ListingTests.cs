@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
 
-/// <summary>The steps of docs/listing.md.</summary>
+/// <summary>The steps of docs/connect/redis.md.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class ListingTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IAsyncDisposable
 {

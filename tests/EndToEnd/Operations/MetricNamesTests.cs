@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
 
-/// <summary>What rules and dashboards ask for is what a running server measures, and docs/metrics.md says what that is.</summary>
+/// <summary>What rules and dashboards ask for is what a running server measures, and docs/reference/metrics.md says what that is.</summary>
 public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<RunningServers>
 {
     private static IEnumerable<(string Where, string Name)> Asked =>
@@ -29,7 +29,7 @@ public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<Run
     public async Task The_page_of_metrics_says_what_the_program_measures()
     {
         string page = MetricsPage.Write(await ScrapesAsync());
-        string file = RepositoryRoot.Combine("docs", "metrics.md");
+        string file = RepositoryRoot.Combine("docs/reference/metrics.md");
         if (Environment.GetEnvironmentVariable("HOLDFAST_WRITE_PAGES") == "1")
         {
             File.WriteAllText(file, page);
@@ -87,7 +87,7 @@ public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<Run
     private async Task<string[]> ScrapesAsync() => [servers.OnCluster, servers.Embedded, servers.Proxy, await servers.OnPostgresAsync()];
 }
 
-/// <summary>docs/metrics.md, made of what running servers say of their metrics.</summary>
+/// <summary>docs/reference/metrics.md, made of what running servers say of their metrics.</summary>
 internal static class MetricsPage
 {
     private const string Preface = """
@@ -99,7 +99,7 @@ internal static class MetricsPage
         counters exist from the start, with the value 0. No metric contains a key or a value of a session. The metrics `kestrel_*` and
         `dotnet_*` of .NET are there too.
 
-        A [proxy](proxy.md) has the metrics of [its own table](#the-proxy). It also has those of the build, the log, certificates, limits,
+        A [proxy](../operate/proxy.md) has the metrics of [its own table](#the-proxy). It also has those of the build, the log, certificates, limits,
         refusals and background loops.
 
         """;

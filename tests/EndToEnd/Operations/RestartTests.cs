@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
 
-/// <summary>No request fails while Holdfast restarts as docs/deploy.md describes it.</summary>
+/// <summary>No request fails while Holdfast restarts as docs/operate/servers.md describes it.</summary>
 public sealed partial class RestartTests
 {
     [Theory]

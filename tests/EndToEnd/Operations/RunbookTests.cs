@@ -2,10 +2,10 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
 
-/// <summary>docs/runbook.md, by its shape: whoever is woken finds in every section what it means and what to do, and what it looks like.</summary>
+/// <summary>docs/fix/README.md, by its shape: whoever is woken finds in every section what it means and what to do, and what it looks like.</summary>
 public sealed class RunbookTests
 {
-    private static string[] Lines { get; } = File.ReadAllLines(RepositoryRoot.Combine("docs", "runbook.md"));
+    private static string[] Lines { get; } = File.ReadAllLines(RepositoryRoot.Combine("docs/fix/README.md"));
 
     [Theory]
     [MemberData(nameof(RuleTests.Names), MemberType = typeof(RuleTests))]

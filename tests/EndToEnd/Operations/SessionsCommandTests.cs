@@ -110,7 +110,7 @@ public sealed class SessionsCommandTests : IDisposable
             """{"user":"bob"}"""
         );
         await redis.AskAsync("SADD", "sessions-of:alice", "sess:a", "sess:b");
-        string runbook = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "runbook.md"));
+        string runbook = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs/fix/README.md"));
         string commands = Regex.Match(runbook, $"```sh\n(redis-cli {way}[^`]*)```").Groups[1].Value;
 
         string onItsPort = commands.Replace("redis-cli", $"redis-cli -p {holdfast.Redis!.Port}", StringComparison.Ordinal);

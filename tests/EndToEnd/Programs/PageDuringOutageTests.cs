@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Programs;
 
-/// <summary>Symfony and Rails drop the cookie if a page meets an outage. The classes in docs/frameworks.md prevent it.</summary>
+/// <summary>Symfony and Rails drop the cookie if a page meets an outage. The classes in docs/connect/frameworks.md prevent it.</summary>
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class PageDuringOutageTests
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Holdfast.Acceptance.RealNodes;
 
-/// <summary>The tables of docs/evidence/real-cassandra.md, and what Holdfast failed.</summary>
+/// <summary>The tables of tests/EndToEnd/RealNodes/README.md, and what Holdfast failed.</summary>
 internal sealed class RunReport(RunOptions options)
 {
     private readonly List<string> _notes = [];

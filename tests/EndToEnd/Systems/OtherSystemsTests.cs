@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Systems;
 
-/// <summary>Builds Holdfast for Windows and macOS, and runs the Windows build under Wine (docs/systems.md).</summary>
+/// <summary>Builds Holdfast for Windows and macOS, and runs the Windows build under Wine (docs/operate/servers.md).</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class OtherSystemsTests(Wine wine) : IClassFixture<Wine>, IDisposable
 {

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Tool;
 
-/// <summary>Packs and installs the .NET tool as docs/dotnet.md says.</summary>
+/// <summary>Packs and installs the .NET tool as docs/connect/dotnet.md says.</summary>
 [Trait(TestRun.Trait, TestRun.Ci)]
 [Collection(PackedClone.Collection)]
 public sealed partial class ToolTests(PackedClone clone) : IDisposable
@@ -67,7 +67,7 @@ public sealed partial class ToolTests(PackedClone clone) : IDisposable
     [Fact]
     public async Task The_nuget_config_of_the_manual_takes_a_local_tool_from_the_clone()
     {
-        string manual = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "dotnet.md"));
+        string manual = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs/connect/dotnet.md"));
         string config = XmlBlock()
             .Match(manual)
             .Groups[1]

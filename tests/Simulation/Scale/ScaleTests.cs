@@ -5,7 +5,7 @@ namespace Holdfast.Simulation.Tests.Scale;
 
 /// <summary>
 /// Twenty instances, and two data centres of 30 nodes. HOLDFAST_SCALE_HOSTS sets the number of reboots, and gives each data centre 150 nodes
-/// (docs/internals/scale.md).
+/// (tests/README.md).
 /// </summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class ScaleTests(ITestOutputHelper output)

@@ -19,14 +19,32 @@ public sealed partial class LinkTests
         Assert.True(broken.Length == 0, string.Join('\n', broken));
     }
 
+    [Fact]
+    public void Each_link_in_a_released_alert_or_message_leads_somewhere() =>
+        Assert.All(File.ReadLines(RepositoryRoot.Combine("tests/Unit/Architecture/released-links.txt")), link =>
+            Assert.True(Exists("README.md", link))
+        );
+
     [Theory]
-    [InlineData("../CONTRIBUTING.md#add-an-engine", true)]
+    [InlineData("src", "*.cs")]
+    [InlineData("ops", "*")]
+    public void Each_page_that_the_product_names_exists(string folder, string pattern)
+    {
+        var links = SourceTree.Files(folder, pattern).SelectMany(file => PathOfPage().Matches(SourceTree.Read(file))).ToList();
+
+        Assert.NotEmpty(links);
+        Assert.All(links, link => Assert.True(Exists("README.md", link.Value), link.Value));
+    }
+
+    [Theory]
+    [InlineData("../../CONTRIBUTING.md#add-an-engine", true)]
     [InlineData("#while-the-storage-is-away", true)]
-    [InlineData("internals/decisions", true)]
-    [InlineData("../CONTRIBUTING.md#add-a-motor", false)]
+    [InlineData("../internals/design", true)]
+    [InlineData("../../CONTRIBUTING.md#add-a-motor", false)]
     [InlineData("#add-an-engine", false)]
     [InlineData("CONTRIBUTING.md", false)]
-    public void A_link_starts_at_its_page(string link, bool exists) => Assert.Equal(exists, Exists("docs/redis.md", link));
+    public void A_link_starts_at_its_page(string link, bool exists) =>
+        Assert.Equal(exists, Exists("docs/connect/redis.md", link));
 
     [Fact]
     public void Code_has_no_links_and_no_headings()
@@ -73,4 +91,7 @@ public sealed partial class LinkTests
 
     [GeneratedRegex(@"[^\w\- ]")]
     private static partial Regex Punctuation();
+
+    [GeneratedRegex(@"\bdocs/[\w/-]+\.md(#[\w-]+)?")]
+    private static partial Regex PathOfPage();
 }

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Architecture;
 
-/// <summary>README leads to docs/frameworks.md. That page quotes the applications in examples/, which other tests run.</summary>
+/// <summary>README leads to docs/connect/frameworks.md. That page quotes the applications in examples/, which other tests run.</summary>
 public sealed partial class ReadmeTests
 {
     /// <summary>The folders of examples/ that show no framework, and so need no block.</summary>
@@ -13,7 +13,7 @@ public sealed partial class ReadmeTests
     [Fact]
     public void Each_block_for_a_framework_is_part_of_the_file_that_it_names()
     {
-        var page = SectionWithoutExample().Replace(SourceTree.Read("docs/frameworks.md"), "");
+        var page = SectionWithoutExample().Replace(SourceTree.Read("docs/connect/frameworks.md"), "");
         List<string> files = [];
         foreach (var block in Block().Matches(page).Select(match => match.Groups[1].Value))
         {

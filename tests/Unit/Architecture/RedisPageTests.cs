@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Architecture;
 
-/// <summary>docs/frameworks.md quotes applications that other tests run.</summary>
+/// <summary>docs/connect/frameworks.md quotes applications that other tests run.</summary>
 public sealed class RedisPageTests
 {
     [Theory]
@@ -12,7 +12,7 @@ public sealed class RedisPageTests
     public void The_class_for_a_framework_is_part_of_its_application(string heading, string file)
     {
         var block = Regex.Match(
-            SourceTree.Read("docs/frameworks.md"),
+            SourceTree.Read("docs/connect/frameworks.md"),
             $@"## {heading}\n.*?```\w+\n(.+?)```",
             RegexOptions.Singleline
         );

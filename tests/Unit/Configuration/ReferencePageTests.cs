@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Configuration;
 
-/// <summary>The tables of docs/configuration.md contain all settings.</summary>
+/// <summary>The tables of docs/reference/settings.md contain all settings.</summary>
 public sealed class ReferencePageTests
 {
     private const string Marker = "<!-- Written by a test: `HOLDFAST_WRITE_PAGES=1 ./test Unit`. It fails when the tables and the program differ. -->\n";
@@ -29,7 +29,7 @@ public sealed class ReferencePageTests
     [Fact]
     public void The_page_says_what_the_program_does()
     {
-        var path = RepositoryRoot.Combine("docs", "configuration.md");
+        var path = RepositoryRoot.Combine("docs/reference/settings.md");
         var page = File.ReadAllText(path).ReplaceLineEndings("\n");
         var start = page.IndexOf(Marker, StringComparison.Ordinal) + Marker.Length;
         if (Environment.GetEnvironmentVariable("HOLDFAST_WRITE_PAGES") == "1")

@@ -56,7 +56,7 @@ public sealed class BackupCommandTests : IDisposable
         await using var server = await EmbeddedServer.StartAsync();
         await using var client = await server.ConnectAsync();
 
-        Assert.Matches("^-ERR .*backup.path.*'holdfast backup'.*docs/backup.md", await client.AskAsync(command));
+        Assert.Matches("^-ERR .*backup.path.*'holdfast backup'.*docs/storage/embedded.md", await client.AskAsync(command));
         Assert.Contains("no backup is made", await server.ReadStatusAsync());
     }
 

@@ -16,8 +16,8 @@ public sealed class CommandPageTests
     [Fact]
     public void The_page_lists_the_commands_that_the_program_has()
     {
-        AssertBlock("redis.md", "commands", Tables());
-        AssertBlock("cassandra.md", "kask", KaskTable());
+        AssertBlock("commands", Tables());
+        AssertBlock("kask", KaskTable());
     }
 
     [Fact]
@@ -28,10 +28,10 @@ public sealed class CommandPageTests
                 .Intersect(CommandTable.All.Select(command => command.Name))
         );
 
-    private static void AssertBlock(string file, string name, string expected)
+    private static void AssertBlock(string name, string expected)
     {
         var (opening, closing) = ($"<!-- {name} -->\n", $"<!-- /{name} -->");
-        var path = RepositoryRoot.Combine("docs", file);
+        var path = RepositoryRoot.Combine("docs/reference/redis-commands.md");
         var page = File.ReadAllText(path).ReplaceLineEndings("\n");
         Assert.Contains(opening, page, StringComparison.Ordinal);
         var start = page.IndexOf(opening, StringComparison.Ordinal) + opening.Length;

@@ -41,7 +41,7 @@ public sealed class OperatorCommandTests
 
     [Theory]
     [InlineData("SAVE", "'holdfast backup'")]
-    [InlineData("BGREWRITEAOF", "docs/backup.md")]
+    [InlineData("BGREWRITEAOF", "docs/storage/embedded.md")]
     [InlineData("SYNC", "'holdfast backup'")]
     [InlineData("SHUTDOWN", "SIGTERM")]
     [InlineData("MONITOR", "'holdfast top'")]

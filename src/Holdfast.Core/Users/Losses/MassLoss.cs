@@ -39,7 +39,7 @@ internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept
                     + "writes in a restore or a failover: check its log.",
             LossCause.DroppedCookies =>
                 $"Their requests failed or timed out around {time}, and then new sessions took their place. The "
-                    + "framework has probably dropped its cookies: add its guard from docs/frameworks.md.",
+                    + "framework has probably dropped its cookies: add its guard from docs/connect/frameworks.md.",
             LossCause.ChangedCookies =>
                 $"Nobody has asked for them since about {time}, and new sessions took their place. A deployment "
                     + "has probably changed the secret, name or domain of the cookie, or the key prefix.",

@@ -26,7 +26,7 @@ internal sealed partial class Haproxy : IDisposable
     {
         string http = await File.ReadAllTextAsync(RepositoryRoot.Combine("ops", "haproxy", "haproxy.cfg"));
         Match redis = Assert.Single(
-            RedisSection().Matches(await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "deploy.md")))
+            RedisSection().Matches(await File.ReadAllTextAsync(RepositoryRoot.Combine("docs/operate/servers.md")))
         );
         Dictionary<string, string> addresses = new()
         {

@@ -1,4 +1,4 @@
-# Rails with the session cache that docs/frameworks.md shows. With SETUP=usual, it has Rails' own.
+# Rails with the session cache that docs/connect/frameworks.md shows. With SETUP=usual, it has Rails' own.
 ENV["RAILS_ENV"] = "production"
 require "logger"
 require "rails"

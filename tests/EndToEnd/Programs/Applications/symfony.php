@@ -1,5 +1,5 @@
 <?php
-// Symfony with the session store that docs/frameworks.md shows. With SETUP=usual, it has Symfony's own.
+// Symfony with the session store that docs/connect/frameworks.md shows. With SETUP=usual, it has Symfony's own.
 namespace App;
 
 use Symfony\Bundle\FrameworkBundle\FrameworkBundle;

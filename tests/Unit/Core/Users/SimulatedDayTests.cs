@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Users;
 
-/// <summary>The rates of found and false alarms. With HOLDFAST_TEST_SOAK=1, the output has the figures of docs/lost-users.md.</summary>
+/// <summary>The rates of found and false alarms. With HOLDFAST_TEST_SOAK=1, the output has the figures of docs/internals/evidence.md.</summary>
 /// <remarks>The seeds are fixed, because the rule is statistical: some seed will always fail.</remarks>
 public sealed class SimulatedDayTests(ITestOutputHelper output)
 {

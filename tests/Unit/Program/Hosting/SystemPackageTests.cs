@@ -51,7 +51,7 @@ public sealed class SystemPackageTests : IDisposable
 
     /// <summary>With <c>ProtectSystem=strict</c> and a dynamic user, the service can write only the folders that systemd makes for it.</summary>
     [Theory]
-    [InlineData("docs/backup.md")]
+    [InlineData("docs/storage/embedded.md")]
     [InlineData("ops/holdfast.yaml")]
     public void The_unit_can_write_the_suggested_folder_for_scheduled_backups(string file)
     {

@@ -1,0 +1,88 @@
+using System.CommandLine;
+using Holdfast.Cli;
+using Xunit;
+
+namespace Holdfast.Tests.Cli;
+
+/// <summary>The manual's page on the command line is made from the commands.</summary>
+public sealed class CommandLinePageTests
+{
+    [Fact]
+    public void The_page_has_each_command_with_its_options()
+    {
+        var path = RepositoryRoot.Combine("docs/reference/command-line.md");
+        if (Environment.GetEnvironmentVariable("HOLDFAST_WRITE_PAGES") == "1")
+        {
+            File.WriteAllText(path, Page());
+        }
+
+        Assert.Equal(Page(), File.ReadAllText(path).ReplaceLineEndings("\n"));
+    }
+
+    private static string Page()
+    {
+        var commands = Below("holdfast", CommandTree.Create(new())).ToList();
+        var shared = commands
+            .SelectMany(one => OptionsOf(one.Command))
+            .CountBy(LineOf)
+            .Where(one => one.Value > 2)
+            .Select(one => one.Key)
+            .ToList();
+        return $"""
+            # Command line
+
+            <!-- Written by a test: `HOLDFAST_WRITE_PAGES=1 ./test Unit`. It fails when this page and the program differ. -->
+
+            ```text
+            {CommandTree.ExitCodes}
+            ```
+
+            Without `--wait` or `--redundant`, `status` exits with 0 in each state, and so does `sessions why`. `backup`, `restore` and `repair` exit with 78
+            on another engine than the embedded store.
+
+            ## Options of several commands
+
+            Give a command the same `--port`, `--data` or `--config` as `serve`. It then finds `admin.socket`, by default `PORT.sock` in `/run/holdfast` or
+            `~/.local/share/holdfast`. Commands that change nothing fall back to the admin port.
+
+            {string.Concat(shared)}{string.Concat(commands.Select(one => SectionOf(one.Name, one.Command, shared)))}
+            """;
+    }
+
+    private static string SectionOf(string name, Command command, List<string> shared)
+    {
+        var isShared = OptionsOf(command).ToLookup(option => shared.Contains(LineOf(option)));
+        var names = string.Join(", ", isShared[true].Select(option => $"`{option.Name}`"));
+        var lines =
+            string.Concat(command.Arguments.Select(LineOf).Concat(isShared[false].Select(LineOf)))
+            + (names.Length > 0 ? $"- {names}\n" : "");
+        return $"\n## {name}\n\n{command.Description}\n\n{lines}".TrimEnd() + "\n";
+    }
+
+    private static IEnumerable<(string Name, Command Command)> Below(string name, Command parent) =>
+        parent
+            .Subcommands.Where(command => !command.Hidden)
+            .SelectMany(command =>
+                Below($"{name} {command.Name}", command).Prepend((Name: $"{name} {command.Name}", Command: command))
+            )
+            .Where(one => one.Command.Action is not null);
+
+    private static IEnumerable<Option> OptionsOf(Command command) =>
+        command
+            .Options.Concat(
+                command
+                    .Parents.OfType<Command>()
+                    .Where(parent => parent is not RootCommand)
+                    .SelectMany(OptionsOf)
+                    .Where(option => option.Recursive)
+            )
+            .Where(option => !option.Hidden);
+
+    private static string LineOf(Argument argument) => $"- `{argument.HelpName ?? argument.Name}`: {argument.Description}\n";
+
+    private static string LineOf(Option option)
+    {
+        var value = option.ValueType == typeof(bool) ? "" : $" {option.HelpName ?? "VALUE"}";
+        return $"- `{string.Join(", ", option.Aliases.Append(option.Name))}{value}`: {option.Description}\n";
+    }
+}
