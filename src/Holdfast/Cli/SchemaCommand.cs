@@ -50,7 +50,7 @@ internal static class SchemaCommand
 
             return EngineChoice.For(options, TimeProvider.System).Capabilities.DowngradeAsync is { } downgrade
                 ? Report(terminal, await downgrade(parsed.GetValue(deletesLive), cancellation))
-                : terminal.Fail("Only Cassandra needs this command. For this engine, see 'Go back' in CHANGELOG.md.", ExitCode.Failure);
+                : terminal.Fail("Only Cassandra needs this command. For this engine, see docs/operate/upgrading.md#go-back.", ExitCode.Failure);
         });
         return command;
     }
