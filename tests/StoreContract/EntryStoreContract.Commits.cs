@@ -18,7 +18,11 @@ public abstract partial class EntryStoreContract
     [InlineData(EntryKind.SortedSet)]
     public async Task An_entry_keeps_its_kind_and_its_end_through_a_renewal(EntryKind kind)
     {
-        SkipWithout(Need.MultiKeyCommits);
+        if (await RefusesMultiKeyCommitsAsync())
+        {
+            return;
+        }
+
         var end = Store.NowMs + 3_600_123;
         await Store.Commit(Put(A, "v", end, kind));
         var written = (await Store.Read(A))!.Value;
@@ -36,7 +40,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task A_commit_with_one_broken_condition_changes_nothing()
     {
-        SkipWithout(Need.Conditions);
+        if (await RefusesConditionsAsync())
+        {
+            return;
+        }
+
         await Store.Commit(Put(A, "old"));
         var basis = (await Store.Read(A))!.Value;
         await Store.Commit(Put(A, "old"));
@@ -57,7 +65,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task A_fence_that_has_let_commits_pass_stops_them_once_it_is_raised()
     {
-        SkipWithout(Need.MultiKeyCommits);
+        if (await RefusesMultiKeyCommitsAsync())
+        {
+            return;
+        }
+
         var fence = Fence.KeyOf(Convert.ToHexString(A.Utf8.Span));
         Change check = new(ChangeKind.Check, fence, Condition.Absent);
         Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(A, "first"), check));
@@ -72,7 +84,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task A_write_that_rests_on_an_end_does_not_undo_a_renewal()
     {
-        SkipWithout(Need.MultiKeyCommits);
+        if (await RefusesMultiKeyCommitsAsync())
+        {
+            return;
+        }
+
         await Store.Commit(Put(A, "old", Store.NowMs + 3_600_000));
         await Store.Renew(A, 7_200_000);
         var basis = (await Store.Read(A))!.Value;
@@ -86,7 +102,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task Writers_and_renewers_of_one_key_lose_nothing()
     {
-        SkipWithout(Need.Conditions);
+        if (await RefusesConditionsAsync())
+        {
+            return;
+        }
+
         const int Rounds = 50;
         var start = Store.NowMs + 36_000_000;
         await Store.Commit(Put(A, "", start));
@@ -121,7 +141,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task Databases_and_names_of_any_bytes_are_apart()
     {
-        SkipWithout(Need.AllDatabases);
+        if (await RefusesAllDatabasesAsync())
+        {
+            return;
+        }
+
         string[] names = ["", "\0", "\0holdfast-backup", "a", "\u00ff\u0001a"];
         foreach (var database in new[] { 0, 1, 15, 16, 17, 256, 1023 })
         {
@@ -154,7 +178,11 @@ public abstract partial class EntryStoreContract
     [InlineData(1023, 1022)]
     public async Task A_flush_takes_one_database_and_none_of_the_services_own_entries(int flushed, int other)
     {
-        SkipWithout(Need.AllDatabases);
+        if (await RefusesAllDatabasesAsync())
+        {
+            return;
+        }
+
         SessionKey own = new("\0holdfast-sentinel/1"u8.ToArray());
         await Store.Commit(Put(Key("a", flushed), "v"), Put(Key("a", other), "v"), Put(own, "v"));
         await Store.Read(Key("a", flushed));
@@ -176,8 +204,12 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task High_databases_keep_their_entries_apart_and_are_found()
     {
+        if (await RefusesOtherDatabasesAsync())
+        {
+            return;
+        }
+
         int[] databases = [16, 127, 128, 272, 1023];
-        Assert.SkipUnless(Store.Supports(Key("a", 1), Need.Key), "The store has only database 0.");
         foreach (var database in databases)
         {
             Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(Key("a", database), $"{database}")));
@@ -198,7 +230,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task Counts_and_lists_have_each_live_entry_once()
     {
-        SkipWithoutListing();
+        if (await RefusesListingAsync())
+        {
+            return;
+        }
+
         string[] names = [.. Enumerable.Range(100, 100).Select(number => $"k{number}")];
         await Store.Commit([.. names.Select(name => Put(Key(name), "v")), Put(A, "v", Store.NowMs + 500), Put(B, "v")]);
         await Store.Renew(B, 1_000);

@@ -14,7 +14,11 @@ public abstract partial class EntryStoreContract
     [InlineData(EntryKind.SortedSet, 1)]
     public async Task An_entry_keeps_its_kind_and_its_exact_end(EntryKind kind, int database)
     {
-        SkipWithout(Need.Conditions);
+        if (await RefusesConditionsAsync())
+        {
+            return;
+        }
+
         var (key, end) = (Key("\0\u00ff", database), Store.NowMs + 3_600_123);
         await Store.Commit(Put(key, "v", end, kind));
         var written = (await Other.Read(key))!.Value;
@@ -29,7 +33,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task An_ended_and_a_deleted_entry_are_absent()
     {
-        SkipWithout(Need.Conditions);
+        if (await RefusesConditionsAsync())
+        {
+            return;
+        }
+
         var key = Key("lock");
         var create = Put(key, "v") with { Condition = Condition.Absent };
         await Store.Commit(Put(key, "ended", endsAtMs: Store.NowMs - 1));
@@ -44,7 +52,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task Each_race_for_a_key_has_one_winner()
     {
-        SkipWithout(Need.Conditions);
+        if (await RefusesConditionsAsync())
+        {
+            return;
+        }
+
         for (var race = 0; race < 30; race++)
         {
             var create = Put(Key($"race{race}"), "v") with { Condition = Condition.Absent };
@@ -58,7 +70,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task Two_writers_lose_nothing_and_apply_nothing_twice()
     {
-        SkipWithout(Need.Conditions);
+        if (await RefusesConditionsAsync())
+        {
+            return;
+        }
+
         var key = Key("log");
         await Store.Commit(Put(key, ""));
 
@@ -82,7 +98,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task A_rename_whose_source_has_changed_writes_nothing()
     {
-        SkipWithout(Need.Conditions);
+        if (await RefusesConditionsAsync())
+        {
+            return;
+        }
+
         var (from, to) = (Key("from"), Key("to"));
         await Store.Commit(Put(from, "first"));
         var basis = (await Store.Read(from))!.Value;

@@ -45,7 +45,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task A_key_that_moves_between_two_names_is_always_under_exactly_one()
     {
-        SkipWithout(Need.MultiKeyCommits);
+        if (await RefusesMultiKeyCommitsAsync())
+        {
+            return;
+        }
+
         SessionKey[] keys = [A, .. Enumerable.Range(0, 20).Select(number => Key($"between{number}")), B];
         await Store.Commit(Put(A, "v"));
         var moving = Task.Run(async () =>
@@ -71,7 +75,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task A_renewed_entry_has_its_exact_expiry_and_its_version_in_a_snapshot()
     {
-        SkipWithout(Need.MultiKeyCommits);
+        if (await RefusesMultiKeyCommitsAsync())
+        {
+            return;
+        }
+
         await Store.Commit(Put(A, "v", Store.NowMs + 60_000));
         var version = (await Store.Read(A))!.Value.Version;
         await Store.Renew(A, 3_600_000);
@@ -85,7 +93,11 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task Renewals_of_several_keys_are_applied_together_or_not_at_all()
     {
-        SkipWithout(Need.MultiKeyCommits);
+        if (await RefusesMultiKeyCommitsAsync())
+        {
+            return;
+        }
+
         await Store.Commit(Put(A, "v"), Put(B, "v"));
         await Store.Renew(A, 3_600_000);
         await Store.Renew(B, 3_600_000);
@@ -134,16 +146,20 @@ public abstract partial class EntryStoreContract
     [Fact]
     public async Task Only_the_tombstone_of_a_later_logout_fails_a_check()
     {
-        Assert.SkipUnless(Store.Supports(Need.MultiKeyCommits), "The store checks tombstones in a step of their own.");
+        // A plain key has only a TTL. Its expiry is off by the rounding, and by the time that the write and the read take.
+        var errorMs = Store.Supports(Need.MultiKeyCommits) ? 0 : 120_000;
         SessionKey tombstone = new((byte[])[.. Tombstone.KeyPrefix, .. Key("ended").Utf8.Span]);
         var endsAtMs = Store.NowMs + Tombstone.RetentionMs + 1000;
-        Change check = new(ChangeKind.Check, tombstone, Condition.Absent) { IgnoresUpToMs = endsAtMs - 1 };
+        Change check = new(ChangeKind.Check, tombstone, Condition.Absent) { IgnoresUpToMs = endsAtMs - 1 - errorMs };
         Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(Key("ended"), "first"), check));
 
         await Store.Commit(new(ChangeKind.Delete, Key("ended")), Put(tombstone, "2") with { EndsAtMs = endsAtMs });
 
         Assert.Equal(StoreStatus.Exists, await Store.Commit(Put(Key("ended"), "earlier"), check));
-        Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(Key("ended"), "later"), check with { IgnoresUpToMs = endsAtMs }));
+        Assert.Equal(
+            StoreStatus.Ok,
+            await Store.Commit(Put(Key("ended"), "later"), check with { IgnoresUpToMs = endsAtMs + errorMs })
+        );
     }
 
     private static string? TextOf(Entry? entry) => entry is { } found ? Encoding.Latin1.GetString(found.Value.Copy()) : null;

@@ -5,7 +5,7 @@ namespace Holdfast.Sessions.Contract;
 
 /// <summary>
 /// What every store must do. A store's test class inherits this, and says how to open one and how time passes for it. A test of something that
-/// the store says it cannot do is skipped, with the store's reason.
+/// the store says it cannot do asserts the refusal instead.
 /// </summary>
 public abstract partial class EntryStoreContract : IAsyncLifetime
 {
@@ -46,10 +46,4 @@ public abstract partial class EntryStoreContract : IAsyncLifetime
 
     /// <summary>A key of its own memory.</summary>
     private SessionKey Key(string name, int database = 0) => Databases.KeyOf(database, Encoding.UTF8.GetBytes(Prefix + name));
-
-    private void SkipWithout(Need need) =>
-        Assert.SkipUnless(Store.Supports(Key("a"), need), Store.WhyUnsupported(Key("a"), need)?.CauseFor($"{need}") ?? "");
-
-    private void SkipWithoutListing() =>
-        Assert.SkipWhen(Store.GetFeature<IKeyListing>() is not { CanList: true }, "The store cannot list its keys.");
 }
