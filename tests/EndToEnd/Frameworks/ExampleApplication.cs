@@ -53,18 +53,29 @@ internal sealed class ExampleApplication : IDisposable
         return Path.Combine(example, "node_modules");
     }
 
+    /// <summary>Debian's Django, with django-redis.</summary>
     public static Task<ExampleApplication> StartDjangoAsync(Uri store) => StartDjangoWithAsync(store, null);
 
     public static async Task<ExampleApplication> StartDjangoWithAsync(Uri store, ClientSetup? setup)
     {
-        const string Retries = "ConstantBackoff(0.2), 100)";
         const string Python = "/usr/bin/python3"; // Debian's, which has Debian's packages
         await ForeignProgram.RequireAsync(Python, "-c", "import django, django_redis");
-        ExampleApplication application = new("django", store, setup);
-        string code = await File.ReadAllTextAsync(application._folder.Combine("app.py"));
-        Assert.Contains(Retries, code, StringComparison.Ordinal);
-        application._folder.Write("app.py", code.Replace(Retries, "ConstantBackoff(0.2), -1)", StringComparison.Ordinal)); // however slow the store starts
-        return await application.StartAsync(Python, ["app.py", "runserver", "--noreload", application.Address.Authority]);
+        return await RunDjangoAsync(Python, store, setup, RetryForEver);
+    }
+
+    /// <summary>A current Django, with its own Redis backend, as the manual sets it up.</summary>
+    public static Task<ExampleApplication> StartCurrentDjangoAsync(Uri store) => StartCurrentDjangoWithAsync(store, null, RetryForEver);
+
+    /// <param name="edit">Changes app.py.</param>
+    public static async Task<ExampleApplication> StartCurrentDjangoWithAsync(Uri store, ClientSetup? setup, Func<string, string> edit)
+    {
+        const string Variable = "HOLDFAST_TEST_DJANGO_PYTHON";
+        string python = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } named
+            ? named
+            : RepositoryRoot.Combine("artifacts", "tools", "django", "bin", "python");
+        ForeignProgram.Require(File.Exists(python), $"no Django 4 or later; ./test --ci installs it with micromamba, or {Variable} names its Python");
+        await ForeignProgram.RequireAsync(python, "-c", "import redis, django.core.cache.backends.redis");
+        return await RunDjangoAsync(python, store, setup, edit);
     }
 
     public static Task<ExampleApplication> StartAspNetCoreAsync(Uri store) => StartAspNetCoreWithAsync(store, null);
@@ -85,6 +96,21 @@ internal sealed class ExampleApplication : IDisposable
     {
         _program?.Dispose();
         _folder.Dispose();
+    }
+
+    /// <summary>Lets a page of Django wait, however slowly the store starts.</summary>
+    private static string RetryForEver(string code)
+    {
+        const string Retries = "ConstantBackoff(0.2), 100)";
+        Assert.Contains(Retries, code, StringComparison.Ordinal);
+        return code.Replace(Retries, "ConstantBackoff(0.2), -1)", StringComparison.Ordinal);
+    }
+
+    private static async Task<ExampleApplication> RunDjangoAsync(string python, Uri store, ClientSetup? setup, Func<string, string> edit)
+    {
+        ExampleApplication application = new("django", store, setup);
+        application._folder.Write("app.py", edit(await File.ReadAllTextAsync(application._folder.Combine("app.py"))));
+        return await application.StartAsync(python, ["app.py", "runserver", "--noreload", application.Address.Authority]);
     }
 
     private async Task<ExampleApplication> StartAsync(string program, string[] arguments, params (string, string)[] environment)

@@ -22,6 +22,10 @@ public sealed class FrameworkTests
     [Trait(TestRun.Trait, TestRun.Ci)]
     public Task Users_of_Django_stay_logged_in_when_the_store_is_killed() => StayLoggedInAsync(ExampleApplication.StartDjangoAsync);
 
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public Task Users_of_a_current_Django_stay_logged_in_when_the_store_is_killed() => StayLoggedInAsync(ExampleApplication.StartCurrentDjangoAsync);
+
     /// <summary>ASP.NET Core cannot give a session a new id.</summary>
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]

@@ -4,7 +4,6 @@ using Xunit;
 namespace Holdfast.Acceptance.Frameworks;
 
 /// <summary>Each framework reaches the TLS port with its address from docs/operate/security.md.</summary>
-[Trait(TestRun.Trait, TestRun.Long)]
 public sealed class TlsAddressTests : IDisposable
 {
     private readonly TemporaryFolder _data = new();
@@ -18,6 +17,7 @@ public sealed class TlsAddressTests : IDisposable
     }
 
     [Theory]
+    [Trait(TestRun.Trait, TestRun.Long)]
     [InlineData("ASP.NET Core")]
     [InlineData("Django")]
     [InlineData("Express")]
@@ -40,6 +40,7 @@ public sealed class TlsAddressTests : IDisposable
     }
 
     [Theory]
+    [Trait(TestRun.Trait, TestRun.Long)]
     [InlineData("Laravel", "")]
     [InlineData("Rails", "")]
     [InlineData("Symfony", "")]
@@ -57,6 +58,16 @@ public sealed class TlsAddressTests : IDisposable
         );
         (application.Variables, application.Setup) = (ReadManual(framework).Variables, setup);
         await application.StartAsync();
+
+        await VisitAsync(application.Address);
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task A_current_Django_keeps_its_sessions()
+    {
+        await using var store = await StartAsync();
+        using var application = await ExampleApplication.StartCurrentDjangoWithAsync(_tls, ReadManual("Django"), code => code);
 
         await VisitAsync(application.Address);
     }

@@ -18,6 +18,10 @@ internal sealed class TestPki : IDisposable
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateRequest request = new("CN=Test authority", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
+
+        // Python 3.13 and later demand this key usage, and key identifiers in the whole chain.
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         _authority = request.CreateSelfSigned(_from, _until);
         AuthorityPath = Write("authority.pem", _authority.ExportCertificatePem());
     }
@@ -66,6 +70,8 @@ internal sealed class TestPki : IDisposable
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateRequest request = new(subject, key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(issuer ?? _authority, true, false));
         extend(request);
         using X509Certificate2 signed = request.Create(issuer ?? _authority, _from, until ?? _until, [(byte)++_serial]);
         using X509Certificate2 withKey = signed.CopyWithPrivateKey(key);
