@@ -82,7 +82,7 @@ internal sealed class ForeignProgram : IDisposable
     /// <summary>Skips the test if a program is missing. In CI the test fails instead, so that a green run has run it.</summary>
     public static void Require(bool isInstalled, string problem)
     {
-        Assert.True(isInstalled || !TestRun.IsCi, $"{problem}. CI skips no test for a missing program: let ./test install it.");
+        Assert.True(isInstalled || !TestRun.IsCi, $"{problem}. CI skips no test for a missing program: add it to tests/install.");
         Assert.SkipUnless(isInstalled, problem);
     }
 
@@ -99,7 +99,7 @@ internal sealed class ForeignProgram : IDisposable
     {
         using CancellationTokenSource patience = Eventually.CancelAtLimit();
         var result = await RunAsync(".", program, arguments, patience.Token);
-        Require(result is { Succeeded: true }, $"{program} {string.Join(' ', arguments)}: {result?.Printed ?? "is not installed"}");
+        Require(result is { Succeeded: true }, $"{program} {string.Join(' ', arguments)}: {result?.Printed.ReplaceLineEndings(" ").Trim() ?? "is not installed"}");
     }
 
     /// <summary>Skips the test where there is no Node.js, or its packages cannot be had.</summary>

@@ -14,6 +14,15 @@ internal static class TestRun
     /// <summary>The value for tests that only <c>./test --long</c> runs.</summary>
     public const string Long = "long";
 
+    /// <summary>The name of the trait for tests that need more than <c>tests/install</c> can install.</summary>
+    public const string Needs = "Needs";
+
+    /// <summary>The value for tests that <c>./test</c> runs only if HOLDFAST_TEST_CASSANDRA names a cluster.</summary>
+    public const string RealCluster = "real-cluster";
+
+    /// <summary>The value for tests that only <c>tests/real-cassandra</c> runs.</summary>
+    public const string RealNodes = "real-nodes";
+
     /// <summary>Whether <c>./test --long</c> or <c>./test --soak</c> runs: all tests, with more seeds and rounds.</summary>
     public static bool IsLong { get; } = Environment.GetEnvironmentVariable("HOLDFAST_TEST_LONG") == "1";
 

@@ -9,6 +9,7 @@ using Xunit;
 namespace Holdfast.Cassandra.Tests;
 
 /// <summary>The contract of atomic keys on the <see cref="RealCassandra"/>, in tables of its own in the keyspace holdfast_test.</summary>
+[Trait(TestRun.Needs, TestRun.RealCluster)]
 [Collection(nameof(RealCassandra))]
 public sealed class RealAtomicKeyContractTests(RealAtomicKeyContractTests.TwoInstances instances)
     : EntryStoreContract,

@@ -8,6 +8,7 @@ namespace Holdfast.Cassandra.Tests;
 /// The contract against a real Cassandra, where HOLDFAST_TEST_CASSANDRA names its hosts. It makes the keyspace holdfast_test there, with a
 /// replica on each of at most three hosts of the data centre that the first to answer lies in.
 /// </summary>
+[Trait(TestRun.Needs, TestRun.RealCluster)]
 [Collection(nameof(RealCassandra))] // changes of the schema must follow each other
 public sealed class RealCassandraContractTests : CassandraStoreContractTests
 {

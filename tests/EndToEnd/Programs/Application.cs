@@ -117,10 +117,7 @@ internal sealed class Application : IDisposable
     public static async Task<Application> OAuth2ProxyAsync(Uri store, Uri identityProvider)
     {
         var version = await ForeignProgram.RunAsync(".", "oauth2-proxy", "--version");
-        Assert.SkipUnless(
-            version.Succeeded,
-            "oauth2-proxy is not on the PATH. Debian has no package of it; conda-forge has one."
-        );
+        ForeignProgram.Require(version.Succeeded, "oauth2-proxy is not on the PATH; ./test --long installs it with micromamba");
         return new(store, "oauth2-proxy", address =>
             [
                 $"--http-address={address}",

@@ -9,6 +9,7 @@ namespace Holdfast.Acceptance.RealNodes;
 /// <c>tests/real-cassandra</c> runs it.
 /// </summary>
 [Trait(TestRun.Trait, TestRun.Long)]
+[Trait(TestRun.Needs, TestRun.RealNodes)]
 public sealed partial class RealNodesTests
 {
     [Fact]
