@@ -63,7 +63,7 @@ internal sealed class StoreMetrics : IDisposable
 internal static partial class Log
 {
     [LoggerMessage(230, LogLevel.Information,
-        "{Path} has format {Format} from now on, which earlier versions cannot open. To go back, see docs/operate/upgrading.md#go-back")]
+        "{Path} has format {Format} from now on, which some earlier versions cannot open. To go back, see docs/operate/upgrading.md#go-back")]
     public static partial void JournalAdded(ILogger logger, string path, int format);
 
     [LoggerMessage(860, LogLevel.Warning, "The store has format {Format} from now on, which version 0.4 cannot open. To go back, see docs/operate/upgrading.md#go-back")]
