@@ -84,7 +84,10 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
 
         if (name is "BGSAVE" or "LASTSAVE")
         {
-            return new("this needs backup.path, and a backup is a folder instead of dump.rdb. See docs/storage/embedded.md.", IsNote: true);
+            return new(
+                "this needs backup.path, and a backup is a folder instead of dump.rdb. See docs/storage/embedded.md.",
+                IsNote: true
+            );
         }
 
         if (name == "WAIT")

@@ -51,7 +51,11 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
 
         if (!options.Redis.HasListener && (isOverSocket || old.HasSocket))
         {
-            Propose("redis.socket", "/run/holdfast/redis.sock", "set redis.socket_group too; with systemd, see docs/operate/servers.md");
+            Propose(
+                "redis.socket",
+                "/run/holdfast/redis.sock",
+                "set redis.socket_group too; with systemd, see docs/operate/servers.md"
+            );
         }
         else if (old.HasSocket && options.Redis.Socket is null)
         {

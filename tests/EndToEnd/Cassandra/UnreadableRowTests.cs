@@ -37,10 +37,7 @@ public sealed class UnreadableRowTests
         Assert.Equal((HttpStatusCode.ServiceUnavailable, null), (response.StatusCode, response.Headers.RetryAfter));
         Assert.Contains("entry is damaged", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.Matches("reason=\"damaged\"} [1-9]", await http.GetStringAsync(new Uri(server.Admin, "metrics")));
-        await Eventually.TrueAsync(
-            () => server.Output.Contains("docs/fix/README.md", StringComparison.Ordinal),
-            "the remedy"
-        );
+        await Eventually.TrueAsync(() => server.Output.Contains("docs/fix/README.md", StringComparison.Ordinal), "the remedy");
     }
 
     /// <summary>Version 0.3 fails on each row without a kind.</summary>
