@@ -3,7 +3,7 @@ using System.Net;
 namespace Holdfast.Cql.Topology;
 
 /// <summary>
-/// What a node says about its own address. The address that was dialled can belong to all nodes, as that of a Kubernetes service does.
+/// The address that a node reports for itself. The address that was dialled can belong to all nodes, as that of a Kubernetes service does.
 /// </summary>
 /// <remarks>
 /// Before Cassandra 4.1, a node that listens on 0.0.0.0 does not report its address for clients. If each peer has the same

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
 
-/// <summary>What rules and dashboards ask for is what a running server measures, and docs/reference/metrics.md says what that is.</summary>
+/// <summary>A running server has each metric of the rules, the dashboards and docs/reference/metrics.md.</summary>
 public sealed class MetricNamesTests(RunningServers servers) : IClassFixture<RunningServers>
 {
     private static IEnumerable<(string Where, string Name)> Asked =>

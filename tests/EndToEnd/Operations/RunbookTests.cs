@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
 
-/// <summary>docs/fix/README.md, by its shape: whoever is woken finds in every section what it means and what to do, and what it looks like.</summary>
+/// <summary>Each alert in docs/fix/README.md has an explanation, a command with its output, and a remedy.</summary>
 public sealed class RunbookTests
 {
     private static string[] Lines { get; } = File.ReadAllLines(RepositoryRoot.Combine("docs/fix/README.md"));
