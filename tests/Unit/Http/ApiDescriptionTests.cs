@@ -122,6 +122,13 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
             return await other.SendAsync(method.ToUpperInvariant(), TestServer.Base + "foo", method is "post" or "put" ? [1] : null);
         }
 
+        if (code == "408")
+        {
+            await using var slow = await RawClient.ConnectAsync(_server.Address);
+            await slow.SendTextAsync($"{method.ToUpperInvariant()} {TestServer.Base}foo HTTP/1.1\r\nHost: test\r\nContent-Length: 2\r\n\r\n1");
+            return await slow.ReadResponseAsync();
+        }
+
         if (code == "409")
         {
             await using var other = await Redis.EmbeddedServer.StartAsync();
