@@ -6,7 +6,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Holdfast.Systems;
 
 /// <summary>
-/// All that Holdfast needs of an operating system and that .NET does not do alike on each (docs/operate/servers.md). Calls on files throw
+/// All that Holdfast needs of an operating system and that .NET does not do alike on each. Calls on files throw
 /// <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>. Thread-safe.
 /// </summary>
 internal abstract class Platform

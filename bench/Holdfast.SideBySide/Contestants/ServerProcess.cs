@@ -115,7 +115,6 @@ internal sealed class ServerProcess : IAsyncDisposable
         return await File.ReadAllTextAsync(_logPath) + await File.ReadAllTextAsync(_logPath + ".err");
     }
 
-    /// <summary>Asks the process to end, waits, and makes it end if it does not.</summary>
     /// <summary>Waits, and returns the processor time that the server has used meanwhile.</summary>
     public TimeSpan ProcessorTimeWithin(TimeSpan window)
     {
@@ -123,6 +122,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         return _process.WaitForExit(window) ? throw new InvalidOperationException("The server has ended.") : ProcessorTime - before;
     }
 
+    /// <summary>Asks the process to end, waits, and makes it end if it does not.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!_process.HasExited)

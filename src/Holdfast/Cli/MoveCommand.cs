@@ -49,7 +49,7 @@ internal static class MoveCommand
 
     private static Command Out(Terminal terminal)
     {
-        Argument<string> url = new("url")
+        Argument<string> url = new("URL")
         {
             Description = "An empty Redis or Valkey, such as redis://new:6379. With -, the URL is read from standard input.",
         };

@@ -18,7 +18,7 @@ internal static class OkToStopCommand
         };
         Command command = new(
             "ok-to-stop",
-            "Says whether a host of Cassandra or PostgreSQL can stop safely. Once it has approved a host, it refuses all others until that host is back."
+            "Says whether a host of Cassandra or PostgreSQL can stop safely. After a yes, the next host must wait until this host is back."
         )
         {
             host,

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Released;
 
-/// <summary>The way from paged collections in the embedded store back to the program of 0.4.0, as docs/storage/embedded.md describes it.</summary>
+/// <summary>The way from paged collections in the embedded store back to the program of 0.4.0, as docs/operate/upgrading.md describes it.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class GoingBackTests
 {

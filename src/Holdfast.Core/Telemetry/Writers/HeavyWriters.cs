@@ -5,8 +5,8 @@ namespace Holdfast.Telemetry.Writers;
 
 /// <summary>Keeps the writers with the most writes in bounded memory, as the summary of Misra and Gries does.</summary>
 /// <remarks>
-/// A writer never gets more writes than it has made, and lacks at most one in <see cref="Capacity"/> of all writes. What it lacks goes to
-/// the rest of its caller, so the sums are exact. Once its tables have grown, it allocates nothing.
+/// A writer's count is never too high, and too low by at most all writes divided by <see cref="Capacity"/>. The missing writes count
+/// as "others" of the same caller, so the sums are exact. Nothing is allocated once the tables have grown.
 /// <para>A metric with the client's address as its label would grow without a limit.</para>
 /// </remarks>
 internal sealed class HeavyWriters

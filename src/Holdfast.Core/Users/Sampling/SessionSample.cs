@@ -6,8 +6,8 @@ namespace Holdfast.Users.Sampling;
 /// <summary>Watches a bounded sample of the keys that clients find. This class does no I/O. Thread-safe.</summary>
 /// <remarks>
 /// A sample of requests would see too little of each session. So a key is watched if the hash of its id is below a limit, which
-/// halves when the sample is full. The hash ignores the prefix and the database, so a miss after a deployment meets the session
-/// that it means. Each instance has its own sample, because a shared one would need the storage whose loss it must notice.
+/// halves when the sample is full. The hash ignores the prefix and the database, so a miss after a deployment matches the session
+/// under its old key. Each instance has its own sample, because a sample in the storage would be lost with the sessions.
 /// </remarks>
 /// <param name="seed">Keeps clients from choosing ids that the sample takes.</param>
 internal sealed class SessionSample(ulong seed)

@@ -15,7 +15,7 @@ public sealed class TreeSurveyTests
     private readonly Random _random = new(TestRun.Seed);
 
     [Fact]
-    public async Task No_mix_of_versions_reorders_or_repeats_items()
+    public async Task Items_that_were_added_once_keep_their_order_in_any_mix_of_versions()
     {
         List<(Page Top, Dictionary<long, byte[]> Pages)> commits = [];
         for (var first = 0; commits.Count < 6; first += Count)

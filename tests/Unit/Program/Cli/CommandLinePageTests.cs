@@ -40,6 +40,10 @@ public sealed class CommandLinePageTests
             Without `--wait` or `--redundant`, `status` exits with 0 in each state, and so does `sessions why`. `backup`, `restore` and `repair` exit with 78
             on another engine than the embedded store.
 
+            `sessions why` searches all databases, renews nothing, and never prints or logs a key or a value. It rounds a TTL above 34 minutes by up to 2 %.
+            Its JSON has those fields that have a value: `state`, `summary`, `notes`, `database`, `otherDatabases`, `expiresAt`, `endedAt`, `ttlSeconds`, `by`
+            and `failedAt`.
+
             ## Options of several commands
 
             Give a command the same `--port`, `--data` or `--config` as `serve`. It then finds `admin.socket`, by default `PORT.sock` in `/run/holdfast` or
@@ -82,7 +86,11 @@ public sealed class CommandLinePageTests
 
     private static string LineOf(Option option)
     {
-        var value = option.ValueType == typeof(bool) ? "" : $" {option.HelpName ?? "VALUE"}";
+        var name = option.HelpName ?? "VALUE";
+        var value =
+            option.ValueType == typeof(bool) ? ""
+            : option.Arity.Equals(ArgumentArity.ZeroOrOne) ? $" [{name}]"
+            : $" {name}";
         return $"- `{string.Join(", ", option.Aliases.Append(option.Name))}{value}`: {option.Description}\n";
     }
 }
