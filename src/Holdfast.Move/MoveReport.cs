@@ -83,7 +83,7 @@ internal static class MoveReport
             _ => $"The move is done. Read its warnings before the old store {move.Source} goes.",
         };
         return isConfigured
-            ? $"{end} Remove --from or move.from at the next restart. Make a new backup, because earlier ones lack the moved sessions."
+            ? $"{end} Remove --from and all move.* settings at the next restart. Make a new backup, because earlier ones lack the moved sessions."
             : end;
     }
 

@@ -141,7 +141,7 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
             errors.Add(
                 (
                     Math.Max(number, 1),
-                    "the file lists no caller, so nobody could use the sessions; to revoke the last token, replace its line with a new one"
+                    "the file lists no caller; to revoke the last token, add one that nobody gets with 'holdfast token'"
                 )
             );
         }

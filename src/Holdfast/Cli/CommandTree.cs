@@ -10,7 +10,7 @@ internal static class CommandTree
           0   done; for serve and proxy: stopped in good order
           1   the storage could not be opened, an address could not be bound, a backup, restore or question to the running server failed,
               repair found damage, move check found what would not work, move finish switched nothing, or ok-to-stop says no
-          75  not now, ask again later (ok-to-stop, status --wait, move finish)
+          75  not now, ask again later (ok-to-stop, status --wait or --redundant, move finish)
           78  the configuration is wrong: every mistake is on standard error as FILE:LINE: key: message
         """;
 

@@ -122,7 +122,7 @@ internal static class TokenCommand
                 else
                 {
                     terminal.Error.WriteLine(
-                        $"Its hash is now in {path}. A running server reads it within seconds.",
+                        $"Its hash is now in {path}. A server with this access.file reads it within seconds. Setting access.file needs a restart.",
                         Style.Plain
                     );
                 }

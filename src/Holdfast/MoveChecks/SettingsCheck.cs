@@ -95,7 +95,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
         Propose(
             "move.from",
             $"\"{_url.ToString().Replace("://", $"://{user}", StringComparison.Ordinal)}\"",
-            "remove it after the move"
+            "remove all move.* settings after the move"
         );
         if (_url.Password is not null && options.Move.Password is null)
         {
