@@ -39,6 +39,9 @@ internal sealed class MessageComparison(Uri[] holdfast, Uri redis, int seed)
     private readonly Random _random = new(seed);
     private readonly List<string> _history = [];
 
+    /// <summary>Whether a delete replies before its event is sent. The next step then waits for that event.</summary>
+    public bool SendsEventsAfterReplies { get; init; }
+
     /// <summary>The first connection only publishes: Redis 7.0 puts a message to its own sender into the middle of a reply.</summary>
     public async Task RunAsync(int steps)
     {
@@ -51,7 +54,12 @@ internal sealed class MessageComparison(Uri[] holdfast, Uri redis, int seed)
             for (var step = 0; step < steps; step++)
             {
                 var actor = _random.Next(twins.Length + 2) is var drawn && drawn < twins.Length ? drawn : 0;
-                await CompareAsync(twins, actor, actor == 0 ? DrawForPublisher() : DrawForSubscriber());
+                var commands = actor == 0 ? DrawForPublisher() : DrawForSubscriber();
+                await CompareAsync(twins, actor, commands);
+                if (SendsEventsAfterReplies && s_deletes.Contains(commands))
+                {
+                    await WaitForEventsAsync(twins);
+                }
             }
 
             for (var actor = 1; actor < twins.Length; actor++)
@@ -88,6 +96,15 @@ internal sealed class MessageComparison(Uri[] holdfast, Uri redis, int seed)
             );
 
         static bool IsByPattern(WireReply reply) => reply.Items is [{ Head: "$8\r\npmessage\r\n" }, ..];
+    }
+
+    /// <summary>A PUBLISH waits behind the earlier events of its instance, but only if somebody listens.</summary>
+    private async Task WaitForEventsAsync(TwinConnection[] twins)
+    {
+        await using var listener = await TwinConnection.OpenAsync(holdfast[0], redis);
+        await CompareAsync([listener], 0, "SUBSCRIBE sent");
+        await CompareAsync([.. twins, listener], 0, "PUBLISH sent 1");
+        await CompareAsync([listener], 0, "UNSUBSCRIBE");
     }
 
     private async Task CompareAsync(TwinConnection[] twins, int actor, string commands)

@@ -29,6 +29,10 @@ public sealed class MessageComparisonTests
         await using var postgres = await RealPostgres.StartPrimaryAsync();
         await using var site = await MessagingSite.StartAsync(RealPostgres.UrlOf(postgres.Address));
 
-        await new MessageComparison([site.One, site.Other], redis.Address, TestRun.Seed).RunAsync(steps: 1500);
+        MessageComparison comparison = new([site.One, site.Other], redis.Address, TestRun.Seed)
+        {
+            SendsEventsAfterReplies = true,
+        };
+        await comparison.RunAsync(steps: 1500);
     }
 }
