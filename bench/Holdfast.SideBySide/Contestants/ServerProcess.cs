@@ -122,7 +122,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         return _process.WaitForExit(window) ? throw new InvalidOperationException("The server has ended.") : ProcessorTime - before;
     }
 
-    /// <summary>Asks the process to end, waits, and makes it end if it does not.</summary>
+    /// <summary>Sends SIGTERM, and kills the process after a timeout.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!_process.HasExited)
