@@ -88,6 +88,10 @@ public sealed partial class PackageTests : IDisposable
     {
         ProcessStartInfo start = new(command, arguments) { RedirectStandardOutput = true };
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1"; // a node that stays would keep the output open
+        // These only save processor time. The native program has the same code with and without them.
+        start.Environment["DOTNET_GCgen0size"] = "10000000"; // hexadecimal: 256 MiB
+        start.Environment["DOTNET_gcConcurrent"] = "0";
+        start.Environment["DPKG_DEB_COMPRESSOR_LEVEL"] = "0";
         using Process process = Process.Start(start)!;
         // Beside the other tests, the native compiler can need longer than the limit of a wait. ./test ends a run that hangs.
         string output = await process.StandardOutput.ReadToEndAsync();
