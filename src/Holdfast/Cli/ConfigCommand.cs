@@ -10,6 +10,8 @@ namespace Holdfast.Cli;
 /// <summary><c>holdfast config</c>: looks at a configuration without starting anything.</summary>
 internal static class ConfigCommand
 {
+    private const string UsualFile = "holdfast.yaml";
+
     private static readonly Option<string?> s_file = new("--config", "-c")
     {
         Description = "The configuration file (YAML; Kask's works unchanged). Without it, a built-in configuration is used.",
@@ -99,6 +101,15 @@ internal static class ConfigCommand
     public static LoadedConfiguration? LoadToServe(Terminal terminal, ParseResult parsed) =>
         Load(terminal, parsed, checksListeners: true) is { } configuration && CheckAccessFile(terminal, configuration) ? configuration : null;
 
+    /// <summary>An operator may have put a password into the file, and believe that the server asks for it.</summary>
+    public static void WarnOfUnreadFile(Terminal terminal, ParseResult parsed)
+    {
+        if (FileOf(parsed) is null && File.Exists(UsualFile))
+        {
+            Print(terminal, [$"warning: {UsualFile} in this folder is not read: to use it, add --config {UsualFile}"]);
+        }
+    }
+
     /// <summary>The loader's warnings, and those that depend on the features of the engine.</summary>
     internal static IEnumerable<string> FindWarnings(LoadedConfiguration configuration)
     {
@@ -147,6 +158,7 @@ internal static class ConfigCommand
         AddServeOptions(check);
         check.SetAction(parsed =>
         {
+            WarnOfUnreadFile(terminal, parsed);
             if (Load(terminal, parsed, needsSecrets: false, checksListeners: true) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;

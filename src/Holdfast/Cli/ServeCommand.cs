@@ -26,6 +26,7 @@ internal static class ServeCommand
     {
         StoredSockets.TakeOver();
         var file = ConfigCommand.FileOf(parsed);
+        ConfigCommand.WarnOfUnreadFile(terminal, parsed);
         if (ConfigCommand.LoadToServe(terminal, parsed) is not { } configuration)
         {
             return ExitCode.BadConfiguration;
