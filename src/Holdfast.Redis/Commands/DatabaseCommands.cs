@@ -110,7 +110,7 @@ internal static class DatabaseCommands
         if (call.Server.Sessions.Listing is not { CanList: true })
         {
             throw Errors.NotOffered(
-                "Holdfast stores no keys, so it cannot list them",
+                "Holdfast stores no key names, so it cannot list them",
                 "Set listing.key_file. 'holdfast listing-key FILE' creates its file. The flag --listing does both."
             );
         }
