@@ -69,7 +69,7 @@ public sealed class ProxyUnitTests : IDisposable
         await using RealSystemd systemd = await ServeAsync();
         long firstStart = await TimeOfAsync("ActiveEnter", Unit);
 
-        await systemd.RunCommandsOfAsync(manual.Split("To upgrade, ")[1].Split("\n#")[0]);
+        await systemd.RunCommandsOfAsync(manual.Split("### Without apt")[1].Split("\n#")[0]);
 
         Assert.InRange(await TimeOfAsync("ActiveEnter", Unit), firstStart + 1, await TimeOfAsync("ActiveExit", "holdfast"));
 
