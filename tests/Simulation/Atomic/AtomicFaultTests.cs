@@ -57,11 +57,15 @@ public sealed class AtomicFaultTests
         );
         Assert.All(counted, count => Assert.InRange(count, 20, int.MaxValue));
 
-        // Paxos waits for a silent node whenever the other two disagree. So a write that competes can reach its deadline.
-        Assert.True(
-            _doubts.Count <= (fault is "pause" or "cut" or "rejoin-blind" ? 1 : 0),
-            string.Join('\n', [.. _doubts, site.Log])
-        );
+        // Paxos waits for a silent node unless the other two accept. So a write that competes can reach its deadline.
+        // A killed node is silent too, until gossip convicts it. But the loss of its connections must leave no doubt.
+        var doubtsMax = fault switch
+        {
+            "pause" or "cut" or "rejoin-blind" => 1,
+            "kill" when _doubts.TrueForAll(doubt => doubt.Contains("AttemptTimeout", StringComparison.Ordinal)) => 1,
+            _ => 0,
+        };
+        Assert.True(_doubts.Count <= doubtsMax, string.Join('\n', [.. _doubts, site.Log]));
 
         async Task VisitAsync(IEntryStore store, int key)
         {
