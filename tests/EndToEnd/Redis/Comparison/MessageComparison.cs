@@ -98,7 +98,7 @@ internal sealed class MessageComparison(Uri[] holdfast, Uri redis, int seed)
         static bool IsByPattern(WireReply reply) => reply.Items is [{ Head: "$8\r\npmessage\r\n" }, ..];
     }
 
-    /// <summary>A PUBLISH waits behind the earlier events of its instance, but only if somebody listens.</summary>
+    /// <summary>If a channel has a subscriber, PUBLISH waits until the instance has sent its earlier events.</summary>
     private async Task WaitForEventsAsync(TwinConnection[] twins)
     {
         await using var listener = await TwinConnection.OpenAsync(holdfast[0], redis);
