@@ -137,6 +137,8 @@ public sealed class ReleasedSurfaceTests : IDisposable
         const string Rights = "read,write,delete,list,flush";
         Uri sentinel = new($"redis://127.0.0.1:{Ports.Free()}");
         await using HoldfastProcess server = await StartAsync(
+            ("HOLDFAST__BACKUP__PATH", _folder.Combine("backups")),
+            ("HOLDFAST__REDIS__DATABASES", "1024"),
             ("HOLDFAST__REDIS__SENTINEL_PORT", $"{sentinel.Port}"),
             ("HOLDFAST__ACCESS__FILE", _folder.Write("access", AccessList.Format("user", "token"u8.ToArray(), Rights, []))),
             ("HOLDFAST__LISTING__KEY_FILE", _folder.Write("listing.key", new string('k', 32)))
@@ -156,7 +158,7 @@ public sealed class ReleasedSurfaceTests : IDisposable
         foreach (string line in ReleasedList.Read(list))
         {
             string reply = await redis.AskAsync(line.Split(' '));
-            if (reply.StartsWith('-'))
+            if (reply.StartsWith('-') && reply != "-ERR Background save already in progress\r\n")
             {
                 gone.Add($"{line}: {reply}");
             }

@@ -11,18 +11,21 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Released;
 
-/// <summary>What 0.3.0 and 0.4.0 wrote on each engine opens whole. <c>Stores/README.md</c> lists the entries.</summary>
+/// <summary>What the releases from 0.3.0 on wrote on each engine opens whole. <c>Stores/README.md</c> lists the entries.</summary>
 /// <remarks>The entries that expire are read first, with the clock of their day. The program then serves the others.</remarks>
 public sealed class StoresOfEachEngineTests
 {
     private static readonly (string, string) s_listingKey = ("HOLDFAST__LISTING__KEY_FILE", StoreFiles.PathOf("listing.key"));
     private static readonly (string, string) s_redis = ("HOLDFAST__REDIS__LISTEN_PORT", "0");
+    private static readonly (string, string) s_databases = ("HOLDFAST__REDIS__DATABASES", "1024");
 
     [Theory]
     [InlineData("0.3.0", "format-3-data", "$15 only in the log")]
     [InlineData("0.3.0", "format-3-backup", "$-1")]
     [InlineData("0.4.0", "format-5-data", "$15 only in the log")]
     [InlineData("0.4.0", "format-4-backup", "$-1")]
+    [InlineData("0.5.0", "format-7-data", "$15 only in the log")]
+    [InlineData("0.5.0", "format-6-backup", "$-1")]
     public async Task The_embedded_store_has_every_entry(string release, string files, string afterBackup)
     {
         using TemporaryFolder folder = new();
@@ -39,22 +42,31 @@ public sealed class StoresOfEachEngineTests
 
         await using HoldfastProcess server = await HoldfastProcess.StartAsync(
             data,
-            environment: [s_redis, s_listingKey, HoldfastProcess.LongDeadline]
+            environment: [s_redis, s_listingKey, s_databases, HoldfastProcess.LongDeadline]
         );
         await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
         Assert.Equal(afterBackup, await AskAsync(redis, "GETDEL after-backup"));
         await AssertLastingEntriesAsync(server, release);
-        if (release != "0.3.0")
+        if (release == "0.4.0")
         {
             await AssertEditedEntriesAsync(redis, isBackup);
         }
+        else if (release == "0.5.0")
+        {
+            await AssertPagesAndHighDatabasesAsync(server, isBackup);
+        }
 
-        Assert.EndsWith("format 5\n", File.ReadAllText(Path.Combine(data, "FORMAT")), StringComparison.Ordinal);
+        Assert.EndsWith(
+            release == "0.5.0" ? "format 7\n" : "format 5\n",
+            File.ReadAllText(Path.Combine(data, "FORMAT")),
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
     [InlineData("0.3.0", "postgres-format-1")]
     [InlineData("0.4.0", "postgres-of-0.4.0")]
+    [InlineData("0.5.0", "postgres-of-0.5.0")]
     public async Task A_dump_of_PostgreSQL_has_every_entry(string release, string files)
     {
         await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
@@ -72,9 +84,14 @@ public sealed class StoresOfEachEngineTests
         await using HoldfastProcess server = await HoldfastProcess.StartOnPostgresAsync(
             url,
             s_listingKey,
-            ("HOLDFAST__POSTGRES__TIMEOUT", "5m")
+            ("HOLDFAST__POSTGRES__TIMEOUT", "5m"),
+            s_databases
         );
         await AssertLastingEntriesAsync(server, release);
+        if (release == "0.5.0")
+        {
+            await AssertPagesAndHighDatabasesAsync(server, isBackup: false);
+        }
     }
 
     [Theory]
@@ -110,7 +127,14 @@ public sealed class StoresOfEachEngineTests
     }
 
     private static DateTimeOffset WrittenBy(string release) =>
-        DateTimeOffset.FromUnixTimeSeconds(release == "0.3.0" ? 1_798_284_294 : 1_798_677_721);
+        DateTimeOffset.FromUnixTimeSeconds(
+            release switch
+            {
+                "0.3.0" => 1_798_284_294,
+                "0.4.0" => 1_798_677_721,
+                _ => 1_798_832_541,
+            }
+        );
 
     private static async Task InsertRowsAsync(CqlClusterOptions client, string files)
     {
@@ -154,6 +178,44 @@ public sealed class StoresOfEachEngineTests
 
         Assert.InRange(TimeSpan.FromMilliseconds((tombstone?.EndsAtMs ?? 0) - writtenMs).TotalMinutes, 30, 90);
         Assert.Null(await store.Read(Tombstones.FinalKeyOf(EntryCalls.Key("sess:live"))));
+        if (release == "0.5.0")
+        {
+            await AssertTombstoneAsync(store, new((byte[])[.. Tombstone.KeyPrefix, .. "deleted"u8]), writtenMs);
+            await AssertTombstoneAsync(store, Tombstones.KeyOfFlush(17), writtenMs);
+        }
+    }
+
+    private static async Task AssertTombstoneAsync(IEntryStore store, SessionKey key, long writtenMs)
+    {
+        using var value = (await store.ReadAsync(key, CancellationToken.None)).Entry?.Value;
+        Assert.NotNull(value);
+        var tombstone = Tombstone.Decode(value.ToMemory().Span);
+        Assert.Equal(TombstoneKind.Logout, tombstone.Kind);
+        Assert.InRange(tombstone.ArrivedAtMs - writtenMs, 0, 63_000);
+    }
+
+    private static async Task AssertPagesAndHighDatabasesAsync(HoldfastProcess server, bool isBackup)
+    {
+        var numbers = Enumerable.Range(0, 500).Skip(isBackup ? 0 : 1).ToList();
+        var (items, pairs) = (numbers.Select(number => $"{number:D40}"), numbers.Select(number => $"{number:D40} {number}"));
+        await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
+
+        Assert.Equal(pairs, (await ReadAsync("HGETALL paged:hash", 2)).Order(StringComparer.Ordinal));
+        Assert.Equal(items, await ReadAsync("LRANGE paged:list 0 -1", 1));
+        Assert.Equal(pairs, await ReadAsync("ZRANGE paged:zset 0 -1 WITHSCORES", 2));
+        Assert.Equal(
+            ["+OK", "$14\r\nin database 16", "+OK", "$-1", "+OK"],
+            await redis.PipelineAsync("SELECT 16", "GET string", "SELECT 17", "GET flushed", "SELECT 1023")
+        );
+        Assert.Equal(["paged:set"], await ReadAsync("KEYS *", 1));
+        Assert.Equal(items, (await ReadAsync("SMEMBERS paged:set", 1)).Order(StringComparer.Ordinal));
+
+        async Task<IEnumerable<string>> ReadAsync(string command, int wordsPerItem) =>
+            (await AskAsync(redis, command))
+                .Split(' ')
+                .Where(word => word[0] is not ('*' or '$'))
+                .Chunk(wordsPerItem)
+                .Select(words => string.Join(' ', words));
     }
 
     /// <summary>The edits of the hash lie in a table file. The other changes are only in the journal.</summary>

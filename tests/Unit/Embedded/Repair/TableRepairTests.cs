@@ -161,6 +161,7 @@ public sealed class TableRepairTests : IDisposable
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]
+    [InlineData(7)]
     public void The_files_of_each_release_can_be_read(int format)
     {
         var source = RepositoryRoot.Combine("tests", "EndToEnd", "Released", "Stores", $"format-{format}-data");
