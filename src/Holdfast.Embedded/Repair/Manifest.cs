@@ -62,6 +62,9 @@ internal sealed class Manifest
     /// <summary>The table files by number, with the times of their creation.</summary>
     public Dictionary<long, DateTimeOffset?> Tables { get; } = [];
 
+    /// <summary>By the number of the table file.</summary>
+    public Dictionary<long, TableBounds> Bounds { get; } = [];
+
     /// <summary>The table files that compactions have replaced. A crash can leave them behind.</summary>
     public HashSet<long> Replaced { get; } = [];
 
@@ -115,8 +118,7 @@ internal sealed class Manifest
         edit.Varint(); // the level
         long number = edit.Varint();
         edit.Varint(); // the size
-        edit.Counted(); // the first and the last key
-        edit.Counted();
+        Bounds[number] = new(Row.Of((edit.Counted().ToArray(), default)), Row.Of((edit.Counted().ToArray(), default)));
         edit.Varint(); // the first and the last sequence number
         edit.Varint();
         Tables[number] = null;

@@ -15,6 +15,9 @@ internal enum RowKind : byte
 /// <summary>One version of a key in RocksDB. The one with the highest sequence number counts.</summary>
 internal sealed record Row(ReadOnlyMemory<byte> Key, long Sequence, RowKind Kind, ReadOnlyMemory<byte> Value)
 {
+    /// <summary>The number of its table file. A later file has a higher one.</summary>
+    public long File { get; init; }
+
     /// <summary>By key, and then the newest first.</summary>
     public static Comparer<Row> Order { get; } =
         Comparer<Row>.Create(
@@ -31,7 +34,7 @@ internal sealed record Row(ReadOnlyMemory<byte> Key, long Sequence, RowKind Kind
         return new(pair.Key.AsMemory(..^sizeof(long)), trailer >>> 8, (RowKind)(byte)trailer, pair.Value);
     }
 
-    /// <summary>Only for a <see cref="RowKind.DeleteRange"/>.</summary>
+    /// <summary>Only for a <see cref="RowKind.DeleteRange"/>. <see cref="SalvagedFlushes"/> knows whether it deletes the other row.</summary>
     public bool Covers(Row other) =>
         other.Sequence < Sequence
         && other.Key.Span.SequenceCompareTo(Key.Span) >= 0

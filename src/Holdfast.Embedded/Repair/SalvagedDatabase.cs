@@ -4,12 +4,15 @@ using Holdfast.Embedded.RocksDb;
 
 namespace Holdfast.Embedded.Repair;
 
-/// <summary>All that can be read of RocksDB's files, without RocksDB. It changes no file.</summary>
-internal sealed class SalvagedDatabase
+/// <summary>All that can be read of RocksDB's files. It changes no file.</summary>
+internal sealed class SalvagedDatabase : IDisposable
 {
     private readonly List<SalvagedTable> _tables = [];
-    private readonly List<Row> _flushes = [];
+    private readonly SalvagedFlushes _flushes = new();
     private readonly List<Row> _logged = [];
+
+    /// <summary>Null if RocksDB cannot open the files, or would miss some of their writes.</summary>
+    private RocksDatabase? _rocks;
     private long _markSequence = -1;
     private bool _isMarkedAsNew;
 
@@ -33,14 +36,12 @@ internal sealed class SalvagedDatabase
         ];
         Findings.AddRange(missing);
         Add(manifest.Damage);
-        if (Findings.Count == 0 && !manifest.IsTorn)
-        {
-            Add(AskRocksDb(folder, hasOwnLog: surelyMerged is null));
-        }
+        Damage? refusal = manifest.Damage is null && missing is [] ? OpenRocksDb(folder, hasOwnLog: surelyMerged is null) : null;
+        Add(Findings.Count == 0 && !manifest.IsTorn ? refusal : null);
 
         // A file that a whole manifest does not list is the leftover of a crash. But a manifest that has lost its end looks whole.
         bool isBehind = Merged < surelyMerged;
-        if (isBehind || Findings.Count > _tables.Count(table => table.Damage is not null))
+        if (isBehind || HasDamageBeyondTables)
         {
             ReadTables(byListed[false], cancellationToken);
         }
@@ -70,6 +71,27 @@ internal sealed class SalvagedDatabase
         {
             ReadLogs(Numbered(files, ".log").FindAll(log => Manifest.NumberOf(log) >= manifest.FirstLog));
         }
+
+        if (isBehind || HasDamageBeyondTables)
+        {
+            CloseRocksDb();
+        }
+
+        _tables.ForEach(table => _flushes.Add(table, manifest.Bounds.GetValueOrDefault(table.Number)));
+        if (
+            _flushes.LacksBounds
+            && ReadNewestRows().Count(row => row.Kind == RowKind.Put && _flushes.Deletes(row) is null) is > 0 and var unsure
+        )
+        {
+            Add(
+                new(
+                    manifest.Path,
+                    $"only this file could tell whether {unsure} entries were written before or after a flush. The repair keeps "
+                        + "them, which can undo a part of that flush",
+                    default(Period)
+                )
+            );
+        }
     }
 
     public List<Damage> Findings { get; } = [];
@@ -85,8 +107,39 @@ internal sealed class SalvagedDatabase
     /// <summary>The most that <see cref="ReadEntries"/> returns.</summary>
     public long Bytes => _tables.Sum(table => table.Bytes) + _logged.Sum(row => (long)row.Key.Length + row.Value.Length);
 
+    private bool HasDamageBeyondTables => Findings.Count > _tables.Count(table => table.Damage is not null);
+
     /// <summary>The newest row of each key that is neither deleted nor flushed, in the order of the keys.</summary>
-    public IEnumerable<Row> ReadEntries()
+    public IEnumerable<Row> ReadEntries() => ReadNewestRows().Select(Resolve).OfType<Row>();
+
+    public void Dispose() => CloseRocksDb();
+
+    private void CloseRocksDb()
+    {
+        _rocks?.Dispose();
+        _rocks = null;
+    }
+
+    /// <summary>RocksDB decides for each key that it can still read. Returns null for a key without a value.</summary>
+    private Row? Resolve(Row newest)
+    {
+        try
+        {
+            if (_rocks is not null)
+            {
+                using PinnedEntry entry = _rocks.GetStored(newest.Key.Span, snapshot: null);
+                return entry.Bytes.IsEmpty ? null : newest with { Kind = RowKind.Put, Value = entry.Bytes.ToArray() };
+            }
+        }
+        catch (RocksDbException)
+        {
+            // The findings name the damaged file.
+        }
+
+        return newest.Kind == RowKind.Put && _flushes.Deletes(newest) is not true ? newest : null;
+    }
+
+    private IEnumerable<Row> ReadNewestRows()
     {
         List<IEnumerator<Row>> sources =
         [
@@ -105,11 +158,7 @@ internal sealed class SalvagedDatabase
                 last = row.Key
             )
             {
-                if (
-                    row.Kind == RowKind.Put
-                    && !row.Key.Span.SequenceEqual(last.Span)
-                    && !_flushes.Exists(flush => flush.Covers(row))
-                )
+                if (!row.Key.Span.SequenceEqual(last.Span))
                 {
                     yield return row;
                 }
@@ -129,15 +178,15 @@ internal sealed class SalvagedDatabase
     private static List<string> Numbered(string[] files, string extension) =>
         [.. files.Where(file => Path.GetExtension(file) == extension && Manifest.NumberOf(file) >= 0).OrderBy(Manifest.NumberOf)];
 
-    /// <summary>A repair must not call a database whole that a start refuses.</summary>
-    private static Damage? AskRocksDb(string folder, bool hasOwnLog)
+    /// <summary>Returns RocksDB's refusal, because a repair must not call a database whole that a start refuses.</summary>
+    private Damage? OpenRocksDb(string folder, bool hasOwnLog)
     {
         try
         {
-            RocksDatabase.OpenReadOnly(folder, hasOwnLog).Dispose();
+            _rocks = RocksDatabase.OpenReadOnly(folder, hasOwnLog);
             return null;
         }
-        catch (RocksDbException error) when (IoErrorAdvice.RemedyFor(error.Message) is null)
+        catch (RocksDbException error) when (Findings.Count > 0 || IoErrorAdvice.RemedyFor(error.Message) is null)
         {
             return new(folder, $"RocksDB refuses it: {error.SafeMessage.TrimEnd('.')}", default(Period));
         }
@@ -166,6 +215,7 @@ internal sealed class SalvagedDatabase
             Add(log.Check.TornAt is null ? damage : null);
             torn = log.Check.TornAt is null ? null : damage;
             rows.ForEach(row => Note(row, made));
+            rows.FindAll(row => row.Kind == RowKind.DeleteRange).ForEach(_flushes.Add);
             _logged.AddRange(rows.Where(row => row.Kind != RowKind.DeleteRange));
         }
     }
@@ -174,15 +224,12 @@ internal sealed class SalvagedDatabase
     private void Note(Row row, DateTimeOffset made)
     {
         _isMarkedAsNew |= row.Key.Span.SequenceEqual(OwnEntries.NewMarkKey.Span);
-        if (row.Kind == RowKind.DeleteRange)
+        if (row.Kind != RowKind.Put)
         {
-            _flushes.Add(row with { Value = row.Value.ToArray() });
+            return;
         }
-        else if (
-            row.Kind == RowKind.Put
-            && row.Sequence > _markSequence
-            && row.Key.Span.SequenceEqual(OwnEntries.MergeMarkKey.Span)
-        )
+
+        if (row.Sequence > _markSequence && row.Key.Span.SequenceEqual(OwnEntries.MergeMarkKey.Span))
         {
             (Merged, _markSequence) = (MergeMark.Parse(row.Value.Span).Generation, row.Sequence);
         }

@@ -15,18 +15,30 @@ internal sealed class SalvagedTable
         byte[] file = DamagedFile.Read(path);
         TableTail? tail = TableTail.Parse(file);
         (_path, _salt) = (path, tail?.Salt ?? FindSalt(file));
+        Number = Manifest.NumberOf(path);
         DateTimeOffset? oldest = null;
         for (int at = 0; at < file.Length; at++)
         {
-            if (ParseValid(file.AsMemory(at), at) is not { HasRows: true } block)
+            if (ParseValid(file.AsMemory(at), at) is not { } block)
             {
                 continue;
             }
 
-            List<Row> rows = block.Pairs.ConvertAll(Row.Of);
-            rows.ForEach(visit);
-            if (rows[0].Kind != RowKind.DeleteRange)
+            if (!block.HasRows)
             {
+                IsFromMemory |= block.Pairs.Exists(IsTimeOfMemtable);
+                continue;
+            }
+
+            List<Row> rows = block.Pairs.ConvertAll(RowOf);
+            rows.ForEach(visit);
+            if (rows[0].Kind == RowKind.DeleteRange)
+            {
+                Flushes.AddRange(rows.Select(row => row with { Value = row.Value.ToArray() }));
+            }
+            else
+            {
+                BoundsOfRows = new(BoundsOfRows?.First ?? rows[0] with { Value = default }, rows[^1] with { Value = default });
                 _blocks.Add((at, block.Length));
                 rows.ForEach(row => oldest = WriteTime.Earlier(oldest, WriteTime.Of(row.Key.Span, row.Value.Span).From));
             }
@@ -59,6 +71,16 @@ internal sealed class SalvagedTable
 
     public Damage? Damage { get; }
 
+    public long Number { get; }
+
+    public List<Row> Flushes { get; } = [];
+
+    /// <summary>Of the readable puts and deletes; null without any.</summary>
+    public TableBounds? BoundsOfRows { get; }
+
+    /// <summary>True if the file is known to come from RocksDB's memory, and not from a compaction.</summary>
+    public bool IsFromMemory { get; }
+
     public long Bytes => _blocks.Sum(block => (long)block.Length);
 
     /// <summary>Reads the puts and deletes again, in <see cref="Row.Order"/>.</summary>
@@ -72,7 +94,7 @@ internal sealed class SalvagedTable
                 ?? throw new IOException(
                     $"{_path}: has changed during the repair. Copy the data folder to another disk, and repair it there."
                 );
-            foreach (Row row in block.Pairs.Select(Row.Of))
+            foreach (Row row in block.Pairs.Select(RowOf))
             {
                 yield return row;
             }
@@ -97,6 +119,12 @@ internal sealed class SalvagedTable
 
         return null;
     }
+
+    /// <summary>A compaction sets this property to 0.</summary>
+    private static bool IsTimeOfMemtable((byte[] Name, ReadOnlyMemory<byte> Value) property) =>
+        property.Name.AsSpan().SequenceEqual("rocksdb.oldest.key.time"u8) && property.Value.Span is not [0];
+
+    private Row RowOf((byte[] Key, ReadOnlyMemory<byte> Value) pair) => Row.Of(pair) with { File = Number };
 
     private TableBlock? ParseValid(ReadOnlyMemory<byte> bytes, int position) =>
         TableBlock.Parse(bytes) is { } block && TableBlock.SaltOf(bytes.Span[..block.Length], position) == _salt ? block : null;

@@ -8,9 +8,9 @@ namespace Holdfast.Embedded.Repair;
 
 /// <summary>Examines a closed store, and makes a new one of all that can be read.</summary>
 /// <remarks>
-/// The repair reads the files itself, because RocksDB needs a table file's footer and index, and its iterators end at a damaged
-/// block. Each dropped block could hold logouts. Sequence numbers order the versions of a key, so the manifest only tells which
-/// files are missing or left over. <c>TableRepairTests</c> fails if a new RocksDB changes its formats. Each failure is a
+/// The repair finds the keys in the files itself, because RocksDB's iterators end at a damaged block. RocksDB then reads each key. Where
+/// it cannot, as without a file's footer or index, the readable row with the highest sequence number counts. Each dropped block could
+/// hold logouts. <c>TableRepairTests</c> and <c>LeveledRepairTests</c> fail if a new RocksDB changes its formats. Each failure is a
 /// <see cref="StoreOpenException"/>, or one of the <see cref="DiskErrors"/>.
 /// </remarks>
 internal sealed class StoreRepair : IDisposable
@@ -88,6 +88,7 @@ internal sealed class StoreRepair : IDisposable
             }
 
             Write(target, cancellationToken);
+            _database.Dispose(); // Windows cannot move open files
             _swap.Commit();
         }
         finally
@@ -98,6 +99,7 @@ internal sealed class StoreRepair : IDisposable
 
     public void Dispose()
     {
+        _database?.Dispose();
         _journal?.Dispose();
         _folder.Dispose();
     }
