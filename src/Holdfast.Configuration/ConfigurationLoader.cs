@@ -29,39 +29,6 @@ internal sealed record LoadedConfiguration(
     public IReadOnlyList<string> ListenerWarnings { get; init; } = [];
 
     public SettingSource SourceOf(string path) => Sources.GetValueOrDefault(path, SettingSource.Default);
-
-    /// <summary>Returns YAML that can be loaded again. Each line has a comment with the value's source.</summary>
-    public IEnumerable<(string Setting, string Comment)> Show()
-    {
-        HashSet<string> opened = new(StringComparer.Ordinal);
-        foreach (var setting in Settings.All.Where(IsInUse))
-        {
-            foreach (var section in setting.Sections.Where(opened.Add))
-            {
-                yield return ($"{Indent(section)}:", "");
-            }
-
-            var value = setting.Show(Options);
-            var shown = value is null ? "" : setting.IsSecret ? $" \"{SettingFormat.Mask}\"" : $" {value}";
-            yield return ($"{Indent(setting.Path)}:{shown}", $"  # {(value is null ? "not set" : SourceOf(setting.Path).Place)}");
-            if (!SourceOf(setting.Path).IsExplicit && ConfigurationRules.DescribeRedisDefault(setting.Path, Options) is { } other)
-            {
-                var margin = new string(' ', 2 * setting.Sections.Count());
-                yield return (margin, $"# Redis clients: {other}.");
-                yield return (margin, $"# In a file, the line of {setting.Key} holds for them too.");
-            }
-        }
-
-        bool IsInUse(Setting setting) => setting.Sections.FirstOrDefault() switch
-        {
-            "cassandra" => Options.Cassandra is not null,
-            "proxy" => Options.Proxy.IsSet,
-            "postgres" => Sources.Keys.Any(path => path.StartsWith("postgres.", StringComparison.Ordinal)),
-            _ => true,
-        };
-
-        static string Indent(string path) => new string(' ', 2 * path.Count(letter => letter == '.')) + path[(path.LastIndexOf('.') + 1)..];
-    }
 }
 
 /// <summary>Fills the options from a YAML file and the environment. It continues after an error, so that a user sees all errors at once.</summary>

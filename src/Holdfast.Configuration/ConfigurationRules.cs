@@ -59,14 +59,18 @@ internal static class ConfigurationRules
         }
     }
 
-    /// <summary>What holds for Redis clients while a setting is not set; null if that is the same as for HTTP.</summary>
-    public static string? DescribeRedisDefault(string path, HoldfastOptions options) => path switch
+    /// <summary>What holds only while a setting is not set; null if a file may as well give its default.</summary>
+    public static string? DescribeUnset(string path, HoldfastOptions options) => path switch
     {
-        "limits.max_value_bytes" => $"{options.Redis.MaxValueBytes / 1024 / 1024}MiB",
-        "limits.max_ttl" => "any TTL",
-        "default_ttl" when options.Redis.DefaultTtl is null && options.Storage.Engine == StorageEngine.Embedded =>
-            "no expiry, unless version 0.2 or older made the store",
-        "default_ttl" when options.Redis.DefaultTtl is null && options.Storage.Engine == StorageEngine.Postgres => "no expiry",
+        "base_uri" => "/v1/ works too",
+        "limits.max_value_bytes" => $"Redis clients: {options.Redis.MaxValueBytes / 1024 / 1024}MiB",
+        "limits.max_ttl" => "Redis clients: any TTL",
+        "default_ttl" when options.Redis.DefaultTtl is null => options.Storage.Engine switch
+        {
+            StorageEngine.Embedded => "Redis clients: no expiry, unless version 0.2 or older made the store",
+            StorageEngine.Postgres => "Redis clients: no expiry",
+            _ => "also for Redis clients",
+        },
         _ => null,
     };
 

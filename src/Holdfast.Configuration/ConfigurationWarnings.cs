@@ -13,6 +13,7 @@ internal static class ConfigurationWarnings
             .. FindRepeated(written),
             .. FindExposed(written),
             .. FindPathsAsSecrets(written),
+            .. FindMasks(written),
             .. FindMisdirected(options, written),
         ];
 
@@ -252,6 +253,11 @@ internal static class ConfigurationWarnings
         where Path.IsPathRooted(one.Entry.Text) && File.Exists(one.Entry.Text)
         select $"{one.Source.Place}: {one.Entry.Path}: is the path of a file, and is taken as it stands: "
             + $"to use the file's content, set {one.Entry.Path}_file";
+
+    private static IEnumerable<string> FindMasks(IReadOnlyList<WrittenSetting> written) =>
+        from one in written
+        where one.Entry.Text == SettingFormat.Mask && Settings.ByPath.GetValueOrDefault(one.Entry.Path) is { IsSecret: true }
+        select $"{one.Source.Place}: {one.Entry.Path}: has the asterisks that 'config show' prints: give the secret, or remove the line";
 
     /// <summary>Every user of a machine can read the arguments of its processes.</summary>
     private static IEnumerable<string> FindExposed(IReadOnlyList<WrittenSetting> written) =>

@@ -90,11 +90,11 @@ public sealed class CommandLineTests : IDisposable
         var (exitCode, output, _) = await HoldfastProcess.RunAsync(_folder.Path, ["config", "show"], ("HOLDFAST__SHUTDOWN__DRAIN", "1s"));
 
         Assert.Equal(0, exitCode);
-        Assert.Matches(@"(?m)^base_uri: /sessions/v1/ +# default$", output);
+        Assert.Matches(@"(?m)^# base_uri: /sessions/v1/ +# default; /v1/ works too$", output);
         Assert.Matches(@"(?m)^listen_address: 127\.0\.0\.1 +# built-in:\d+$", output);
         Assert.Matches(@"(?m)^listen_port: 8080 +# built-in:\d+$", output);
         Assert.Matches(@"(?m)^  drain: 1s +# HOLDFAST__SHUTDOWN__DRAIN$", output);
-        Assert.Matches(@"(?m)^  max_ttl: 34560000 +# default$", output);
+        Assert.Matches(@"(?m)^  # max_ttl: 34560000 +# default; Redis clients: any TTL$", output);
     }
 
     [Fact]

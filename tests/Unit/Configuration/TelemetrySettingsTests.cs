@@ -1,3 +1,4 @@
+using Holdfast.Configuration;
 using OpenTelemetry.Exporter;
 using Xunit;
 

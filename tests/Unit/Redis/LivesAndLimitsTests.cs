@@ -80,10 +80,10 @@ public sealed class LivesAndLimitsTests
     {
         var shown = Show("");
 
-        Assert.Matches("default_ttl: 86400 .*\n# Redis clients: no expiry.*\n# In a file, the line of default_ttl holds", shown);
-        Assert.Matches("max_value_bytes: 1MiB .*\n  # Redis clients: 8MiB", shown);
-        Assert.Matches("max_ttl: 34560000 .*\n  # Redis clients: any TTL", shown);
-        Assert.DoesNotContain("Redis clients", Show(shown));
+        Assert.Matches("# default_ttl: 86400 .*Redis clients: no expiry", shown);
+        Assert.Matches("max_value_bytes: 1MiB .*Redis clients: 8MiB", shown);
+        Assert.Matches("max_ttl: 34560000 .*Redis clients: any TTL", shown);
+        Assert.DoesNotContain("Redis clients", Show("default_ttl: 5\nlimits: {max_ttl: 9, max_value_bytes: 9}"));
         Assert.DoesNotContain("no expiry", Show("redis.default_ttl: 70"));
 
         static string Show(string yaml) =>

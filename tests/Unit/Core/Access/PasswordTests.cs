@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Configuration;
 using Holdfast.Tests.Configuration;
 using Holdfast.Tests.Redis;
 using Microsoft.Extensions.Time.Testing;

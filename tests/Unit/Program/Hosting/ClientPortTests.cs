@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Security;
 using System.Net.Sockets;
+using Holdfast.Configuration;
 using Holdfast.Hosting;
 using Holdfast.Tests.Configuration;
 using Holdfast.Tests.Redis;
