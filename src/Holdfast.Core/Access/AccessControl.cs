@@ -33,6 +33,9 @@ internal sealed class AccessControl
     /// <summary>Whether callers can have tokens. The password counts as one.</summary>
     public bool HasTokens => _list is not null || _passwords is not null;
 
+    /// <summary>True if the access file is the only way to log in, and has only comments.</summary>
+    public bool AdmitsNobody => _list is { Count: 0 } && _passwords is null;
+
     /// <summary>Returns null if the configuration restricts nobody.</summary>
     /// <exception cref="IOException">The access file has errors.</exception>
     public static AccessControl? Create(AccessOptions options, TimeProvider time) =>

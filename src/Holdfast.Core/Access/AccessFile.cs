@@ -8,6 +8,9 @@ internal static class AccessFile
 {
     private const int MaxBytes = 4 * 1024 * 1024;
 
+    /// <summary>Keeps a file from becoming empty when its last token is deleted.</summary>
+    private const string Heading = "# The callers of Holdfast. To revoke a token, delete its line. Keep this comment.";
+
     /// <summary>Returns null if the file has errors.</summary>
     public static AccessList? Read(string path, out IReadOnlyList<string> errors)
     {
@@ -35,7 +38,8 @@ internal static class AccessFile
             var file = ReadText(stream);
             var lineEnd = file.Text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : LineEndOf(file.Text).ToString();
             var isLineOpen = file.Text.Length > 0 && file.Text[^1] != lineEnd[^1];
-            var added = (isLineOpen ? lineEnd : "") + line + lineEnd;
+            var heading = string.IsNullOrWhiteSpace(file.Text) ? Heading + lineEnd : "";
+            var added = (isLineOpen ? lineEnd : "") + heading + line + lineEnd;
             if (Parse(path, file.IsValid ? file with { Text = file.Text + added } : file, out var errors) is null)
             {
                 return errors;

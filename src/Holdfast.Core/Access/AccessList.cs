@@ -18,6 +18,8 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
     public const int TokenBytes = 32;
     public const int MaxNameLength = 64;
 
+    public const string NoCaller = "lists no caller, so every token is refused: add one with 'holdfast token NAME --add-to FILE'";
+
     public const string TokenMarker = "sha256:";
 
     /// <summary>Stands before the hash of a password. Unlike a token, a password can be guessed.</summary>
@@ -53,10 +55,11 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
     {
         Dictionary<string, Caller> callers = new(new ConstantTimeComparer());
         List<(int Line, string Message)> warnings = [];
-        var number = 0;
+        var (number, isBlank) = (0, true);
         foreach (var line in lines)
         {
             number++;
+            isBlank &= line.AsSpan().Trim(" \t").IsEmpty;
             var fields = AccessLine.Split(line);
             if (fields.Count == 0)
             {
@@ -135,15 +138,18 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
             }
         }
 
-        // An editor may have emptied the file to write it again.
-        if (callers.Count + errors.Count == 0)
+        if (isBlank) // an editor may have emptied the file to write it again
         {
             errors.Add(
                 (
-                    Math.Max(number, 1),
-                    "the file lists no caller; to revoke the last token, add one that nobody gets with 'holdfast token'"
+                    1,
+                    "the file is empty, which can be an accident; to admit no caller, write a comment into it, such as '# nobody'"
                 )
             );
+        }
+        else if (callers.Count == 0)
+        {
+            warnings.Add((1, $"the file {NoCaller}"));
         }
 
         return new(callers) { Warnings = warnings };

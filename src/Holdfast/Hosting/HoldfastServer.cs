@@ -334,7 +334,9 @@ internal sealed class HoldfastServer : IAsyncDisposable
         {
             ReadPasswords = doors.ReadPasswordUsage,
             ReadPorts = _kestrel.ReadUsage,
-            FindFileProblems = () => _files.Findings,
+            FindFileProblems = () => _access is { AdmitsNobody: true }
+                ? _files.Findings.Append(new(Impact.Warning, $"access.file {AccessList.NoCaller}."))
+                : _files.Findings,
         };
         _report!.ClientSource = reader.ReadForProxies;
         _peers?.ReadClientsFail = () => reader.FindClientFailures().Any();

@@ -83,11 +83,11 @@ public sealed class AccessListTests
     }
 
     [Fact]
-    public void A_file_without_callers_is_an_error()
+    public void A_blank_file_is_an_error()
     {
         List<(int Line, string Message)> errors = [];
 
-        AccessList.Parse(["", "# nobody"], errors);
+        AccessList.Parse(["", " "], errors);
 
         Assert.Contains("no caller", Assert.Single(errors).Message, StringComparison.Ordinal);
     }

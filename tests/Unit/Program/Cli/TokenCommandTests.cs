@@ -43,8 +43,8 @@ public sealed class TokenCommandTests : IDisposable
 
         Assert.Equal(0, exitCode);
         Assert.Equal(
-            AccessList.Format("wiki", Encoding.ASCII.GetBytes(output.TrimEnd()), "read", []) + "\n",
-                File.ReadAllText(_folder.Combine("access")));
+            [AccessList.Format("wiki", Encoding.ASCII.GetBytes(output.TrimEnd()), "read", []), ""],
+            File.ReadAllText(_folder.Combine("access")).Split('\n').SkipWhile(line => line.StartsWith('#')));
         Assert.True(File.GetUnixFileMode(_folder.Combine("access")).HasFlag(UnixFileMode.OtherRead));
     }
 
