@@ -10,73 +10,32 @@ namespace Holdfast.Admin;
 /// <param name="pages">Knows the size of the large collections. Null for a store without pages.</param>
 internal sealed class SessionCounter(SessionService service, PageSweeper? pages = null)
 {
-    /// <summary>The status and the metrics are needed most while the storage hangs.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
+    private SharedReading<SessionCount>? _counts;
 
-    private static readonly TimeSpan s_freshFor = TimeSpan.FromSeconds(5);
-
-    private readonly Lock _lock = new();
-    private Task<SessionCount>? _running;
-    private long _startedAt;
-    private volatile SessionCount _latest = SessionCount.Unknown("the first count is still running.");
+    private SharedReading<SessionCount> Counts =>
+        LazyInitializer.EnsureInitialized(ref _counts, () =>
+            new(TryCountAsync, SessionCount.Unknown("the first count is still running."), service.Time)
+        );
 
     /// <summary>Callers that come during a count share it. Never throws.</summary>
-    public Task<SessionCount> CountAsync()
-    {
-        lock (_lock)
-        {
-            if (_running is not { IsCompleted: false })
-            {
-                _startedAt = service.Time.GetTimestamp();
-                _running = CountAndKeepAsync();
-            }
+    public Task<SessionCount> CountAsync() => Counts.ReadAsync();
 
-            return _running;
-        }
-    }
+    /// <inheritdoc cref="SharedReading{T}.ReadSoonAsync"/>
+    public Task<SessionCount> ReadSoonAsync() => Counts.ReadSoonAsync();
 
-    /// <summary>Counts. If that takes long, the count goes on, and the caller gets the previous one.</summary>
-    public async Task<SessionCount> ReadSoonAsync()
-    {
-        Task counting = CountAsync();
-        var left = s_patience - SinceStart();
-        if (left > TimeSpan.Zero)
-        {
-            await counting.WaitAsync(left, service.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+    /// <inheritdoc cref="SharedReading{T}.ReadNow"/>
+    public SessionCount ReadNow() => Counts.ReadNow();
 
-        return _latest;
-    }
-
-    /// <summary>For a caller that cannot wait: returns the previous count, and begins one for the next call.</summary>
-    public SessionCount ReadNow()
-    {
-        if (SinceStart() > s_freshFor)
-        {
-            _ = CountAsync();
-        }
-
-        return _latest;
-    }
-
-    private TimeSpan SinceStart()
-    {
-        lock (_lock)
-        {
-            return _running is null ? TimeSpan.MaxValue : service.Time.GetElapsedTime(_startedAt);
-        }
-    }
-
-    private async Task<SessionCount> CountAndKeepAsync()
+    private async Task<SessionCount> TryCountAsync()
     {
         try
         {
-            return _latest = await SumUpAsync();
+            return await SumUpAsync();
         }
         catch (Exception fault)
         {
             service.Failures.Faulted(StoreOperation.Read, fault, null);
-            return _latest = SessionCount.Unknown("an internal error, see the log of Holdfast.");
+            return SessionCount.Unknown("an internal error, see the log of Holdfast.");
         }
     }
 

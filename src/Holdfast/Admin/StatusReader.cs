@@ -25,6 +25,12 @@ internal sealed class StatusReader(
     Func<Lockout?> findLockout
 )
 {
+    private readonly SharedReading<List<Finding>> _keyRings = new(
+        () => KeyRingFindings.ReadAsync(service, sessions.ReadNow()),
+        [],
+        service.Time
+    );
+
     public required Func<List<Usage>> ReadPasswords { private get; init; }
 
     public required Func<List<Usage>> ReadPorts { private get; init; }
@@ -40,6 +46,7 @@ internal sealed class StatusReader(
             await peers.WaitForFirstRoundAsync(cancellation);
         }
 
+        var keyRings = storage.Health == StatusHealth.Unavailable ? [] : await _keyRings.ReadRecentAsync();
         var (move, instances, users) = (mover.Describe(), peers?.Read() ?? [], service.Users.Read());
         var (state, summary, warnings) = StatusRule.Decide(
             [
@@ -51,6 +58,7 @@ internal sealed class StatusReader(
                 .. FindRefusedClients(),
                 .. PeerFindings.Of(instances),
                 .. FindFileProblems(),
+                .. keyRings,
             ],
             storage.Summary
         );

@@ -86,7 +86,22 @@ internal sealed class Application : IDisposable
         return new(store, Python, address => [Source("django_site.py"), "runserver", "--noreload", address]);
     }
 
-    public static Task<Application> AspNetCoreAsync(Uri store) => AspNetCoreAsync(store, Source("aspnetcore.cs"));
+    /// <summary>Its key ring has the set-up of the manual.</summary>
+    public static async Task<Application> AspNetCoreAsync(Uri store)
+    {
+        string page = File.ReadAllText(RepositoryRoot.Combine("docs", "operate", "security.md"));
+        string[] blocks = page.Split("### The key ring of ASP.NET Core")[1].Split("```");
+        Assert.Contains(blocks[3]["csharp".Length..], File.ReadAllText(Source("aspnetcore.cs")), StringComparison.Ordinal);
+        Application application = await AspNetCoreAsync(store, Source("aspnetcore.cs"));
+        (bool hasCertificate, string printed) = await ForeignProgram.RunAsync(
+            application._folder.Path,
+            "sh",
+            "-c",
+            blocks[1]["sh".Length..]
+        );
+        Assert.True(hasCertificate, printed);
+        return application;
+    }
 
     public static async Task<Application> AspNetCoreAsync(Uri store, string source)
     {

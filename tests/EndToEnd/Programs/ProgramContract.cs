@@ -106,8 +106,13 @@ public abstract class ProgramContract : IAsyncLifetime
         // A new process can read the cookie only with the key ring from the store.
         await application.StartAsync();
         Assert.Equal("ada 3", await browser.PressAsync("add"));
-        Assert.Equal(":1\r\n", await _store.AskAsync(0, "LLEN", "key-ring"));
-        Assert.Equal(":-1\r\n", await _store.AskAsync(0, "TTL", "key-ring"));
+        Assert.Equal(":1\r\n", await _store.AskAsync(0, "LLEN", "DataProtection-Keys"));
+        Assert.Equal(":-1\r\n", await _store.AskAsync(0, "TTL", "DataProtection-Keys"));
+        Assert.Contains(
+            "<encryptedSecret",
+            await _store.AskAsync(0, "LINDEX", "DataProtection-Keys", "0"),
+            StringComparison.Ordinal
+        );
         await LogOutAsync(browser);
         await _store.AssertNothingRefusedAsync();
     }

@@ -4,12 +4,16 @@
 #:package Microsoft.AspNetCore.DataProtection.StackExchangeRedis@8.0.34
 
 // ASP.NET Core with its key ring in the store, and with a cache package that writes sessions with a script.
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.DataProtection;
 using StackExchange.Redis;
 
 string store = $"{Environment.GetEnvironmentVariable("STORE")},connectTimeout=600000,syncTimeout=600000";
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddDataProtection().PersistKeysToStackExchangeRedis(ConnectionMultiplexer.Connect(store), "key-ring");
+builder
+    .Services.AddDataProtection()
+    .PersistKeysToStackExchangeRedis(ConnectionMultiplexer.Connect(store), "DataProtection-Keys")
+    .ProtectKeysWithCertificate(X509Certificate2.CreateFromPemFile("key-ring.crt", "key-ring.key"));
 builder.Services.AddStackExchangeRedisCache(options => options.Configuration = store);
 builder.Services.AddSession(options => options.IOTimeout = Timeout.InfiniteTimeSpan);
 
