@@ -23,4 +23,7 @@ internal enum Intent : byte
 
     /// <summary>Its script or MULTI has read or watched the key before any write, as some locks do.</summary>
     Look = 32,
+
+    /// <summary>It has taken items out of a collection, as a logout does with an index.</summary>
+    Remove = 64,
 }

@@ -87,6 +87,9 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether its change needs space.</summary>
     public bool Stores => Change is ChangeKind.Put or ChangeKind.Renew && DroppedBy is null;
 
+    /// <summary>Whether it stores a collection that has only lost items.</summary>
+    public bool OnlyShrinks => Change == ChangeKind.Put && (Intent & ~Intent.Look) == Intent.Remove;
+
     /// <summary>The id of the stored, paged collection that the commit edits or renews; null for none.</summary>
     public long? ChangedCollection => Value is PagedCollection paged && Stores ? StoredCollection.Of(paged).Id : null;
 

@@ -98,7 +98,7 @@ internal sealed partial class Transaction : IPageCalls
                 case (PagedCollection paged, false):
                     slot.Value = await paged.PackAsync(spareBytes: 0);
                     break;
-                case (CollectionValue packed, true):
+                case (CollectionValue packed, true) when !slot.OnlyShrinks: // a full disk has no room for the pages
                     slot.Paged = await SpreadAsync(slot.Key, packed);
                     break;
             }

@@ -40,7 +40,9 @@ internal sealed partial class Transaction
         {
             ChangeKind.Delete => slot.IsRenamed ? KeyWrite.Rename : KeyWrite.Delete,
             _ when !slot.Stores => KeyWrite.None,
-            _ => (slot.Intent & Intent.Edit) == 0 || slot.Value?.Kind == EntryKind.Hash ? KeyWrite.Save : KeyWrite.Edit,
+            _ => (slot.Intent & (Intent.Edit | Intent.Remove)) == 0 || slot.Value?.Kind == EntryKind.Hash
+                ? KeyWrite.Save
+                : KeyWrite.Edit,
         };
 
     /// <summary>Returns a history record for each deleted key and flushed database; null for none.</summary>

@@ -190,11 +190,11 @@ internal sealed class Batch : IWork, IDisposable
     {
         if (_commands.Count > 1 && failed.Error.Outcome == Outcome.OutOfSpace)
         {
-            // A logout alone needs no space. An edit of a value is not repeated, because the failed write may be in the journal.
+            // Alone, a logout and the removal from its index can use the disk's reserve. An edit in doubt must not run twice.
             for (var index = 0; index < _commands.Count; index++)
             {
                 SplitAt(index + 1);
-                if (index < _replies && HasEdited(_commands[index]))
+                if (failed.IsInDoubt && index < _replies && HasEdited(_commands[index]))
                 {
                     Fail(_commands[index], failed);
                 }

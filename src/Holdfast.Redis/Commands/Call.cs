@@ -167,11 +167,11 @@ internal sealed class Call
     }
 
     /// <summary>Stores the collection of the first key if it has changed or is empty. Answers the number of changes.</summary>
-    public async ValueTask<Reply> SaveCountedAsync(ICollectionValue collection, int changed)
+    public async ValueTask<Reply> SaveCountedAsync(ICollectionValue collection, int changed, Intent intent)
     {
         if (changed > 0 || collection.IsEmpty)
         {
-            await SaveAsync(Key, collection);
+            await SaveAsync(Key, collection, intent: intent);
         }
 
         return Reply.Integer(changed);

@@ -162,7 +162,7 @@ internal static class HashCommands
         var removed = await hash.RemoveAsync(call.Arguments.From(2));
         if (removed > 0 || hash.IsEmpty)
         {
-            await call.SaveAsync(call.Key, hash, intent: Intent.None); // it cannot bring a session back
+            await call.SaveAsync(call.Key, hash, intent: Intent.Remove);
         }
 
         return Reply.Integer(removed);

@@ -1,6 +1,7 @@
 using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Transactions;
 using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
@@ -156,7 +157,7 @@ internal static class ListCommands
         var removed = await list.RemoveAsync(call.Arguments[3], count < 0 ? Side.Right : Side.Left, most);
         if (removed > 0 || list.IsEmpty)
         {
-            await call.SaveAsync(call.Key, list);
+            await call.SaveAsync(call.Key, list, intent: Intent.Remove);
         }
 
         return Reply.Integer(removed);
@@ -167,7 +168,7 @@ internal static class ListCommands
         var (first, last) = (call.IntegerAt(2), call.IntegerAt(3));
         var list = await ReadAsync(call);
         await list.TrimAsync(Ranks.Between(first, last, list));
-        await call.SaveAsync(call.Key, list);
+        await call.SaveAsync(call.Key, list, intent: Intent.Remove);
         return Reply.Ok;
     }
 
@@ -192,7 +193,7 @@ internal static class ListCommands
         var popped = await list.PopAsync(side, most);
         if (popped.Length > 0)
         {
-            await call.SaveAsync(call.KeyAt(key), list);
+            await call.SaveAsync(call.KeyAt(key), list, intent: Intent.Remove);
         }
 
         return popped;

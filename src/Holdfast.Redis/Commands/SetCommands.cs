@@ -1,6 +1,7 @@
 using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Transactions;
 using Holdfast.Values;
 using Members = System.Collections.Generic.IEnumerable<System.ReadOnlyMemory<byte>>;
 
@@ -58,13 +59,13 @@ internal static class SetCommands
     private static async ValueTask<Reply> AddAsync(Call call)
     {
         var set = await ReadAsync(call, 0);
-        return await call.SaveCountedAsync(set, await set.AddAsync(call.Arguments.From(2)));
+        return await call.SaveCountedAsync(set, await set.AddAsync(call.Arguments.From(2)), Intent.Edit);
     }
 
     private static async ValueTask<Reply> RemoveAsync(Call call)
     {
         var set = await ReadAsync(call, 0);
-        return await call.SaveCountedAsync(set, await set.RemoveAsync(call.Arguments.From(2)));
+        return await call.SaveCountedAsync(set, await set.RemoveAsync(call.Arguments.From(2)), Intent.Remove);
     }
 
     private static async ValueTask<Reply> MoveAsync(Call call)
@@ -104,7 +105,7 @@ internal static class SetCommands
         var drawn = await set.DrawAsync(count);
         if (await set.RemoveAsync(drawn) > 0)
         {
-            await call.SaveAsync(call.Key, set);
+            await call.SaveAsync(call.Key, set, intent: Intent.Remove);
         }
 
         return DrawnReply(call, drawn, ReplyKind.Set);

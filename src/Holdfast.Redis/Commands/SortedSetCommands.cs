@@ -1,6 +1,7 @@
 using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Transactions;
 using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
@@ -110,7 +111,7 @@ internal static class SortedSetCommands
     private static async ValueTask<Reply> RemoveAsync(Call call)
     {
         var set = await ReadAsync(call);
-        return await call.SaveCountedAsync(set, await set.RemoveAsync(call.Arguments.From(2)));
+        return await call.SaveCountedAsync(set, await set.RemoveAsync(call.Arguments.From(2)), Intent.Remove);
     }
 
     private static async ValueTask<Reply> PopAsync(Call call, Side side)
@@ -141,7 +142,7 @@ internal static class SortedSetCommands
         var popped = await set.PopAsync(side, most);
         if (popped.Length > 0)
         {
-            await call.SaveAsync(call.KeyAt(key), set);
+            await call.SaveAsync(call.KeyAt(key), set, intent: Intent.Remove);
         }
 
         return popped;

@@ -1,6 +1,7 @@
 using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Transactions;
 using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
@@ -42,7 +43,7 @@ internal static class SortedSetRangeCommands
         var set = await call.SortedSetAsync(call.Key);
         var ranks = await query.FindAsync(set);
         await set.RemoveAsync(ranks);
-        return await call.SaveCountedAsync(set, ranks.Count);
+        return await call.SaveCountedAsync(set, ranks.Count, Intent.Remove);
     }
 
     private static async ValueTask<Reply> StoreAsync(Call call)

@@ -11,6 +11,10 @@ namespace Holdfast.Transactions.Logouts;
 internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
     : Commit(service, runner, slots, flushed)
 {
+    private bool OnlyRemoves => Array.TrueForAll(Slots, static slot => !slot.Stores || slot.OnlyShrinks);
+
+    private bool LeavesTombstones => Tombstones.Exists(static slot => slot.Leaves is not null);
+
     public override ValueTask<WriteResult> SendAsync(bool afterConflict)
     {
         foreach (var slot in Slots)
@@ -19,9 +23,9 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
         }
 
         PlanFlushes();
-        return afterConflict || UnsentRecords is not null || Tombstones.Exists(static slot => slot.Leaves is not null)
+        return afterConflict || OnlyRemoves || UnsentRecords is not null || LeavesTombstones
             ? SendWithCareAsync(afterConflict)
-            : SendAllAsync(records: null);
+            : Runner.Calls.CommitAsync(ListChanges(records: null));
     }
 
     /// <summary>Flushes are rare, so only late writes look for the tombstone of their database.</summary>
@@ -52,23 +56,48 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
             return WriteResult.Exists;
         }
 
-        // A logout must work on a full disk, so it goes on without its tombstones and records.
-        var result = await SendAllAsync(UnsentRecords);
-        if (result.Status != StoreStatus.OutOfSpace || Array.Exists(Slots, slot => slot.Stores))
+        var result = await Runner.Calls.CommitAsync(ListChanges(UnsentRecords));
+        if (result.Status == StoreStatus.OutOfSpace && OnlyRemoves)
         {
-            UnsentRecords = null;
-            return result;
+            return await SendOnFullDiskAsync(result);
         }
 
-        if (Tombstones.RemoveAll(slot => slot.Leaves is not null) > 0)
-        {
-            Service.Tombstones.ReportMissing(result);
-        }
-
-        return await SendAllAsync(records: null);
+        UnsentRecords = null;
+        return result;
     }
 
-    private ValueTask<WriteResult> SendAllAsync(List<Change>? records)
+    /// <summary>
+    /// Sends only what a logout needs, and lets it use the disk's reserve. If even a final tombstone finds no room, the session
+    /// is still deleted.
+    /// </summary>
+    private async ValueTask<WriteResult> SendOnFullDiskAsync(WriteResult refusal)
+    {
+        var hadTombstones = LeavesTombstones;
+        var result = await SendWithoutAsync(slot => slot.Leaves is not (null or TombstoneKind.Final));
+        if (result is { Status: StoreStatus.OutOfSpace } && LeavesTombstones)
+        {
+            refusal = result.Resolve is null ? refusal : result;
+            result = await SendWithoutAsync(slot => slot.Leaves is not null);
+        }
+
+        if (result.Status == StoreStatus.Ok && hadTombstones && !LeavesTombstones)
+        {
+            Service.Tombstones.ReportMissing(refusal);
+        }
+
+        // A refusal in doubt may have taken effect and caused the conflict. A command such as LPOP must then not run again.
+        return result.IsConflict() && refusal.Resolve is not null ? refusal : result;
+    }
+
+    private ValueTask<WriteResult> SendWithoutAsync(Predicate<TombstoneSlot> isOmitted)
+    {
+        Tombstones.RemoveAll(isOmitted);
+        return Runner.Calls.CommitAsync(
+            Array.ConvertAll(ListChanges(records: null), change => change with { IsTombstone = true })
+        );
+    }
+
+    private Change[] ListChanges(List<Change>? records)
     {
         var changes = BuildChanges(spare: Tombstones.Count + (records?.Count ?? 0));
         records?.CopyTo(changes, Flushed.Length + Slots.Length);
@@ -87,6 +116,6 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
             ];
         }
 
-        return Runner.Calls.CommitAsync(changes);
+        return changes;
     }
 }

@@ -27,7 +27,8 @@ internal static class LogoutRule
     /// <summary>Whether a later logout drops the write of a key. To drop a lock, a counter or a moved value would make its reply false.</summary>
     /// <param name="isBatch">True if the slot may hold the writes of several commands. It is then enough that one of them is plain.</param>
     public static bool MayDrop(KeySlot slot, bool isBatch) =>
-        slot.Change == ChangeKind.Put && (slot.Intent & (isBatch ? Intent.Save : ~Intent.LogOut)) == Intent.Save;
+        slot.Change == ChangeKind.Put
+        && (slot.Intent & (isBatch ? Intent.Save : ~(Intent.LogOut | Intent.Remove))) == Intent.Save;
 
     /// <summary>Whether a write is so old that the tombstone of a later logout may have expired. It then fails.</summary>
     public static bool IsTooOld(TimeSpan age) => age.TotalMilliseconds > Tombstone.RetentionMs;

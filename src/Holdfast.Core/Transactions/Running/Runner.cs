@@ -219,7 +219,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 transaction.Done & ~Operation.Read,
                 isInDoubt: true
             ),
-            Attempt.Refused(var error) => Fail(error, hasSentCommit),
+            Attempt.Refused(var error) => Fail(error, isInDoubt: hasSentCommit && !IsRefusedWhole(error)),
             Attempt.Threw(var error) => new RunResult.Failed(
                 error,
                 hasSentCommit,
@@ -230,6 +230,10 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             _ => throw new UnreachableException(),
         };
     }
+
+    /// <summary>Other stores may have applied the first changes of a commit before their disk was full.</summary>
+    private bool IsRefusedWhole(StorageError error) =>
+        error.Result.Status == StoreStatus.OutOfSpace && service.Tombstones.AreAtomic;
 
     private async Task<RunResult?> CheckAsync(Attempt.Unchecked first, Transaction transaction)
     {
