@@ -29,6 +29,7 @@ public sealed class CqlCluster : IAsyncDisposable
     private readonly RequestPool _pool;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
+    private readonly SocketTransport? _sockets;
     private readonly CancellationTokenSource _closing = new();
     private ITimer? _timer;
     private Task _ticking = Task.CompletedTask;
@@ -55,6 +56,7 @@ public sealed class CqlCluster : IAsyncDisposable
     {
         _options = options;
         _time = time;
+        _sockets = transport as SocketTransport;
         _logger = loggers.CreateLogger("Holdfast.Cql");
         _pool = new RequestPool(options.CompleteInline);
         _statements = [.. statements];
@@ -88,6 +90,11 @@ public sealed class CqlCluster : IAsyncDisposable
     });
 
     internal ClusterCore Core { get; }
+
+    /// <summary>Reads the files of <see cref="CqlClusterOptions.Tls"/> again, for new connections. After a failure, the previous ones stay.</summary>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">A file has the wrong content.</exception>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    public void ReloadCertificates() => _sockets?.ReloadCertificates();
 
     /// <summary>Begins to connect and returns at once. Retries until it is disposed.</summary>
     public void Start()

@@ -30,8 +30,11 @@ internal sealed record EngineCapabilities : Capabilities
     /// <summary>Returns each error in the engine's files as <c>FILE:LINE: message</c>. It leaves the store closed, which may be locked.</summary>
     public Func<LoadedConfiguration, IEnumerable<string>>? CheckFiles { get; init; }
 
-    /// <summary>When the engine's certificates expire, by setting. The program asks once, after the store has opened.</summary>
+    /// <summary>When the certificates that the open store uses expire, by setting.</summary>
     public Func<IReadOnlyList<(string Setting, DateTime Expiry)>>? ReadExpiries { get; init; }
+
+    /// <summary>The engine's TLS files. When one changes, the program calls <c>Reload</c>, which throws if they cannot be used.</summary>
+    public (string Section, string?[] Paths, Action Reload)? TlsFiles { get; init; }
 
     public IHosts? Hosts { get; init; }
 

@@ -6,12 +6,13 @@ using Holdfast.Systems;
 
 namespace Holdfast.Configuration;
 
-/// <summary>The settings of <c>move.tls</c> or <c>proxy.tls</c>, with their files read.</summary>
+/// <summary>The settings of <c>move.tls</c> or <c>proxy.tls</c>, with their files read. Thread-safe.</summary>
 internal sealed class ClientTls
 {
-    private readonly X509Certificate2Collection _authorities = [];
-    private readonly X509Certificate2? _own;
+    private readonly Func<ClientCertificates> _read;
+    private readonly string _section;
     private readonly string? _fingerprint;
+    private volatile ClientCertificates _certificates;
 
     /// <exception cref="IOException">A file cannot be used.</exception>
     public ClientTls(MoveOptions options)
@@ -22,48 +23,33 @@ internal sealed class ClientTls
     public ClientTls(string section, string? caPath, string? certificatePath, string? keyPath, string? fingerprint = null)
     {
         _fingerprint = fingerprint?.Replace(":", "", StringComparison.Ordinal);
+        _section = section;
+        _read = () => new(caPath, certificatePath, keyPath);
+        _certificates = Read();
+    }
+
+    /// <summary>Reads the files again, for new connections.</summary>
+    /// <exception cref="IOException">A file cannot be used. The previous certificates stay.</exception>
+    public void Reload() => _certificates = Read();
+
+    public SslClientAuthenticationOptions OptionsFor(string host)
+    {
+        var tls = _certificates.OptionsFor(host);
+        tls.RemoteCertificateValidationCallback = (_, certificate, _, errors) => Accepts(certificate, errors);
+        return tls;
+    }
+
+    private ClientCertificates Read()
+    {
         try
         {
-            if (caPath is { } authorities)
-            {
-                _authorities.ImportFromPemFile(authorities);
-                if (_authorities.Count == 0)
-                {
-                    throw new CryptographicException($"{authorities} has no certificate.");
-                }
-            }
-
-            if (certificatePath is { } certificate)
-            {
-                _own = Platform.Current.ReadCertificate(certificate, keyPath);
-            }
+            return _read();
         }
         catch (Exception failure)
             when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            throw new IOException($"a file of {section} cannot be used: {failure.Message}", failure);
+            throw new IOException($"a file of {_section} cannot be used: {failure.Message}", failure);
         }
-    }
-
-    public SslClientAuthenticationOptions OptionsFor(string host)
-    {
-        SslClientAuthenticationOptions tls = new()
-        {
-            TargetHost = host,
-            ClientCertificates = _own is null ? null : [_own],
-            RemoteCertificateValidationCallback = (_, certificate, _, errors) => Accepts(certificate, errors),
-        };
-        if (_authorities.Count > 0)
-        {
-            tls.CertificateChainPolicy = new()
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            tls.CertificateChainPolicy.CustomTrustStore.AddRange(_authorities);
-        }
-
-        return tls;
     }
 
     /// <summary>A fingerprint replaces all other checks.</summary>

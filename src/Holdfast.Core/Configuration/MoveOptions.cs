@@ -18,4 +18,10 @@ internal sealed class MoveOptions
 
     /// <inheritdoc cref="ReadPassword"/>
     public Func<string>? ReadSentinelPassword;
+
+    private ClientTls? _tls;
+
+    /// <summary>The first call reads the files. All connections share the result, so that one reload reaches them all.</summary>
+    /// <exception cref="IOException">A file cannot be used.</exception>
+    public ClientTls ReadTls() => LazyInitializer.EnsureInitialized(ref _tls, () => new(this));
 }

@@ -21,6 +21,9 @@ internal sealed class SocketTransport : ITransport
         _time = time;
     }
 
+    /// <inheritdoc cref="CqlCluster.ReloadCertificates"/>
+    public void ReloadCertificates() => _tls?.Reload();
+
     public ITransportConnection Connect(IPEndPoint endpoint, ITransportHandler handler, TimeSpan timeout)
     {
         SocketConnection connection = new(endpoint, handler, _tls);

@@ -17,6 +17,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
 {
     private readonly CassandraOptions _cassandra = options.Cassandra ?? new();
     private CassandraSessionStore? _store;
+    private volatile IReadOnlyList<(string Setting, DateTime Expiry)> _expiries = [];
 
     public string Name => "Cassandra";
 
@@ -27,7 +28,8 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
             Schema = Schema,
             DowngradeAsync = Schema.DowngradeAsync,
             CheckFiles = CheckFiles,
-            ReadExpiries = ReadExpiries,
+            ReadExpiries = () => _expiries,
+            TlsFiles = ("cassandra.tls", [_cassandra.TlsCaPath, _cassandra.TlsCertificatePath, _cassandra.TlsKeyPath], ReloadCertificates),
             Hosts = this,
             HostStops = _store is null ? null : new HostStops(_store, time),
             Coordinators = _store is null ? null : new CassandraCoordinators(_store, time),
@@ -54,6 +56,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
                 loggers,
                 meters
             );
+            _expiries = ReadExpiries();
             return _store.Entries!;
         }
         catch (Exception failure)
@@ -108,7 +111,13 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
         return FileGroup.Check(configuration, files, tls.CheckFiles);
     }
 
-    public IReadOnlyList<(string Setting, DateTime Expiry)> ReadExpiries() =>
+    private void ReloadCertificates()
+    {
+        _store?.Cluster.ReloadCertificates();
+        _expiries = ReadExpiries();
+    }
+
+    private IReadOnlyList<(string Setting, DateTime Expiry)> ReadExpiries() =>
         [
             .. ReadExpiry("cassandra.tls.ca", _cassandra.TlsCaPath),
             .. ReadExpiry("cassandra.tls.cert", _cassandra.TlsCertificatePath),

@@ -33,7 +33,7 @@ internal sealed class OldPrimary : IAsyncDisposable
         _login = new(
             url.User,
             () => (isTarget ? url.Password : null) ?? options.ReadPassword?.Invoke() ?? options.Password ?? url.Password,
-            url.UsesTls ? new(options) : null
+            url.UsesTls ? options.ReadTls() : null
         );
         OldLogin ofSentinels = new(null, () => options.ReadSentinelPassword?.Invoke() ?? options.SentinelPassword, _login.Tls);
         _sentinels = url.SentinelName is null ? null : new(url, ofSentinels, options.Timeout, time);

@@ -12,11 +12,11 @@ internal sealed class SocketNetwork(ProxyOptions options) : INetwork
     /// <summary>Firewalls forget idle connections after some minutes, and then drop their packets silently.</summary>
     private const int KeepAliveSeconds = 30;
 
-    private volatile ClientTls? _tls = options.ReadTls();
+    private readonly ClientTls? _tls = options.ReadTls();
 
     /// <summary>Reads the certificates again, for new connections.</summary>
     /// <exception cref="IOException">A file cannot be used. The old ones stay.</exception>
-    public void Reload() => _tls = options.ReadTls();
+    public void Reload() => _tls?.Reload();
 
     public async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
     {

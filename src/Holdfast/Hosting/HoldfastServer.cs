@@ -127,7 +127,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _store = _engine.Open(_app.Services.GetRequiredService<ILoggerFactory>(), meters);
         _kestrel.SocketOpened = () => AdminSocket.Note(_kestrel.SocketPath, _engine.Capabilities.DataFolder, _logger);
         _kestrel.SocketOpened();
-        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.Capabilities.ReadExpiries?.Invoke() ?? []);
+        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.Capabilities.ReadExpiries);
         BackgroundLoops loops = new(meters, _time, _logger);
 
         _options.Move.ReadPassword = _options.ReaderOf("move.password");
@@ -207,7 +207,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
     public void Reload()
     {
         _logger.Reloading();
-        _files.Reload(["tls", "access.file"], () =>
+        string[] ofEngine = _engine.Capabilities.TlsFiles is { } files ? [files.Section] : [];
+        _files.Reload(["tls", "move.tls", .. ofEngine, "access.file"], () =>
         {
             // The configuration can name another password file now.
             if (ReadConfiguration?.Invoke() is { } configuration && ReloadPassword(configuration) is null)
@@ -285,7 +286,16 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _files.Watch("tls", new([service.TlsCertificatePath, service.TlsKeyPath, service.TlsClientCaPath], () => _kestrel.Certificate?.Reload(_logger)));
         _files.Watch("access.file", new([_options.AccessFile], () => _access!.Reload(_logger)));
         WatchPasswordFile(_options.Access.PasswordPath);
+        var move = _options.Move;
+        WatchClientTls("move.tls", [move.TlsCaPath, move.TlsCertificatePath, move.TlsKeyPath], () => move.ReadTls().Reload());
+        if (_engine.Capabilities.TlsFiles is var (section, paths, reload))
+        {
+            WatchClientTls(section, paths, reload);
+        }
     }
+
+    private void WatchClientTls(string section, string?[] paths, Action reload) =>
+        _files.Watch(section, new(paths, () => CertificateReload.Run(reload, _logger)));
 
     private void WatchPasswordFile(string? path) =>
         _files.Watch("redis.password_file", new([path], () => ReloadPassword(ConfigurationLoader.LoadPasswordFile(path!)), wasRead: true));

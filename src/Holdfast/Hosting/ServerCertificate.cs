@@ -2,8 +2,8 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Holdfast.Hosting.Reloading;
 using Holdfast.Systems;
-using Holdfast.Telemetry;
 
 namespace Holdfast.Hosting;
 
@@ -41,20 +41,7 @@ internal sealed class ServerCertificate
     }
 
     /// <summary>Reads the files again. If one cannot be used, this returns the reason, and all stay as they were.</summary>
-    public string? Reload(ILogger logger)
-    {
-        try
-        {
-            _options = Read();
-            logger.CertificateReloaded();
-            return null;
-        }
-        catch (IOException failure)
-        {
-            logger.CertificateNotReloaded(failure.Message);
-            return failure.Message;
-        }
-    }
+    public string? Reload(ILogger logger) => CertificateReload.Run(() => _options = Read(), logger);
 
     private SslServerAuthenticationOptions Read()
     {

@@ -13,7 +13,7 @@ internal static class ServiceMetrics
         ServiceHealth health,
         ConsoleLoggerProvider log,
         ServerCertificate? certificate,
-        IReadOnlyList<(string Setting, DateTime Expiry)> fixedExpiries
+        Func<IReadOnlyList<(string Setting, DateTime Expiry)>>? engineExpiries
     )
     {
         var meter = meters.Create(RequestMetrics.MeterName);
@@ -36,8 +36,7 @@ internal static class ServiceMetrics
             "1 when the storage answered when last asked."
         );
 
-        // An engine reads its certificates only at the start.
-        RegisterProcess(meters, log, () => fixedExpiries.Concat(certificate?.Expiries ?? []));
+        RegisterProcess(meters, log, () => (engineExpiries?.Invoke() ?? []).Concat(certificate?.Expiries ?? []));
     }
 
     /// <summary>The part that a proxy has too.</summary>

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using System.Net;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Admin;
 using Holdfast.Configuration;
@@ -182,25 +181,14 @@ internal sealed class ProxyServer : IAsyncDisposable
         _files.Watch("tls", new([service.TlsCertificatePath, service.TlsKeyPath], () => _listeners.Certificate?.Reload(_logger)));
         _files.Watch(
             "proxy.tls",
-            new(proxy.UsesTls ? [proxy.TlsCaPath, proxy.TlsCertificatePath, proxy.TlsKeyPath] : [], ReloadLinkCertificates)
+            new(proxy.UsesTls ? [proxy.TlsCaPath, proxy.TlsCertificatePath, proxy.TlsKeyPath] : [], () => CertificateReload.Run(ReloadLinkCertificates, _logger))
         );
     }
 
-    /// <summary>Returns null, or why the old ones stay in use.</summary>
-    private string? ReloadLinkCertificates()
+    private void ReloadLinkCertificates()
     {
-        try
-        {
-            _network.Reload();
-            _linkExpiries = ReadLinkExpiries(_options.Proxy);
-            _logger.CertificateReloaded();
-            return null;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
-        {
-            _logger.CertificateNotReloaded(failure.Message);
-            return failure.Message;
-        }
+        _network.Reload();
+        _linkExpiries = ReadLinkExpiries(_options.Proxy);
     }
 
     private async Task StopAsync(CancellationToken forceStop)
