@@ -8,6 +8,8 @@ internal sealed class CopyingRoute(Arrivals arrivals, OldStore old, IEntryStore 
 {
     private readonly FullDiskRoute _onFullDisk = new(arrivals, old, store);
 
+    public OldStore Remote => old;
+
     private IKeyListing Listing => store.Capabilities.Listing!;
 
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)

@@ -27,6 +27,8 @@ internal sealed class ForwardingRoute(OldStore old, IEntryStore store, Intake in
 
     public RouteKind Kind => RouteKind.Forwarding;
 
+    public OldStore Remote => old;
+
     public IReplicas Replicas => old.Replicas;
 
     public Limitation? WhyUnsupported(SessionKey key, Need need) =>

@@ -21,6 +21,9 @@ internal interface IRoute
 
     RouteKind Kind => RouteKind.Between;
 
+    /// <summary>The other store, if it has entries that the own store lacks. Otherwise null.</summary>
+    OldStore? Remote => null;
+
     /// <summary>Those of the other store, if the writes go there. Otherwise null.</summary>
     IReplicas? Replicas => null;
 

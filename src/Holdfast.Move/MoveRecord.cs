@@ -35,7 +35,9 @@ internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) :
             {
                 var askedAtMs = store.NowMs;
                 var read = await store.ReadAsync(s_key, cancellationToken);
-                var stored = StoreFailedException.IsOk(read.Status, read.Reason) ? Parse(read.Entry!.Value) : null;
+
+                // A caller would take damage of the state for damage of the key that it copies.
+                var stored = StoreFailedException.IsOk(read.Result with { IsDamaged = false }) ? Parse(read.Entry!.Value) : null;
                 var next = change(HasGoneBack(stored) ? _current : stored);
                 if (ReferenceEquals(next, stored) || await TryWriteAsync(read.Entry, next, cancellationToken))
                 {

@@ -42,7 +42,7 @@ internal sealed class Mover : IAsyncDisposable
         _old = options.From is { } url
             ? new(RedisUrl.Parse(url), options, _intake.MostValueBytes, () => store.NowMs, time)
             : null;
-        _moving = new(store, _old);
+        _moving = new(store, _old, intake.DatabaseCount);
         _record = new(store, Follow);
         _source = _old is null ? null : new(_old, _record, time, logger);
         _copier = _old is null ? null : new(_record, _old, store, _intake, time);

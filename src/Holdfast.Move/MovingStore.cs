@@ -7,7 +7,8 @@ namespace Holdfast.Move;
 /// <summary>The store as both doors see it. It hands each call to the route of the present phase.</summary>
 /// <param name="store">The new store. The service's own entries are always there.</param>
 /// <param name="old">Null without <c>move.from</c>.</param>
-internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStore, IKeyListing
+/// <param name="databaseCount"><c>redis.databases</c>. Further databases of the other store belong to other programs.</param>
+internal sealed class MovingStore(IEntryStore store, OldStore? old, int databaseCount) : IEntryStore, IKeyListing, IHighDatabases
 {
     private readonly TaskCompletionSource _hasRoute = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IRoute? _route;
@@ -39,13 +40,14 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     private Capabilities WithoutMove =>
         field ??= store.Capabilities with { Listing = store.Capabilities.Listing is null ? null : this };
 
-    /// <summary>Only the listing follows the route. The other optional operations of the new store would miss the old store's entries.</summary>
+    /// <summary>Only listing and counting follow the route. The other optional operations would miss the old store's entries.</summary>
     private Capabilities DuringMove =>
         field ??= WithoutMove with
         {
             WhyUnsupported = WhyUnsupportedDuringMove,
             KeepsExpired = false,
             HasOtherWriters = true,
+            HighDatabases = store.Capabilities.HighDatabases is null ? null : this,
             KeyNames = null,
             SlowListing = null,
             Truncation = null,
@@ -96,11 +98,22 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old) : IEntryStor
     public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
         RunAsync(route => route.ListAsync(database, cursor, count, cancellationToken), failure => new KeyPage(failure, []));
 
+    public ValueTask<(WriteResult Result, IReadOnlyList<int> Databases)> FindHighAsync(CancellationToken cancellationToken) =>
+        RunAsync(route => FindHighAsync(route.Remote, cancellationToken), failure => (failure, []));
+
     /// <summary>Waits for the first route.</summary>
     public async Task<IRoute> FindRouteAsync()
     {
         await _hasRoute.Task;
         return _route!;
+    }
+
+    private async ValueTask<(WriteResult Result, IReadOnlyList<int> Databases)> FindHighAsync(OldStore? remote, CancellationToken cancellationToken)
+    {
+        var (result, own) = await store.Capabilities.HighDatabases!.FindHighAsync(cancellationToken);
+        var counts = remote is not null && databaseCount > Databases.Count ? await remote.CountAsync() : [];
+        var high = counts.Select(count => count.Database).Where(database => database >= Databases.Count && database < databaseCount);
+        return (result, [.. own.Union(high).Order()]);
     }
 
     private Capabilities WhileForwardingTo(IReplicas replicas) =>

@@ -17,7 +17,7 @@ internal sealed class PageCalls(IEntryStore store, params Change[] guards) : Dir
     public override Exception FailureOf(StoreOperation operation, WriteResult result) =>
         result.IsConflict()
             ? Interrupted()
-            : new(result.Reason ?? result.Status.ToString(), result.Status) { IsDamaged = result.IsDamaged };
+            : StoreFailedException.Of(result);
 
     public override ValueTask<Exception> ExplainStalePageAsync(SessionKey key)
     {

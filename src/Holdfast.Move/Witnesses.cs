@@ -33,6 +33,6 @@ internal static class Witnesses
             }
         }
 
-        throw new StoreFailedException(result.Reason!, result.Status) { IsPermanent = result.IsPermanent };
+        throw StoreFailedException.Of(result);
     }
 }

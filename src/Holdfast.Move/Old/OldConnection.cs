@@ -127,12 +127,13 @@ internal sealed class OldConnection : IAsyncDisposable
         catch (Exception failure) when (OldFailures.IsOfLibrary(failure))
         {
             var isFull = failure is RedisServerException && failure.Message.StartsWith("OOM", StringComparison.Ordinal);
-            throw new StoreFailedException(
-                $"{_name} {OldFailures.Explain(failure, command)}",
+            throw Failure(OldFailures.Explain(failure, command),
                 isFull ? StoreStatus.OutOfSpace : StoreStatus.Unavailable
             );
         }
     }
+
+    private StoreFailedException Failure(string cause, StoreStatus status) => new($"{_name} {cause}", status) { IsPermanent = OldFailures.IsPermanent(cause) };
 
     /// <summary>Callers share an attempt. After the first success, the library connects again by itself.</summary>
     private Task<ConnectionMultiplexer> ConnectAsync()
@@ -155,7 +156,7 @@ internal sealed class OldConnection : IAsyncDisposable
         catch (RedisConnectionException failure)
             when (OldFailures.ExplainHandshake(failure, log.ToString(), Server is UnixDomainSocketEndPoint) is { } cause)
         {
-            throw new StoreFailedException($"{_name} {cause}");
+            throw Failure(cause, StoreStatus.Unavailable);
         }
     }
 

@@ -7,6 +7,8 @@ namespace Holdfast.Move.Old;
 /// <summary>Puts the failures of an old store into words. Its own texts are not passed on, because they can quote keys.</summary>
 internal static partial class OldFailures
 {
+    private const string Forbidding = "forbids";
+    private const string Lacking = "lacks or has renamed";
     private const string Password =
         "refuses the login: check the user in the URL, and the password in move.password_file or the URL";
 
@@ -17,6 +19,10 @@ internal static partial class OldFailures
                 or RedisCommandException
                 or ObjectDisposedException
                 or TaskCanceledException;
+
+    /// <summary>A missing right is no outage, so no client waits for its end.</summary>
+    /// <param name="cause">The result of <see cref="Explain"/> or <see cref="ExplainHandshake"/>.</param>
+    public static bool IsPermanent(string cause) => cause.StartsWith(Forbidding, StringComparison.Ordinal) || cause.StartsWith(Lacking, StringComparison.Ordinal);
 
     /// <summary>Returns the rest of a sentence that begins with the store.</summary>
     public static string Explain(Exception failure, string command) =>
@@ -48,7 +54,7 @@ internal static partial class OldFailures
     }
 
     /// <param name="what">A command, or several.</param>
-    public static string Forbids(string what) => $"forbids {what}: the move needs a user with all keys and all commands";
+    public static string Forbids(string what) => $"{Forbidding} {what}: the move needs a user with all keys and all commands";
 
     private static string ExplainReply(string error, string command) =>
         error.Split(' ')[0] switch
@@ -67,8 +73,8 @@ internal static partial class OldFailures
             "LOADING" => "is still loading its data",
             "BUSY" => "is busy with a script",
             "MISCONF" => "takes no writes, because it cannot save its data",
-            _ when error.Contains("unknown command", StringComparison.OrdinalIgnoreCase) =>
-                $"lacks or has renamed {command} or a command in it",
+            _ when error.Contains("unknown command", StringComparison.OrdinalIgnoreCase) || error.Contains("Unknown Redis command", StringComparison.Ordinal) =>
+                $"{Lacking} {command} or a command in it",
             _ => $"answers {command} with an error: look at its log, its limits, and the rights of the move's user",
         };
 

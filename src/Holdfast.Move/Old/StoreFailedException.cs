@@ -13,16 +13,12 @@ internal sealed class StoreFailedException(string reason, StoreStatus status = S
 
     public WriteResult Result => IsDamaged ? WriteResult.Damaged(Message) : new(status, Message) { IsPermanent = IsPermanent };
 
+    /// <summary>Keeps whether waiting can help.</summary>
+    public static StoreFailedException Of(WriteResult failure) =>
+        new(failure.Reason ?? failure.Status.ToString(), failure.Status) { IsPermanent = failure.IsPermanent, IsDamaged = failure.IsDamaged };
+
     /// <summary>Returns true for success, and false for a missing entry or a condition that does not hold.</summary>
     /// <exception cref="StoreFailedException">The status is a failure.</exception>
-    public static bool IsOk(StoreStatus status, string? reason) =>
-        status is StoreStatus.Unavailable or StoreStatus.OutOfSpace
-            ? throw new StoreFailedException(reason ?? status.ToString(), status)
-            : status == StoreStatus.Ok;
-
-    /// <inheritdoc cref="IsOk(StoreStatus, string?)"/>
     public static bool IsOk(WriteResult result) =>
-        result.IsDamaged
-            ? throw new StoreFailedException(result.Reason!) { IsDamaged = true }
-            : IsOk(result.Status, result.Reason);
+        result.Status is StoreStatus.Unavailable or StoreStatus.OutOfSpace ? throw Of(result) : result.Status == StoreStatus.Ok;
 }

@@ -12,6 +12,8 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
 
     public RouteKind Kind => RouteKind.Forwarding;
 
+    public OldStore Remote => redis.Remote;
+
     public IReplicas Replicas => redis.Replicas;
 
     public string? RecentFailure => redis.RecentFailure;
