@@ -29,7 +29,11 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
             DowngradeAsync = Schema.DowngradeAsync,
             CheckFiles = CheckFiles,
             ReadExpiries = () => _expiries,
-            TlsFiles = ("cassandra.tls", [_cassandra.TlsCaPath, _cassandra.TlsCertificatePath, _cassandra.TlsKeyPath], ReloadCertificates),
+            TlsFiles = (
+                "cassandra.tls",
+                [_cassandra.TlsCaPath, _cassandra.TlsCertificatePath, _cassandra.TlsKeyPath],
+                ReloadCertificates
+            ),
             Hosts = this,
             HostStops = _store is null ? null : new HostStops(_store, time),
             Coordinators = _store is null ? null : new CassandraCoordinators(_store, time),

@@ -181,7 +181,9 @@ internal sealed class ProxyServer : IAsyncDisposable
         _files.Watch("tls", new([service.TlsCertificatePath, service.TlsKeyPath], () => _listeners.Certificate?.Reload(_logger)));
         _files.Watch(
             "proxy.tls",
-            new(proxy.UsesTls ? [proxy.TlsCaPath, proxy.TlsCertificatePath, proxy.TlsKeyPath] : [], () => CertificateReload.Run(ReloadLinkCertificates, _logger))
+            new(proxy.UsesTls ? [proxy.TlsCaPath, proxy.TlsCertificatePath, proxy.TlsKeyPath] : [], () =>
+                CertificateReload.Run(ReloadLinkCertificates, _logger)
+            )
         );
     }
 

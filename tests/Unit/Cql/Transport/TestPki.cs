@@ -60,6 +60,21 @@ internal sealed class TestPki : IDisposable
         return (Sign($"CN={name}", _ => { }, issuer: intermediate), intermediate);
     }
 
+    /// <summary>Writes such a certificate, followed by the intermediate one, and its key.</summary>
+    public void WriteClientChain(string name, string certificatePath, string keyPath)
+    {
+        var (client, intermediate) = ClientOfIntermediate(name);
+        WriteChain(certificatePath, keyPath, client, intermediate);
+    }
+
+    /// <summary>Disposes of the certificates. The first has the key.</summary>
+    public static void WriteChain(string certificatePath, string keyPath, params X509Certificate2[] chain)
+    {
+        File.WriteAllLines(certificatePath, chain.Select(certificate => certificate.ExportCertificatePem()));
+        File.WriteAllLines(keyPath, [chain[0].GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()]);
+        Array.ForEach(chain, certificate => certificate.Dispose());
+    }
+
     public void Dispose()
     {
         _authority.Dispose();
