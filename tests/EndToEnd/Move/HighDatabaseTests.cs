@@ -20,12 +20,28 @@ public sealed class HighDatabaseTests
         {
             Assert.Equal("+OK\r\n", await arriving.Redis!.AskAsync("FLUSHALL"));
             Assert.Equal(1, await old.Address.AskNumberAsync("SELECT 199", "SET ada in", "DBSIZE"));
+            await UntilCountedAsync(arriving, "db199:keys=1");
             await arriving.FinishAsync();
         }
 
-        await using var leaving = await StartEmbeddedAsync(folder, from: null, MovesOut.Listing(folder), more);
+        await using var leaving = await StartEmbeddedAsync(
+            folder,
+            from: null,
+            MovesOut.Listing(folder),
+            more,
+            HoldfastProcess.LongMoveTimeout
+        );
         await leaving.MoveOutAsync(next);
 
         await next.Address.UntilReplyAsync(Bulk("in"), "SELECT 199", "GET ada");
+        await leaving.FinishAsync();
+        await next.Address.AskAsync("SELECT 150", "SET bob in");
+        await UntilCountedAsync(leaving, "db150:keys=1");
     }
+
+    private static Task UntilCountedAsync(HoldfastProcess holdfast, string count) =>
+        Eventually.TrueAsync(
+            async () => (await holdfast.Redis!.AskAsync("INFO keyspace")).Contains(count, StringComparison.Ordinal),
+            count
+        );
 }

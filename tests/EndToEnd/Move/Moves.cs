@@ -1,5 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using System.Text.RegularExpressions;
+using Holdfast.Acceptance.Redis.Comparison;
 using Xunit;
 
 namespace Holdfast.Acceptance.Move;
@@ -70,6 +72,18 @@ internal static class Moves
         var (exitCode, output) = await holdfast.RunAsync("move", "finish", "--wait", "1h");
         Assert.True(exitCode == 0, output);
         return output;
+    }
+
+    /// <summary>Sets the fence while the old store forbids SCAN, and returns its key.</summary>
+    public static async Task<string> StallAfterChangeOverAsync(this HoldfastProcess holdfast, RealRedis old)
+    {
+        // The name of the key shows in the commands with which the instance looks for it.
+        await old.Address.AskAsync("CONFIG SET slowlog-log-slower-than 0", "ACL SETUSER default -scan");
+        await old.UntilAsync("holdfast:moved:", "SLOWLOG", "GET", "100");
+        var fence = Regex.Match(await old.Address.AskAsync("SLOWLOG GET 100"), "holdfast:moved:[0-9a-f]{16}").Value;
+        await old.Address.AskAsync($"SET {fence} set");
+        await holdfast.UntilProblemAsync("forbids SCAN");
+        return fence;
     }
 
     public static async Task<JsonElement> ReadMoveAsync(this HoldfastProcess holdfast)

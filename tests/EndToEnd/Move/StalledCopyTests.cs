@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Redis.Comparison;
 using Xunit;
@@ -150,12 +149,7 @@ public sealed class StalledCopyTests : IAsyncLifetime
         await using var holdfast = await start();
         await holdfast.Redis!.AskAsync("GET user0");
 
-        // The name of the key shows in the commands with which the instance looks for it.
-        await _redis.Address.AskAsync("CONFIG SET slowlog-log-slower-than 0", "ACL SETUSER default -scan");
-        await _redis.UntilAsync("holdfast:moved:", "SLOWLOG", "GET", "100");
-        var fence = Regex.Match(await _redis.Address.AskAsync("SLOWLOG GET 100"), "holdfast:moved:[0-9a-f]{16}").Value;
-        await _redis.Address.AskAsync($"SET {fence} set");
-        await holdfast.UntilProblemAsync("forbids SCAN");
+        var fence = await holdfast.StallAfterChangeOverAsync(_redis);
         holdfast.Signal(HoldfastProcess.SigTerm);
         await holdfast.WaitForExitAsync();
         await _redis.Address.AskAsync("ACL SETUSER default +scan");

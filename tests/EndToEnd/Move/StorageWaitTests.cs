@@ -1,3 +1,4 @@
+using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Programs;
 using Holdfast.Acceptance.Redis;
 using Holdfast.Acceptance.Redis.Comparison;
@@ -9,6 +10,29 @@ namespace Holdfast.Acceptance.Move;
 /// <summary>Commands wait for an old store that is away, but not for a mistake of the operator.</summary>
 public sealed class StorageWaitTests
 {
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task No_command_waits_for_a_missing_privilege(bool ofOldStore)
+    {
+        using var redis = await RealRedis.StartAsync();
+        await redis.Address.AskAsync("SET ada in");
+        await using var postgres = await RealPostgres.StartPrimaryAsync();
+        await using var holdfast = await StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), Settings(redis.Address));
+        if (ofOldStore)
+        {
+            await redis.Address.AskAsync("ACL SETUSER default resetkeys ~holdfast:*");
+        }
+        else
+        {
+            await holdfast.StallAfterChangeOverAsync(redis);
+            await postgres.AskAsync("REVOKE INSERT ON holdfast_entries FROM holdfast");
+        }
+
+        Assert.StartsWith("-LOADING storage unavailable for this command", await holdfast.Redis!.AskAsync("GET ada"));
+    }
+
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Commands_wait_for_the_old_store_but_not_those_of_a_client_that_has_closed()
