@@ -151,7 +151,11 @@ internal static class ConfigurationWarnings
             );
         }
 
-        if (options.Move.From is null && !written.Any(one => one.IsWithin("move.from_file")))
+        // A password file alone is how the manual prepares a move out.
+        if (
+            options.Move.From is null
+            && !written.Any(one => one.IsWithin("move.from_file") || one.IsWithin("move.password_file"))
+        )
         {
             unused.Add(("move", "move.from is not set: only 'holdfast move out' would use the section"));
         }

@@ -234,7 +234,7 @@ internal static class Settings
         Create("move.from", NonEmptyText($"a URL such as {RedisUrl.Example}"), o => ref o.Move.From,
             "The Redis, Valkey or other Holdfast whose sessions [move in](../connect/moving.md). `rediss://` uses TLS, `redis+sentinel://` names Sentinels, and `unix://` a socket.") with { IsSecret = true },
         Create("move.password", OptionalText("a password"), o => ref o.Move.Password,
-            "The password of the old store, or the token of another Holdfast.") with { IsSecret = true },
+            "The password of the other store of a move in or out, or the token of another Holdfast. It is never stored with the data.") with { IsSecret = true },
         Create("move.sentinel_password", OptionalText("a password"), o => ref o.Move.SentinelPassword,
             "The password of the Sentinels, if they ask for one.") with { IsSecret = true },
         Create("move.timeout", Duration(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(5)), o => ref o.Move.Timeout,

@@ -40,6 +40,20 @@ internal sealed record DepartureState(int Number, string Id, string Target, Depa
     /// <summary>True once a key could not be handed over, because it is damaged.</summary>
     public bool HasDroppedDamage { get; init; }
 
+    /// <summary>True if a ledger was opened among other keys after the switch. Outdated copies then pass for keys of clients.</summary>
+    public bool HasUncheckedKeys { get; init; }
+
+    /// <summary>Null before the first look.</summary>
+    public Evictions? Evictions { get; init; }
+
+    /// <summary>See <see cref="Evictions"/>.</summary>
+    [JsonIgnore]
+    public long Epoch => Evictions?.Epoch ?? 0;
+
+    /// <summary>True if a sweep has ended, and Redis has evicted nothing since its start.</summary>
+    [JsonIgnore]
+    public bool IsSwept => LastSweep?.Epoch == Epoch;
+
     /// <summary>Whether Redis is the source of truth.</summary>
     [JsonIgnore]
     public bool IsForwarding => Phase is >= DeparturePhase.HandingOver and <= DeparturePhase.Done;

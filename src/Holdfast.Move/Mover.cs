@@ -104,8 +104,8 @@ internal sealed class Mover : IAsyncDisposable
         [("move", WatchAsync), ("copy", CopyAsync), ("old primary", FollowSentinelsAsync), .. _departures.Loops()];
 
     /// <inheritdoc cref="Departures.BeginAsync"/>
-    public Task MoveOutAsync(string secretUrl, CancellationToken cancellationToken) =>
-        _departures.BeginAsync(secretUrl, cancellationToken);
+    public Task MoveOutAsync(string secretUrl, bool replaces, CancellationToken cancellationToken) =>
+        _departures.BeginAsync(secretUrl, replaces, cancellationToken);
 
     /// <summary>Follows the state, and watches the old store, until the service stops.</summary>
     public async Task WatchAsync(CancellationToken stopping)

@@ -8,7 +8,10 @@ namespace Holdfast.Move;
 /// <param name="store">The new store. The service's own entries are always there.</param>
 /// <param name="old">Null without <c>move.from</c>.</param>
 /// <param name="databaseCount"><c>redis.databases</c>. Further databases of the other store belong to other programs.</param>
-internal sealed class MovingStore(IEntryStore store, OldStore? old, int databaseCount) : IEntryStore, IKeyListing, IHighDatabases
+internal sealed class MovingStore(IEntryStore store, OldStore? old, int databaseCount = Databases.Count)
+    : IEntryStore,
+        IKeyListing,
+        IHighDatabases
 {
     private readonly TaskCompletionSource _hasRoute = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IRoute? _route;
@@ -108,11 +111,16 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
         return _route!;
     }
 
-    private async ValueTask<(WriteResult Result, IReadOnlyList<int> Databases)> FindHighAsync(OldStore? remote, CancellationToken cancellationToken)
+    private async ValueTask<(WriteResult Result, IReadOnlyList<int> Databases)> FindHighAsync(
+        OldStore? remote,
+        CancellationToken cancellationToken
+    )
     {
         var (result, own) = await store.Capabilities.HighDatabases!.FindHighAsync(cancellationToken);
         var counts = remote is not null && databaseCount > Databases.Count ? await remote.CountAsync() : [];
-        var high = counts.Select(count => count.Database).Where(database => database >= Databases.Count && database < databaseCount);
+        var high = counts
+            .Select(count => count.Database)
+            .Where(database => database >= Databases.Count && database < databaseCount);
         return (result, [.. own.Union(high).Order()]);
     }
 

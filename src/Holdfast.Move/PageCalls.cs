@@ -15,9 +15,7 @@ internal sealed class PageCalls(IEntryStore store, params Change[] guards) : Dir
     public static StoreFailedException Interrupted() => new("the copy of a large collection was interrupted, and starts again");
 
     public override Exception FailureOf(StoreOperation operation, WriteResult result) =>
-        result.IsConflict()
-            ? Interrupted()
-            : StoreFailedException.Of(result);
+        result.IsConflict() ? Interrupted() : StoreFailedException.Of(result);
 
     public override ValueTask<Exception> ExplainStalePageAsync(SessionKey key)
     {

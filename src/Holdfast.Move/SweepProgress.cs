@@ -8,6 +8,15 @@ namespace Holdfast.Move;
 /// <param name="Total">About how many keys the store has; 0 if it cannot count.</param>
 internal sealed record SweepProgress(string Run, IReadOnlyList<SweepStep> Steps, long Total)
 {
+    /// <summary>The <see cref="Evictions.Epoch"/> at the start.</summary>
+    public long Epoch { get; init; }
+
+    /// <summary>The identity of the ledgers at the start. A flush of Redis changes it.</summary>
+    public string? Ledgers { get; init; }
+
+    /// <summary>True if the sweep hands keys over, and false if it mirrors them.</summary>
+    public bool IsAfterSwitch { get; init; }
+
     public long Cursor { get; init; }
 
     /// <summary>The time that the pages have taken.</summary>
@@ -16,7 +25,7 @@ internal sealed record SweepProgress(string Run, IReadOnlyList<SweepStep> Steps,
     /// <summary>The keys of the store that the sweep has passed.</summary>
     public long Seen { get; init; }
 
-    /// <summary>Those of them that Redis lacks.</summary>
+    /// <summary>Those of them that Redis has not got yet.</summary>
     public long Left { get; init; }
 
     /// <summary>Those of <see cref="Left"/> that never expire.</summary>
@@ -24,6 +33,9 @@ internal sealed record SweepProgress(string Run, IReadOnlyList<SweepStep> Steps,
 
     /// <summary>When the last of the others expires.</summary>
     public long LeftUntilMs { get; init; }
+
+    /// <summary>Keys of the store that Redis has lost since the switch.</summary>
+    public long Lost { get; init; }
 
     /// <summary>Keys that another program has written among the copies.</summary>
     public long Foreign { get; init; }

@@ -127,13 +127,12 @@ internal sealed class OldConnection : IAsyncDisposable
         catch (Exception failure) when (OldFailures.IsOfLibrary(failure))
         {
             var isFull = failure is RedisServerException && failure.Message.StartsWith("OOM", StringComparison.Ordinal);
-            throw Failure(OldFailures.Explain(failure, command),
-                isFull ? StoreStatus.OutOfSpace : StoreStatus.Unavailable
-            );
+            throw Failure(OldFailures.Explain(failure, command), isFull ? StoreStatus.OutOfSpace : StoreStatus.Unavailable);
         }
     }
 
-    private StoreFailedException Failure(string cause, StoreStatus status) => new($"{_name} {cause}", status) { IsPermanent = OldFailures.IsPermanent(cause) };
+    private StoreFailedException Failure(string cause, StoreStatus status) =>
+        new($"{_name} {cause}", status) { IsPermanent = OldFailures.IsPermanent(cause) };
 
     /// <summary>Callers share an attempt. After the first success, the library connects again by itself.</summary>
     private Task<ConnectionMultiplexer> ConnectAsync()

@@ -22,7 +22,8 @@ internal static partial class OldFailures
 
     /// <summary>A missing right is no outage, so no client waits for its end.</summary>
     /// <param name="cause">The result of <see cref="Explain"/> or <see cref="ExplainHandshake"/>.</param>
-    public static bool IsPermanent(string cause) => cause.StartsWith(Forbidding, StringComparison.Ordinal) || cause.StartsWith(Lacking, StringComparison.Ordinal);
+    public static bool IsPermanent(string cause) =>
+        cause.StartsWith(Forbidding, StringComparison.Ordinal) || cause.StartsWith(Lacking, StringComparison.Ordinal);
 
     /// <summary>Returns the rest of a sentence that begins with the store.</summary>
     public static string Explain(Exception failure, string command) =>
@@ -73,7 +74,8 @@ internal static partial class OldFailures
             "LOADING" => "is still loading its data",
             "BUSY" => "is busy with a script",
             "MISCONF" => "takes no writes, because it cannot save its data",
-            _ when error.Contains("unknown command", StringComparison.OrdinalIgnoreCase) || error.Contains("Unknown Redis command", StringComparison.Ordinal) =>
+            _ when error.Contains("unknown command", StringComparison.OrdinalIgnoreCase)
+                    || error.Contains("Unknown Redis command", StringComparison.Ordinal) =>
                 $"{Lacking} {command} or a command in it",
             _ => $"answers {command} with an error: look at its log, its limits, and the rights of the move's user",
         };

@@ -68,6 +68,14 @@ internal sealed class OldInfo(string text)
 
     public long? UsedMemory => NumberIn(this["used_memory"]);
 
+    /// <summary>0 without a limit; null if the store does not say.</summary>
+    public long? MaxMemory => NumberIn(this["maxmemory"]);
+
+    /// <summary>The memory that Redis compares with its limit. That leaves out the buffers of replicas and of the append-only file.</summary>
+    public long CountedMemory => (UsedMemory ?? 0) - (NumberIn(this["mem_not_counted_for_evict"]) ?? 0);
+
+    public bool CanEvict => MaxMemory != 0 && this["maxmemory_policy"] is not (null or "noeviction");
+
     /// <summary>True from Redis 7.4 and Valkey 9 on.</summary>
     public bool HasFieldTtls =>
         !IsHoldfast

@@ -23,6 +23,7 @@ internal sealed class OldPrimary : IAsyncDisposable
     private readonly Lock _lock = new();
     private Attempt? _attempt;
     private EndPoint? _named;
+    private volatile bool _isDisposed;
 
     /// <param name="isTarget">True for the Redis of a move out. <c>move.password</c> may then be left from a move in, so the URL wins.</param>
     /// <exception cref="IOException">A file of <c>move.tls</c> cannot be used.</exception>
@@ -64,7 +65,7 @@ internal sealed class OldPrimary : IAsyncDisposable
     public OldLogin Login => _login;
 
     /// <summary>Whether requests still take this connection.</summary>
-    public bool Is(OldConnection connection) => Volatile.Read(ref _attempt)?.Connection == connection;
+    public bool Is(OldConnection connection) => !_isDisposed && Volatile.Read(ref _attempt)?.Connection == connection;
 
     /// <summary>Callers share an attempt, and get the same result until it is dropped.</summary>
     public async ValueTask<CheckedPrimary> GetAsync()
@@ -119,6 +120,7 @@ internal sealed class OldPrimary : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _isDisposed = true;
         await (_attempt?.Connection.DisposeAsync() ?? default);
         await (_sentinels?.DisposeAsync() ?? default);
     }

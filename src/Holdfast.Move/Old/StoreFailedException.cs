@@ -15,7 +15,11 @@ internal sealed class StoreFailedException(string reason, StoreStatus status = S
 
     /// <summary>Keeps whether waiting can help.</summary>
     public static StoreFailedException Of(WriteResult failure) =>
-        new(failure.Reason ?? failure.Status.ToString(), failure.Status) { IsPermanent = failure.IsPermanent, IsDamaged = failure.IsDamaged };
+        new(failure.Reason ?? failure.Status.ToString(), failure.Status)
+        {
+            IsPermanent = failure.IsPermanent,
+            IsDamaged = failure.IsDamaged,
+        };
 
     /// <summary>Returns true for success, and false for a missing entry or a condition that does not hold.</summary>
     /// <exception cref="StoreFailedException">The status is a failure.</exception>

@@ -1,13 +1,14 @@
 -- Writes copies of a move out. The first change only names the ledger, and the others have a key of its database each.
--- After the changes, ARGV has 1 to hand the keys over or else 0, and then the name of each key in the ledger.
-local ledger, hands_over, foreign = changes[1].key, ARGV[rest] == '1', 0
-local state = enter(changes[1], hands_over)
+-- The rest of ARGV has the name of each key in the ledger. A check hands over a key whose value Redis has got already.
+-- A mirror returns the number of other programs' keys, and a hand-over the number of keys that may still need their value.
+local ledger, foreign, lacking = changes[1].key, 0, 0
+local state = enter(changes[1])
 if state then
   return state == 'Final' and 0 or state
 end
 
 for index = 2, #changes do
-  local change, name = changes[index], ARGV[rest + index - 1]
+  local change, name = changes[index], ARGV[rest + index - 2]
   if change.kind == 'Delete' then
     if is_copy(ledger, name) then
       apply(change)
@@ -20,10 +21,14 @@ for index = 2, #changes do
     redis.call('ZREM', ledger, 'v' .. name)
     apply(change)
   else
-    if may_hand_over(ledger, name, change.key) then
+    local is_due = may_hand_over(ledger, name, change.key)
+    local needs_value = is_due and change.kind == 'Check'
+    if is_due and not needs_value then
       apply(change)
     end
-    note_handed_over(ledger, name)
+    if needs_value or note_handed_over(ledger, name, change.key, is_due) then
+      lacking = lacking + 1
+    end
   end
 end
 
@@ -32,4 +37,4 @@ local expired = redis.call('ZRANGEBYSCORE', ledger, 0, now - 1, 'LIMIT', 0, 1000
 for _, copy in ipairs(expired) do
   forget_copy(ledger, string.sub(copy, 2))
 end
-return foreign
+return hands_over and lacking or foreign

@@ -1,9 +1,9 @@
 -- Writes a large collection of a move out in parts. They gather in a draft, which replaces the key in one step.
--- The changes name the ledger, the draft with the next items, the claim, and the key with its end. Then ARGV has the step, 1 for a
--- hand-over, the key's name in the ledger, its version, and the text of the claim before and after this step. Draft.cs names the results.
+-- The changes name the ledger, the draft with the next items, the claim, and the key with its end. The rest of ARGV has the step,
+-- the key's name in the ledger, its version, and the text of the claim before and after this step. Draft.cs names the results.
 -- The ledger has 'v' and the name for the version of a copy, as a negative score. It has each draft and claim with the score -inf.
 local ledger, draft, claim, target = changes[1].key, changes[2], changes[3].key, changes[4]
-local step, hands_over, name, version, before, after = ARGV[rest], ARGV[rest + 1] == '1', unpack(ARGV, rest + 2, rest + 5)
+local step, name, version, before, after = unpack(ARGV, rest, rest + 4)
 local ttl_ms, take_over_ms = 600000, 5000
 
 local function discard(result)
@@ -12,7 +12,7 @@ local function discard(result)
   return result
 end
 
-local state = enter(changes[1], hands_over)
+local state = enter(changes[1])
 if state == 'Closed' then
   return state
 end
@@ -20,7 +20,7 @@ local holder = redis.call('GET', claim)
 local is_settled = state == 'Final' or (hands_over and not may_hand_over(ledger, name, target.key))
 if is_settled or step == 'Discard' then
   if is_settled and hands_over then
-    note_handed_over(ledger, name)
+    note_handed_over(ledger, name, target.key, false)
   end
   return holder == before and discard('Done') or 'Done'
 end
@@ -33,8 +33,8 @@ if step == 'Begin' then
     end
     return 'Done'
   end
-  -- A claim begins with ARGV[rest + 1], so a hand-over waits for no mirror.
-  if holder and string.sub(holder, 1, 1) == ARGV[rest + 1] and redis.call('PTTL', claim) > ttl_ms - take_over_ms then
+  -- A claim begins with 1 for a hand-over, which waits for no mirror.
+  if holder and string.sub(holder, 1, 1) == string.sub(before, 1, 1) and redis.call('PTTL', claim) > ttl_ms - take_over_ms then
     return 'Busy'
   end
   redis.call('ZADD', ledger, '-inf', draft.key, '-inf', claim)
@@ -47,7 +47,7 @@ elseif step == 'Publish' then
   redis.call('RENAME', draft.key, target.key)
   apply(target)
   if hands_over then
-    note_handed_over(ledger, name)
+    note_handed_over(ledger, name, target.key, true)
   else
     note_copy(ledger, name, target.ends)
     redis.call('ZADD', ledger, version, 'v' .. name)

@@ -17,7 +17,7 @@ internal sealed partial class Courier
     {
         try
         {
-            return await CopyPagedAsync(root, handsOver: false) switch
+            return await CopyPagedAsync(root, terms: null) switch
             {
                 DraftState.Closed => !await TryOpenAsync(database, [root.Key], handsOver: false),
                 DraftState.Done => IsSame((await ReadAsync(root.Key)).Copy, root),
@@ -31,12 +31,13 @@ internal sealed partial class Courier
         }
     }
 
-    private async Task HandOverLargeAsync(int database, Change copy, Action<SessionKey, WriteResult> damaged)
+    private async Task HandOverLargeAsync(int database, Change copy, bool isForWrite, Action<SessionKey, WriteResult> damaged)
     {
         var key = copy.Key;
         try
         {
-            if (await ledger.IsHandedOverAsync(database, key))
+            Change[] check = [new(ChangeKind.Check, key)];
+            if (await ledger.WriteAsync(database, check, HandOver.In(record.Current, isForWrite)) == 0)
             {
                 return;
             }
@@ -46,6 +47,9 @@ internal sealed partial class Courier
                     ? redis.Copies.RunAsync(key, own => HandOverAloneAsync(database, own))
                     : HandOverAloneAsync(database, key)
             );
+
+            // Readers and writers share a copy, so each writer notes its write afterwards.
+            await ledger.WriteAsync(database, check, new HandOver(IsForWrite: isForWrite));
         }
         catch (StoreFailedException failure) when (failure.IsDamaged)
         {
@@ -59,9 +63,10 @@ internal sealed partial class Courier
         {
             var (copy, result) = await ReadAsync(key);
             StoreFailedException.IsOk(result);
+            var terms = await ReadTermsAsync(isForWrite: false);
             var state =
-                IsRoot(copy) ? await CopyPagedAsync(copy, handsOver: true)
-                : await ledger.WriteAsync(database, [copy], handsOver: true) is null ? DraftState.Closed
+                IsRoot(copy) ? await CopyPagedAsync(copy, terms)
+                : await ledger.WriteAsync(database, [copy], terms) is null ? DraftState.Closed
                 : DraftState.Done;
             if (state == DraftState.Done || (state == DraftState.Closed && !await TryOpenAsync(database, [key], handsOver: true)))
             {
@@ -73,10 +78,11 @@ internal sealed partial class Courier
     }
 
     /// <summary>Returns <see cref="DraftState.Open"/> if the collection has changed too much.</summary>
-    private async Task<DraftState> CopyPagedAsync(Change root, bool handsOver)
+    private async Task<DraftState> CopyPagedAsync(Change root, HandOver? terms)
     {
+        var handsOver = terms is not null;
         await CheckIfRepairedAsync(root);
-        Draft draft = new(redis, ledger, root.Key, handsOver);
+        Draft draft = new(redis, ledger, root.Key, terms);
         await draft.BeginAsync(root.Basis);
         if (draft.State != DraftState.Open)
         {

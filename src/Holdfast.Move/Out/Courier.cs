@@ -15,9 +15,10 @@ internal sealed partial class Courier(
     RepairedCollections repaired
 )
 {
+    public const int KeysPerScript = 250;
+    public const int BytesPerScript = 4 * 1024 * 1024;
+
     private const int ReadsAtOnce = 16;
-    private const int KeysPerScript = 250;
-    private const int BytesPerScript = 4 * 1024 * 1024;
 
     /// <summary>A request asks the ledger before it sends a larger value once more.</summary>
     private const int LargeValueBytes = 64 * 1024;
@@ -60,7 +61,7 @@ internal sealed partial class Courier(
                 continue;
             }
 
-            if (await ledger.WriteAsync(database, [.. outdated.Values], handsOver: false) is not { } met)
+            if (await ledger.WriteAsync(database, [.. outdated.Values], terms: null) is not { } met)
             {
                 foreign += await TryOpenAsync(database, outdated.Keys, handsOver: false)
                     ? (await MirrorAsync(outdated.Keys, repeat, postpone)).Foreign
@@ -80,9 +81,11 @@ internal sealed partial class Courier(
 
     /// <summary>After the switch. Lets Redis alone decide about these keys. Returns those that the store still has.</summary>
     /// <param name="damaged">Gets each key that the store cannot read. The copy in Redis is deleted, because an outdated copy could undo a logout.</param>
+    /// <param name="isForWrite">See <see cref="HandOver.IsForWrite"/>.</param>
     public async Task<List<SessionKey>> HandOverAsync(
         IEnumerable<SessionKey> keys,
-        Action<SessionKey, WriteResult>? damaged = null
+        Action<SessionKey, WriteResult>? damaged = null,
+        bool isForWrite = false
     )
     {
         List<SessionKey> held = [];
@@ -99,16 +102,16 @@ internal sealed partial class Courier(
             var isLarge = stored.ToLookup(copy => IsRoot(copy) || copy.Value.Length > LargeValueBytes);
             if (
                 isLarge.Contains(false)
-                && await ledger.WriteAsync(database, [.. isLarge[false]], handsOver: true) is null
+                && !await TryHandOverSmallAsync(database, [.. isLarge[false]], isForWrite)
                 && await TryOpenAsync(database, live, handsOver: true)
             )
             {
-                await HandOverAsync(live);
+                await HandOverAsync(live, isForWrite: isForWrite);
             }
 
             foreach (var large in isLarge[true])
             {
-                await HandOverLargeAsync(database, large, NoteDamage);
+                await HandOverLargeAsync(database, large, isForWrite, NoteDamage);
             }
         }
 
@@ -119,7 +122,7 @@ internal sealed partial class Courier(
                     ? Task.CompletedTask
                     : record.UpdateAsync(state => state with { HasDroppedDamage = true })
             );
-            await ledger.WriteAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value, [new(ChangeKind.Delete, key)], handsOver: true);
+            await ledger.WriteAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value, [new(ChangeKind.Delete, key)], new HandOver());
             damaged?.Invoke(key, damage);
         }
 
@@ -163,6 +166,18 @@ internal sealed partial class Courier(
         }
     }
 
+    /// <summary>Whether one of the keys is live in the store.</summary>
+    public ValueTask<bool> HasAnyAsync(IEnumerable<SessionKey> keys) =>
+        ReadAsync(keys).AnyAsync(part => part.Copies.Exists(copy => copy.Kind == ChangeKind.Put));
+
+    public async Task OpenLedgerAsync(int database, bool handsOver)
+    {
+        if (await ledger.OpenAsync(database, mustBeEmpty: !handsOver))
+        {
+            await record.UpdateAsync(state => state with { HasUncheckedKeys = true });
+        }
+    }
+
     private static Change PutOf(SessionKey key, EntryKind kind, ReadOnlyMemory<byte> value, long endsAtMs) =>
         new(ChangeKind.Put, key)
         {
@@ -176,6 +191,27 @@ internal sealed partial class Courier(
         && Math.Abs(one.EndsAtMs - other.EndsAtMs) <= ExpiryToleranceMs
         && one.Value.FirstSpan.SequenceEqual(other.Value.FirstSpan);
 
+    /// <summary>Returns false without a ledger.</summary>
+    private async Task<bool> TryHandOverSmallAsync(int database, List<Change> copies, bool isForWrite)
+    {
+        var terms = HandOver.In(record.Current, isForWrite);
+        var lacking = await ledger.WriteAsync(database, copies, terms);
+        if (lacking > 0 && await ReadTermsAsync(isForWrite) is var latest && latest != terms)
+        {
+            lacking = await ledger.WriteAsync(database, copies, latest);
+        }
+
+        return lacking is not null;
+    }
+
+    /// <summary>The state learns of an eviction a second late, and until then a request would miss its session.</summary>
+    private async Task<HandOver> ReadTermsAsync(bool isForWrite)
+    {
+        var known = record.Current.Evictions;
+        var latest = Evictions.Observe(known, await redis.ReadInfoAsync("default"), hasSwitched: true);
+        return HandOver.In(record.Current with { Evictions = latest }, isForWrite);
+    }
+
     /// <summary>
     /// Once web servers may use Redis, a new ledger could undo their logouts. This process may have stood still until then, so it reads
     /// the phase before and after. The keys are read again too, so that a value from before a flush cannot reopen the ledger.
@@ -183,16 +219,12 @@ internal sealed partial class Courier(
     private async Task<bool> TryOpenAsync(int database, IEnumerable<SessionKey> keys, bool handsOver)
     {
         var lastPhase = handsOver ? DeparturePhase.HandingOver : DeparturePhase.Armed;
-        if (
-            record.Current.Phase > lastPhase
-            || !await ReadAsync(keys).AnyAsync(part => part.Copies.Exists(copy => copy.Kind == ChangeKind.Put))
-            || (await record.ReadAsync()).Phase > lastPhase
-        )
+        if (record.Current.Phase > lastPhase || !await HasAnyAsync(keys) || (await record.ReadAsync()).Phase > lastPhase)
         {
             return false;
         }
 
-        await ledger.OpenAsync(database, mustBeEmpty: !handsOver);
+        await OpenLedgerAsync(database, handsOver);
         return (await record.ReadAsync()).Phase <= lastPhase;
     }
 

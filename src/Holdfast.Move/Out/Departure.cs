@@ -14,6 +14,9 @@ internal sealed class Departure : IAsyncDisposable
 {
     private const int KeysPerRound = 1_000;
 
+    /// <summary>The pages of each database in which <see cref="HasCopyAsync"/> looks for a key of the store.</summary>
+    private const int SampledPages = 40;
+
     /// <summary>An instance that has not heard of the move yet reads its state every five seconds.</summary>
     private const int RoundsOfArming = 60;
 
@@ -33,6 +36,7 @@ internal sealed class Departure : IAsyncDisposable
     private readonly Ledger _ledger;
     private readonly Courier _courier;
     private readonly SweepPages _pages;
+    private readonly RoomCheck _room;
     private readonly Sweeper _sweeper;
     private readonly SourceWatch _sentinels;
     private readonly MirroringRoute _mirroring;
@@ -52,7 +56,8 @@ internal sealed class Departure : IAsyncDisposable
         _redis.Ledger = _ledger.Key;
         _courier = new(store, _redis, _ledger, _record, intake, new(store, logger));
         _pages = new(store, _redis, _ledger, _courier, _queue, _record);
-        _sweeper = new(store, _redis, _pages, _record, time);
+        _room = new(store, _redis, _ledger, _pages, _record);
+        _sweeper = new(store, _redis, _pages, _room, _record, time);
         _sentinels = new(_redis, record, time, logger);
         _forwarding = new(_redis, store, intake with { MostCollectionBytes = long.MaxValue }, () =>
             throw new StoreFailedException($"{_redis.Name} has the key {_redis.Fence}: delete it")
@@ -86,8 +91,18 @@ internal sealed class Departure : IAsyncDisposable
     /// <summary>The primary to which the URL leads.</summary>
     public async Task<OldServer> IdentifyAsync() => (await _redis.LookAsync()).Identity;
 
-    /// <summary>Checks the Redis and opens the ledgers. After a failure, none stays.</summary>
-    public async Task PrepareAsync(CancellationToken cancellationToken)
+    /// <summary>Checks the Redis before the move is recorded. It opens no ledger, which a failure or a crash would leave behind.</summary>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        await DemandRightsAsync();
+        await ForEachDatabaseAsync(_ledger.DemandEmptyAsync, cancellationToken);
+        await _room.DemandAsync("nothing was copied, because ", cancellationToken);
+    }
+
+    public Task OpenLedgersAsync(CancellationToken cancellationToken) =>
+        ForEachDatabaseAsync(database => _ledger.OpenAsync(database, mustBeEmpty: true), cancellationToken);
+
+    public async Task DemandRightsAsync()
     {
         if ((await _redis.DescribeAsync()).IsHoldfast)
         {
@@ -100,16 +115,41 @@ internal sealed class Departure : IAsyncDisposable
         {
             throw new StoreFailedException($"{_redis.Name} forbids {string.Join(", ", forbidden)}: allow them to this user");
         }
+    }
 
-        try
+    /// <summary>Whether the Redis has the data of this move. A ledger proves that. After their removal, a key of the store must do.</summary>
+    public async Task<bool> HasCopyAsync()
+    {
+        if (_record.Current.Phase < DeparturePhase.Closing)
         {
-            await OpenLedgersAsync(cancellationToken);
+            return await _ledger.ListOpenAsync() is [_, ..];
         }
-        catch (StoreFailedException)
+
+        // The old store of a move in has such keys too, but lacks the later logouts.
+        if (_context.Record.Current is { HasSource: true } move && await (await _redis.ConnectAsync()).ExistsAsync(move.Fence))
         {
-            await _ledger.CloseAllAsync();
-            throw;
+            return false;
         }
+
+        foreach (
+            var (database, _, _) in (await _redis.CountAsync()).Where(count =>
+                _context.Intake.FindObstacle(count.Database) is null
+            )
+        )
+        {
+            OldPage? page = null;
+            for (var pages = 0; pages < SampledPages && page is not { Cursor: 0 }; pages++)
+            {
+                page = await _redis.ListAsync(database, page?.Cursor ?? 0);
+                var keys = page.Names.Select(name => Databases.KeyOf(database, name));
+                if (await _courier.HasAnyAsync(keys.Where(key => _context.Store.Supports(key, Need.Key))))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Call this once a second, after a read of the state.</summary>
@@ -121,6 +161,7 @@ internal sealed class Departure : IAsyncDisposable
             return;
         }
 
+        await _record.NoteEvictionsAsync(_redis);
         var hasRestarted = _record.Current.Server is { } known && known.Run != server.Run;
         if (hasRestarted && hasSwitched)
         {
@@ -181,6 +222,7 @@ internal sealed class Departure : IAsyncDisposable
             return;
         }
 
+        var hasLimit = await _room.DemandAsync("nothing was switched, because ", cancellationToken);
         await OpenLedgersAsync(cancellationToken);
         if (
             _redis.DatabaseCount < _context.Intake.DatabaseCount
@@ -191,6 +233,15 @@ internal sealed class Departure : IAsyncDisposable
             throw new StoreFailedException(
                 $"nothing was switched, because {_redis.Name} has fewer databases than Holdfast, and only a complete copy shows "
                     + "that no key needs the others. Wait for 'holdfast move status' to show one, or raise 'databases' in Redis"
+            );
+        }
+
+        await _record.NoteEvictionsAsync(_redis);
+        if (hasLimit && _context.Store.Capabilities.Listing is null && !_record.Current.IsSwept)
+        {
+            throw new StoreFailedException(
+                $"nothing was switched, because only a complete copy shows that the sessions fit into {_redis.Name}. "
+                    + "Wait for 'holdfast move status' to show one. If Redis evicts keys, raise its maxmemory"
             );
         }
 
@@ -233,7 +284,11 @@ internal sealed class Departure : IAsyncDisposable
         static bool AreCopiesCorrect(DepartureState state) =>
             state
                 is { Phase: DeparturePhase.Leftover }
-                    or { Phase: DeparturePhase.HandingOver, Sweep.Steps: [{ Kind: not SweepKind.Correct }, ..] };
+                    or { Phase: DeparturePhase.HandingOver, Sweep.Steps: [{ Kind: not SweepKind.Correct }, ..] }
+            || (
+                state is { Phase: DeparturePhase.HandingOver, LastSweep: { IsAfterSwitch: true } last }
+                && last.Run == state.Server?.Run
+            );
     }
 
     /// <inheritdoc cref="Ledger.EraseAllAsync"/>
@@ -266,13 +321,14 @@ internal sealed class Departure : IAsyncDisposable
                 .Select(one => one.Name),
         ];
 
-    private async Task OpenLedgersAsync(CancellationToken cancellationToken)
+    /// <summary>Visits the databases that need a ledger.</summary>
+    private async Task ForEachDatabaseAsync(Func<int, Task> visit, CancellationToken cancellationToken)
     {
         _counted = null; // the operator may have changed an ACL
         await CountDatabasesAsync(await IdentifyAsync());
-        foreach (var (database, _) in await _pages.CountAsync(cancellationToken))
+        foreach (var (database, _, _) in await _pages.CountAsync(cancellationToken))
         {
-            await _ledger.OpenAsync(database, mustBeEmpty: true);
+            await visit(database);
         }
 
         // Each count of such a store is a scan, so ask only where Redis has other keys.
@@ -282,11 +338,10 @@ internal sealed class Departure : IAsyncDisposable
             foreach (var database in occupied.Where(database => _context.Intake.FindObstacle(database) is null))
             {
                 var (result, keys, _) = await listing.CountAsync(database, cancellationToken);
-                await (
-                    StoreFailedException.IsOk(result) && keys > 0
-                        ? _ledger.OpenAsync(database, mustBeEmpty: true)
-                        : Task.CompletedTask
-                );
+                if (StoreFailedException.IsOk(result) && keys > 0)
+                {
+                    await visit(database);
+                }
             }
         }
     }

@@ -42,6 +42,30 @@ internal sealed class DepartureRecord(DepartureState first, MoveRecord record, I
     public Task<DepartureState> AdvanceAsync(DeparturePhase from, DeparturePhase to) =>
         UpdateAsync(state => state.Phase == from ? state.Enter(to) : state);
 
+    /// <summary>Records the evictions of Redis up to now.</summary>
+    public async Task NoteEvictionsAsync(OldStore redis)
+    {
+        while (true)
+        {
+            var before = Current;
+            var info = await redis.ReadInfoAsync("default");
+            var after = Evictions.Observe(before.Evictions, info, before.IsForwarding);
+            if (after == before.Evictions || before.Phase == DeparturePhase.Abandoned)
+            {
+                return;
+            }
+
+            // If another look was saved meanwhile, this one may be older, and would pass for a cleared counter.
+            var saved = await UpdateAsync(state =>
+                state.Evictions == before.Evictions ? state with { Evictions = after } : state
+            );
+            if (saved.Evictions == after)
+            {
+                return;
+            }
+        }
+    }
+
     /// <summary>A store without atomic commits writes the witnesses first.</summary>
     public async Task FenceAsync() =>
         StoreFailedException.IsOk(

@@ -7,6 +7,9 @@ namespace Holdfast.Move.Out;
 /// <summary>Puts the state of a move out into sentences for an operator.</summary>
 internal static class DepartureReport
 {
+    public static string? DescribeOutage(string? outage) =>
+        outage is null ? null : $"{outage}. If Redis has a new address, run 'holdfast move out' with the new URL";
+
     public static MoveView Describe(DepartureState state, string? problem, IEnumerable<string> risks, DateTimeOffset now)
     {
         var isRunning = state.LastSweep is null || state.Phase == DeparturePhase.HandingOver;
@@ -22,13 +25,13 @@ internal static class DepartureReport
         {
             Target = state.Target,
             IsForwarding = state.IsForwarding,
-            Done = shown is null ? null : Math.Max(0, shown.Seen - shown.Left),
+            Done = shown is null ? null : Math.Max(0, shown.Seen - shown.Left - shown.Lost),
             Total = shown is null || (isRunning && shown.Total == 0) ? null : Math.Max(isRunning ? shown.Total : 0, shown.Seen),
             Left = last?.Left,
             LeftWithoutTtl = last?.LeftWithoutTtl,
             LeftUntil = last is { LeftUntilMs: > 0 } ? TimeOf(last.LeftUntilMs) : null,
             WaitsForUse = state is { Phase: DeparturePhase.Leftover, Sweep: null, NextSweepMs: not 0 },
-            Problem = problem,
+            Problem = problem ?? DescribeLoss(state),
             Warnings = [.. FindWarnings(state), .. risks],
             IsShown = true,
         };
@@ -42,11 +45,35 @@ internal static class DepartureReport
             yield return "Redis has no append-only file. After 'move finish', its crash loses logins and undoes logouts: set 'appendonly yes' there.";
         }
 
-        if (redis["maxmemory"] is not (null or "0") && redis["maxmemory_policy"] is not (null or "noeviction"))
+        if (redis.MaxMemory is null || redis["evicted_keys"] is null)
+        {
+            yield return "Redis does not tell its memory limit or its evictions, so Holdfast cannot check that the sessions fit: check that yourself.";
+        }
+
+        if (redis.CanEvict)
         {
             yield return "Redis evicts keys when it is full, which logs users out: set 'maxmemory-policy noeviction' there.";
         }
     }
+
+    /// <summary>Why the last sweep has not ended the move.</summary>
+    private static string? DescribeLoss(DepartureState state) =>
+        state switch
+        {
+            { Phase: not (DeparturePhase.HandingOver or DeparturePhase.Leftover) } => null,
+            { LastSweep.Lost: > 0 and var lost } => Invariant(
+                $"Redis has evicted or lost {lost:N0} of the keys. Make sure that it has enough memory. "
+            )
+                + (
+                    state.Phase == DeparturePhase.HandingOver
+                        ? "Holdfast copies each again at its next use, unless it has changed since 'move finish'. "
+                        : "Holdfast does not copy them again, because that could undo logouts. "
+                )
+                + "Wait until they expire, or end the move without them by 'holdfast move abandon'",
+            { LastSweep.IsAfterSwitch: true, IsSwept: false } =>
+                "Redis may have evicted copies, so Holdfast checks them again. If this lasts, raise its maxmemory",
+            _ => null,
+        };
 
     private static string Summarize(DepartureState state, DateTimeOffset now)
     {
@@ -56,11 +83,12 @@ internal static class DepartureReport
             DeparturePhase.Done =>
                 $"The move to {target} {(state.IsCutShort ? "was ended early, without the sessions that were not copied" : "is done")}. "
                     + "Holdfast forwards all requests there, so its backups are outdated. Point your servers at Redis one by one, and then stop Holdfast.",
-            DeparturePhase.Leftover => $"Holdfast forwards all requests to {target}. {DescribeLeft(last!, now)} "
-                + "A server that uses Redis directly does not find them, so wait with the switch. 'holdfast move abandon' ends the move without them.",
-            DeparturePhase.HandingOver or DeparturePhase.Closing =>
+            DeparturePhase.Leftover when last!.Left > 0 =>
+                $"Holdfast forwards all requests to {target}. {DescribeLeft(last!, now)} "
+                    + "A server that uses Redis directly does not find them, so wait with the switch. 'holdfast move abandon' ends the move without them.",
+            DeparturePhase.HandingOver or DeparturePhase.Leftover or DeparturePhase.Closing =>
                 $"Holdfast forwards all requests to {target}, and checks each copy once more. Do not switch a server yet.",
-            _ when last is null =>
+            _ when last is null || !state.IsSwept =>
                 $"Holdfast is copying its sessions to {target}. Do not switch a server yet. 'holdfast move status' shows the progress.",
             _ when last.Left == 0 =>
                 $"{target} has a copy of all {(last.HasDamage ? "readable " : "")}sessions, and Holdfast keeps it current. Run 'holdfast move finish' before you switch a server.",
@@ -104,9 +132,22 @@ internal static class DepartureReport
             yield return "Redis has lost or flushed a database. Its remaining sessions are not copied, because that could undo logouts.";
         }
 
+        if (state.Evictions is { SinceSwitch: > 0 and var evicted })
+        {
+            yield return Invariant($"Redis has evicted {evicted:N0} of its keys since 'move finish'. ")
+                + "Holdfast cannot restore sessions that were written since then: raise maxmemory there.";
+        }
+
+        if (state.HasUncheckedKeys)
+        {
+            yield return "Redis has lost the move's own key, so Holdfast could not check all copies. "
+                + "A logout from just before 'move finish' may be undone. 'holdfast sessions end-all' logs everybody out.";
+        }
+
         if (RedisUrl.Parse(state.SecretUrl!).Password is not null)
         {
-            yield return "The password of Redis is in Holdfast's storage and backups. Change it when Holdfast has stopped for good.";
+            yield return "The password of Redis is in Holdfast's storage and backups, because the URL has it. "
+                + "Set move.password_file, restart, run 'holdfast move out' with a URL without it, and then change the password.";
         }
     }
 }

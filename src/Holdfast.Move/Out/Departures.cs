@@ -25,7 +25,12 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
 
     /// <summary>Why the copy waits.</summary>
     public string? Problem =>
-        _unusable ?? (Current is { } departure ? departure.Outage ?? _problems.Values.FirstOrDefault() : null);
+        _unusable
+        ?? (
+            Current is { } departure
+                ? DepartureReport.DescribeOutage(departure.Outage) ?? _problems.Values.FirstOrDefault()
+                : null
+        );
 
     public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
         [
@@ -69,7 +74,8 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
 
     /// <summary>Begins a move out. If one has begun, this takes another URL of its Redis.</summary>
     /// <exception cref="StoreFailedException">It cannot be done now.</exception>
-    public async Task BeginAsync(string secretUrl, CancellationToken cancellationToken)
+    /// <param name="replaces">True if the operator vouches for a Redis that Holdfast does not recognize.</param>
+    public async Task BeginAsync(string secretUrl, bool replaces, CancellationToken cancellationToken)
     {
         var url = RedisUrl.TryParse(secretUrl, out var mistake)
             ?? throw new StoreFailedException(mistake ?? "the URL of the Redis is missing");
@@ -91,16 +97,17 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
                 SecretUrl = secretUrl,
             };
             await using var trial = Open(first);
-            await trial.PrepareAsync(cancellationToken);
+            await trial.CheckAsync(cancellationToken);
             move = await context.Record.UpdateAsync(
                 state => state is { IsMovingOut: true } ? state : (state ?? MoveState.None) with { Out = first },
                 cancellationToken
             );
+            await Demand().OpenLedgersAsync(cancellationToken);
         }
 
         if (move!.Out!.SecretUrl != secretUrl)
         {
-            await ChangeUrlAsync(move.Out, url.ToString(), secretUrl);
+            await ChangeUrlAsync(move.Out, url.ToString(), secretUrl, replaces);
         }
 
         await Demand().LookAsync();
@@ -139,6 +146,13 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
         );
         if (after.IsForwarding)
         {
+            if (await FindOutageAsync(after) is { } outage)
+            {
+                throw new StoreFailedException(
+                    $"nothing was changed, because only Redis has the logins and logouts since 'move finish', and {DepartureReport.DescribeOutage(outage)}"
+                );
+            }
+
             await Demand().CutShortAsync();
             return null;
         }
@@ -160,21 +174,54 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
 
     private static TaskCompletionSource<Departure> NewSource() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>For a new password, or a promoted replica.</summary>
-    private async Task ChangeUrlAsync(DepartureState state, string target, string secretUrl)
+    /// <summary>For a new password, a promoted replica, or a Redis that has restarted at another address.</summary>
+    private async Task ChangeUrlAsync(DepartureState state, string target, string secretUrl, bool replaces)
     {
         await using var trial = Open(Changed(state));
         var found = await trial.IdentifyAsync();
         if (target != state.Target && state.Server?.IsContinuedBy(found) != true)
         {
-            throw new StoreFailedException(
-                $"the move to {state.Target} has begun, and {target} is another Redis: see 'holdfast move status'"
-            );
+            await trial.DemandRightsAsync();
+            if (!(replaces && state.IsForwarding) && await FindDoubtAsync(state, trial) is { } doubt)
+            {
+                var remedy = state.IsForwarding
+                    ? "To use it all the same, add --replace. Users whose sessions it lacks are logged out, and old sessions in it undo logouts"
+                    : "To move there instead, first run 'holdfast move abandon'";
+                throw new StoreFailedException(
+                    $"the move to {state.Target} has begun, and {target} is another Redis: {doubt}. {remedy}"
+                );
+            }
         }
 
         await new DepartureRecord(state, context.Record, context.Store).UpdateAsync(Changed);
 
         DepartureState Changed(DepartureState before) => before with { Target = target, SecretUrl = secretUrl };
+    }
+
+    /// <summary>Returns why a Redis with a new identity may not be the move's own after a restart, or null.</summary>
+    private async Task<string?> FindDoubtAsync(DepartureState state, Departure trial)
+    {
+        if (!await trial.HasCopyAsync())
+        {
+            return "Holdfast does not find its copy there";
+        }
+
+        return await FindOutageAsync(state) is null ? "the first one still runs, and may have later logouts" : null;
+    }
+
+    /// <summary>Returns null if the Redis answers. A new connection fails at once, where an open one would wait for its timeout.</summary>
+    private async Task<string?> FindOutageAsync(DepartureState state)
+    {
+        try
+        {
+            await using var probe = Open(state);
+            await probe.IdentifyAsync();
+            return null;
+        }
+        catch (StoreFailedException failure)
+        {
+            return failure.Message;
+        }
     }
 
     private Departure Demand() => Current ?? throw new StoreFailedException(_unusable ?? MoveReport.NoMove);

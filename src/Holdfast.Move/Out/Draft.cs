@@ -22,12 +22,13 @@ internal enum DraftState
 }
 
 /// <summary>One attempt to write a paged collection to Redis. draft.lua has the rules. Each failure is a <see cref="StoreFailedException"/>.</summary>
-internal sealed class Draft(OldStore redis, Ledger ledger, SessionKey key, bool handsOver)
+/// <param name="terms">Null for a mirror.</param>
+internal sealed class Draft(OldStore redis, Ledger ledger, SessionKey key, HandOver? terms)
 {
     /// <summary>A score holds so many bits exactly.</summary>
     private const long VersionMask = (1L << 52) - 1;
 
-    private readonly string _holder = $"{(handsOver ? 1 : 0)}{RandomNumberGenerator.GetHexString(16)}";
+    private readonly string _holder = $"{(terms is null ? 0 : 1)}{RandomNumberGenerator.GetHexString(16)}";
     private readonly byte[] _name = Ledger.NameOf(SealedEntry.NameOf(key));
     private int _steps;
 
@@ -65,7 +66,14 @@ internal sealed class Draft(OldStore redis, Ledger ledger, SessionKey key, bool 
         State = Enum.Parse<DraftState>(
             await redis.WriteDraftAsync(
                 changes,
-                [step, handsOver, _name, ~(root.Version & VersionMask), $"{_holder}/{_steps}", $"{_holder}/{_steps + 1}"]
+                [
+                    .. HandOver.Encode(terms),
+                    step,
+                    _name,
+                    ~(root.Version & VersionMask),
+                    $"{_holder}/{_steps}",
+                    $"{_holder}/{_steps + 1}",
+                ]
             )
         );
         _steps++;

@@ -44,8 +44,11 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
         }
 
         var byFlush = changes.Where(change => !MovingStore.IsOwn(change)).ToLookup(change => change.Kind == ChangeKind.Flush);
+        var isForWrite = byFlush[false].Any(change => change.Kind != ChangeKind.Check);
         HashSet<SessionKey> held = [];
-        held.UnionWith(await courier.HandOverAsync(byFlush[false].Select(change => change.Key), (key, _) => held.Add(key)));
+        held.UnionWith(
+            await courier.HandOverAsync(byFlush[false].Select(change => change.Key), (key, _) => held.Add(key), isForWrite)
+        );
         Change[] outdated =
         [
             .. byFlush[true],

@@ -7,7 +7,14 @@ namespace Holdfast.Move.Out;
 /// Compares both stores of a move out again and again, and enters the next phase when a sweep allows it. Each failure is a
 /// <see cref="StoreFailedException"/>.
 /// </summary>
-internal sealed class Sweeper(IEntryStore store, OldStore redis, SweepPages pages, DepartureRecord record, TimeProvider time)
+internal sealed class Sweeper(
+    IEntryStore store,
+    OldStore redis,
+    SweepPages pages,
+    RoomCheck room,
+    DepartureRecord record,
+    TimeProvider time
+)
 {
     private const long MinRestMs = 3_000;
 
@@ -23,6 +30,10 @@ internal sealed class Sweeper(IEntryStore store, OldStore redis, SweepPages page
 
         var began = time.GetTimestamp();
         var sweep = state.Sweep;
+        if (sweep is { Steps: [{ Kind: SweepKind.List or SweepKind.Scan }, ..] })
+        {
+            await room.DemandIfEvictingAsync(stopping);
+        }
 
         // The end of each kind of step is saved, even if the next kind fails again and again.
         while (
@@ -35,7 +46,8 @@ internal sealed class Sweeper(IEntryStore store, OldStore redis, SweepPages page
             sweep = await pages.RunAsync(state, sweep, stopping);
         }
 
-        if (sweep?.Run != (await redis.LookAsync()).Identity.Run)
+        await record.NoteEvictionsAsync(redis);
+        if (sweep is null || !await pages.IsValidAsync(sweep))
         {
             sweep = await pages.PlanAsync(state.Phase, stopping);
         }
@@ -64,7 +76,8 @@ internal sealed class Sweeper(IEntryStore store, OldStore redis, SweepPages page
             return state with { Sweep = sweep };
         }
 
+        state = state with { Sweep = null, LastSweep = sweep };
         var next = sweep.Left > 0 ? DeparturePhase.Leftover : DeparturePhase.Closing;
-        return state with { Sweep = null, LastSweep = sweep, Phase = state.IsForwarding ? next : state.Phase };
+        return state is { IsForwarding: true, IsSwept: true } && sweep.Lost == 0 ? state with { Phase = next } : state;
     }
 }

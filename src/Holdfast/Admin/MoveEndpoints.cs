@@ -5,7 +5,8 @@ using Holdfast.Move.Old;
 namespace Holdfast.Admin;
 
 /// <param name="Url">It may have a password.</param>
-internal sealed record MoveOutRequest(string Url);
+/// <param name="Replace">The option <c>--replace</c>.</param>
+internal sealed record MoveOutRequest(string Url, bool Replace = false);
 
 /// <summary>GET /admin/move tells the state of a move. POSTs on the Unix socket begin, finish or abandon one, and answer the same.</summary>
 internal static class MoveEndpoints
@@ -29,7 +30,7 @@ internal static class MoveEndpoints
             await AdminHttp.ReadAsync(context, AdminJson.Default.MoveOutRequest, """{"url": "redis://new:6379"}""") is { } request
         )
         {
-            await AnswerAsync(context, mover, token => mover.MoveOutAsync(request.Url, token));
+            await AnswerAsync(context, mover, token => mover.MoveOutAsync(request.Url, request.Replace, token));
         }
     }
 

@@ -51,9 +51,19 @@ internal static class MoveCommand
     {
         Argument<string> url = new("URL")
         {
-            Description = "An empty Redis or Valkey, such as redis://new:6379. With -, the URL is read from standard input.",
+            Description =
+                "An empty Redis or Valkey, such as redis://new:6379. With -, the URL is read from standard input. "
+                + "Holdfast stores the URL with its data, so keep the password in move.password_file.",
         };
-        Command moveOut = new("out", "Copies the sessions to Redis, and keeps the copy current until 'move finish'.") { url };
+        Option<bool> replace = new("--replace")
+        {
+            Description = "After 'move finish', forwards to this Redis even if Holdfast does not find its copy there.",
+        };
+        Command moveOut = new("out", "Copies the sessions to Redis, and keeps the copy current until 'move finish'.")
+        {
+            url,
+            replace,
+        };
         return AdminListener.Attach(terminal, moveOut, changes: true, async (listener, parsed, cancellation) =>
         {
             const int MaxUrlLength = 2_048;
@@ -71,7 +81,7 @@ internal static class MoveCommand
                 await AdminClient.PostAsync(
                     listener,
                     MoveEndpoints.OutPath,
-                    new(text.Trim()),
+                    new(text.Trim(), parsed.GetValue(replace)),
                     json.MoveOutRequest,
                     json.MoveView,
                     cancellation,
@@ -209,7 +219,7 @@ internal static class MoveCommand
             var cost = await AskAsync(listener, HttpMethod.Get, MoveEndpoints.Path, cancellation) switch
             {
                 { Target: null } => "Users whose sessions are only in the old store will not be logged in on Holdfast.",
-                { IsForwarding: true } => "Users whose sessions are not copied yet will be logged out.",
+                { IsForwarding: true } => "Users whose sessions Redis lacks will be logged out.",
                 _ => null,
             };
             if (
