@@ -7,6 +7,7 @@ internal sealed class Limit
 {
     private readonly Counter<long> _hits;
     private readonly KeyValuePair<string, object?> _label;
+    private long _refused;
 
     public Limit(string name, long most, Counter<long> hits, bool isOnlyWarning = false)
     {
@@ -28,6 +29,8 @@ internal sealed class Limit
 
     public Refusal Refusal { get; }
 
+    public long Refused => Volatile.Read(ref _refused);
+
     /// <summary>Whether an amount is beyond the limit. The refusal is counted.</summary>
     public bool Refuses(long amount)
     {
@@ -41,5 +44,9 @@ internal sealed class Limit
     }
 
     /// <summary>For code that finds the excess by itself, such as a parser that must not buffer a long value.</summary>
-    public void CountRefusal() => _hits.Add(1, _label);
+    public void CountRefusal()
+    {
+        Interlocked.Increment(ref _refused);
+        _hits.Add(1, _label);
+    }
 }

@@ -37,6 +37,10 @@ internal sealed class Subscriptions : IMessageBus, IAudience
     public bool HasRoomFor(long bytes, int patterns) =>
         Locked(() => _bytes + bytes <= MaxBytes && (patterns <= 0 || _patterns.Count + patterns <= MaxPatterns));
 
+    /// <summary>The topics of a kind that have a subscriber.</summary>
+    public int CountTopics(TopicKind kind) =>
+        Locked(() => _buckets.Sum(bucket => bucket?.Keys.Count(topic => topic.Kind == kind) ?? 0));
+
     public bool HasPattern(Topic pattern) => Locked(() => _patterns.Contains(pattern));
 
     /// <param name="changes">True to subscribe to a topic, false to unsubscribe. The topics must own their bytes.</param>

@@ -65,6 +65,10 @@ internal sealed class CommandMetrics
     public long ReadCalls(Command command) =>
         Enumerable.Range(command.Index * s_results.Length, s_results.Length).Sum(_counts.Read);
 
+    /// <summary>How often a command was answered with an error.</summary>
+    public long ReadErrors(Command command) =>
+        Enumerable.Range((command.Index * s_results.Length) + 1, s_results.Length - 1).Sum(_counts.Read);
+
     /// <summary>The time of all calls of a command, with their waits for the storage.</summary>
     public TimeSpan ReadTime(Command command) => TimeSpan.FromTicks(_ticks.Read(command.Index));
 

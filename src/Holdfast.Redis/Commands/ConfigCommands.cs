@@ -34,6 +34,7 @@ internal static class ConfigCommands
             [KeyEventClasses.Name] = sessions.Broker.Events.Classes.Letters,
             ["proto-max-bulk-len"] = Text(limits.CommandValueBytes.Most),
             ["slowlog-log-slower-than"] = "-1",
+            ["slowlog-max-len"] = "0",
             ["timeout"] = Text((long)sessions.IdleTimeout.TotalSeconds),
         };
         if (call.Server.Backups is { } backups)

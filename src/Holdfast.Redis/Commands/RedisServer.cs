@@ -29,6 +29,8 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public CommandMetrics Metrics => metrics;
 
+    public CommandRate Rate { get; } = new();
+
     public ConnectedClients Clients { get; } = new();
 
     /// <inheritdoc cref="SessionService.Keyspace"/>

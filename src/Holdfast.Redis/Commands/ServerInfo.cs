@@ -1,4 +1,7 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Text;
+using Holdfast.Messaging;
 using Holdfast.Operations;
 using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
@@ -8,6 +11,10 @@ using static System.FormattableString;
 namespace Holdfast.Redis.Commands;
 
 /// <summary><c>INFO</c>: those fields of Redis that have a true value here. They count the Redis clients of this instance.</summary>
+/// <remarks>
+/// A feature that Holdfast lacks has the values of a Redis that has never used it. There is no <c>run_id</c>, because a move from
+/// this instance would start over whenever that changes.
+/// </remarks>
 internal static class ServerInfo
 {
     /// <summary>The version whose answers Holdfast gives. Programs decide by it which commands they send.</summary>
@@ -20,7 +27,7 @@ internal static class ServerInfo
         new("Memory", Memory),
         new("Persistence", Persistence),
         new("Stats", Stats),
-        new("Replication", _ => ["role:master", "connected_slaves:0", "holdfast_wait:1"]),
+        new("Replication", Replication),
         new("CPU", Processor),
         new("Commandstats", CommandStats, IsDefault: false),
         new("Cluster", _ => ["cluster_enabled:0"]),
@@ -42,7 +49,7 @@ internal static class ServerInfo
 
         if ((wantsDefault || asked.Contains("KEYSPACE")) && call.Server.Keyspace is { } keyspace)
         {
-            Append(text, "Keyspace", await KeyspaceAsync(call.Server, keyspace));
+            await AppendKeyspaceAsync(text, call.Server, keyspace);
         }
 
         return Reply.Verbatim(text.ToString());
@@ -58,7 +65,11 @@ internal static class ServerInfo
             $"holdfast_plain_store:{(server.Sessions.Store.Supports(Need.MultiKeyCommits) ? 0 : 1)}",
             $"holdfast_messages:{(server.Sessions.Store.Supports(Need.Messages) ? 1 : 0)}",
             Invariant($"holdfast_databases:{server.Sessions.DatabaseCount}"),
+            "redis_git_sha1:00000000",
+            "redis_git_dirty:0",
             "redis_mode:standalone",
+            $"os:{RuntimeInformation.OSDescription}",
+            "gcc_version:0.0.0",
             Invariant($"arch_bits:{nint.Size * 8}"),
             Invariant($"process_id:{Environment.ProcessId}"),
             Invariant($"uptime_in_seconds:{(long)server.Uptime.TotalSeconds}"),
@@ -70,6 +81,7 @@ internal static class ServerInfo
             Invariant($"connected_clients:{server.Clients.Connected}"),
             Invariant($"maxclients:{server.Sessions.Limits.Connections.Most}"),
             "blocked_clients:0",
+            "tracking_clients:0",
             Invariant($"pubsub_clients:{server.Sessions.Broker.Subscriptions.Subscribers}"),
         ];
 
@@ -77,24 +89,37 @@ internal static class ServerInfo
     private static string[] Memory(RedisServer server)
     {
         var bytes = Environment.WorkingSet;
+        using var process = Process.GetCurrentProcess();
         return
         [
-            Invariant($"used_memory:{bytes}"),
-            Invariant($"used_memory_human:{bytes / 1024.0 / 1024:F2}M"),
-            Invariant($"used_memory_rss:{bytes}"),
+            .. Size("used_memory", bytes),
+            .. Size("used_memory_rss", bytes),
+            .. Size("used_memory_peak", Math.Max(bytes, process.PeakWorkingSet64)),
             Invariant($"number_of_cached_scripts:{server.Scripts.Count}"),
             "maxmemory:0",
+            "maxmemory_human:0B",
             "maxmemory_policy:noeviction",
+            "mem_fragmentation_ratio:1.00", // used_memory_rss divided by used_memory
+            "active_defrag_running:0",
         ];
     }
+
+    private static string[] Size(string name, long bytes) =>
+        [Invariant($"{name}:{bytes}"), Invariant($"{name}_human:{bytes / 1024.0 / 1024:F2}M")];
 
     /// <summary>The changes count from the start, even after a backup, because a move watches this number.</summary>
     private static string[] Persistence(RedisServer server) =>
         [
             "loading:0",
             Invariant($"rdb_changes_since_last_save:{server.Sessions.Commits}"),
-            .. server.Backups is { } backups ? Backups(backups, server.Sessions.Time.GetUtcNow()) : ["rdb_bgsave_in_progress:0"],
+            .. server.Backups is { } backups
+                ? Backups(backups, server.Sessions.Time.GetUtcNow())
+                : ["rdb_bgsave_in_progress:0", "rdb_last_bgsave_time_sec:-1", "rdb_current_bgsave_time_sec:-1", "rdb_saves:0"],
+            "aof_enabled:0",
             "aof_rewrite_in_progress:0",
+            "aof_rewrite_scheduled:0",
+            "aof_last_rewrite_time_sec:-1",
+            "aof_current_rewrite_time_sec:-1",
         ];
 
     private static IEnumerable<string> Backups(IBackgroundBackups backups, DateTimeOffset now)
@@ -112,13 +137,37 @@ internal static class ServerInfo
         yield return Invariant($"rdb_saves:{activity.Saves}");
     }
 
-    private static string[] Stats(RedisServer server) =>
+    private static string[] Stats(RedisServer server)
+    {
+        var commands = CommandTable.All.Sum(server.Metrics.ReadCalls);
+        var subscriptions = server.Sessions.Broker.Subscriptions;
+        return
         [
             Invariant($"total_connections_received:{server.Clients.Received}"),
-            Invariant($"total_commands_processed:{CommandTable.All.Sum(server.Metrics.ReadCalls)}"),
+            Invariant($"total_commands_processed:{commands}"),
+            Invariant($"instantaneous_ops_per_sec:{server.Rate.Read(commands, server.Uptime)}"),
+            Invariant($"rejected_connections:{server.Sessions.Limits.Connections.Refused}"),
+            "sync_full:0",
+            "sync_partial_ok:0",
+            "sync_partial_err:0",
             "evicted_keys:0",
             Invariant($"keyspace_hits:{server.Metrics.Hits}"),
             Invariant($"keyspace_misses:{server.Metrics.Misses}"),
+            Invariant($"pubsub_channels:{subscriptions.CountTopics(TopicKind.Channel)}"),
+            Invariant($"pubsub_patterns:{subscriptions.CountTopics(TopicKind.Pattern)}"),
+            "latest_fork_usec:0",
+        ];
+    }
+
+    private static string[] Replication(RedisServer server) =>
+        [
+            "role:master",
+            "connected_slaves:0",
+            "holdfast_wait:1",
+            "master_repl_offset:0",
+            "second_repl_offset:-1",
+            "repl_backlog_active:0",
+            "repl_backlog_histlen:0",
         ];
 
     private static string[] Processor(RedisServer server)
@@ -128,6 +177,8 @@ internal static class ServerInfo
         [
             Invariant($"used_cpu_sys:{used.PrivilegedTime.TotalSeconds:F6}"),
             Invariant($"used_cpu_user:{used.UserTime.TotalSeconds:F6}"),
+            "used_cpu_sys_children:0.000000",
+            "used_cpu_user_children:0.000000",
         ];
     }
 
@@ -138,19 +189,25 @@ internal static class ServerInfo
         where calls > 0
         select Invariant(
             $"cmdstat_{command.Name.ToLowerInvariant()}:calls={calls},usec={time:F0},usec_per_call={time / calls:F2}"
-        );
+        ) + Invariant($",rejected_calls=0,failed_calls={server.Metrics.ReadErrors(command)}");
 
     /// <summary>Some clients connect only if INFO succeeds. So a count that fails is a line, and not an error or an empty database.</summary>
-    private static async Task<List<string>> KeyspaceAsync(RedisServer server, KeyspaceCounts keyspace)
+    /// <remarks>Tools take each line of this section for a database, and need all three parts. In Redis, an unknown average is 0.</remarks>
+    private static async Task AppendKeyspaceAsync(StringBuilder text, RedisServer server, KeyspaceCounts keyspace)
     {
         var (result, counts) = await keyspace.ReadAllAsync(withHidden: false);
         if (result.Status != StoreStatus.Ok)
         {
             server.Sessions.Failures.Judge(StoreOperation.Read, result, default);
-            return ["holdfast_keyspace_unavailable:1"];
+            Append(text, "Holdfast", ["holdfast_keyspace_unavailable:1"]);
+            return;
         }
 
-        return counts.ConvertAll(one => Invariant($"db{one.Database}:keys={one.Count.Keys},expires={one.Count.Expiring}"));
+        Append(
+            text,
+            "Keyspace",
+            counts.Select(one => Invariant($"db{one.Database}:keys={one.Count.Keys},expires={one.Count.Expiring},avg_ttl=0"))
+        );
     }
 
     /// <param name="IsDefault">Whether INFO without arguments has it.</param>

@@ -20,6 +20,8 @@ public sealed class ToolCommandTests
     [InlineData("HELLO x", "-ERR Protocol version is not an integer or out of range")]
     [InlineData("HELLO 3 SETNAME", "-ERR Syntax error in HELLO option 'SETNAME'")]
     [InlineData("CONFIG GET MAXMEMORY* maxmemory", "*4 $9 maxmemory $1 0 $16 maxmemory-policy $10 noeviction")]
+    [InlineData("CONFIG GET slowlog*", "*4 $23 slowlog-log-slower-than $2 -1 $15 slowlog-max-len $1 0")]
+    [InlineData("SLOWLOG GET 0", "*0")]
     [InlineData("CONFIG GET databases", "*2 $9 databases $1 1")]
     [InlineData("COMMAND LIST FILTERBY PATTERN ECH?", "*1 $4 echo")]
     [InlineData("COMMAND LIST x", "-ERR syntax error")]
@@ -92,13 +94,47 @@ public sealed class ToolCommandTests
             Assert.Contains("\ntotal_connections_received:2\r\ntotal_commands_processed:8\r\n", info);
             Assert.Contains("\nkeyspace_hits:3\r\nkeyspace_misses:2\r\n", info);
             Assert.Contains("\ncmdstat_get:calls=2,usec=", info);
-            Assert.Contains("\n# Keyspace\r\ndb0:keys=2,expires=1\r\ndb3:keys=1,expires=0\r\n", info);
+            Assert.Contains("\n# Keyspace\r\ndb0:keys=2,expires=1,avg_ttl=0\r\ndb3:keys=1,expires=0,avg_ttl=0\r\n", info);
         }
 
         await Eventually.TrueAsync(
             async () => (await client.AskAsync("INFO", "clients")).Contains("connected_clients:1\r"),
             "one client"
         );
+    }
+
+    [Fact]
+    public async Task Info_has_the_subscriptions_errors_and_memory_that_agents_chart()
+    {
+        await using var server = await EmbeddedServer.StartAsync();
+        await using var client = await server.ConnectAsync();
+        await using var subscriber = await server.ConnectAsync();
+        foreach (var command in (string[])["SUBSCRIBE a", "SUBSCRIBE b", "PSUBSCRIBE c*"])
+        {
+            await AskAsync(subscriber, command);
+        }
+
+        foreach (var command in (string[])["INCR a", "SET a text", "INCR a"])
+        {
+            await AskAsync(client, command);
+        }
+
+        var info = await client.AskAsync("INFO", "all");
+
+        Assert.Contains("\npubsub_channels:2\r\npubsub_patterns:1\r\n", info);
+        Assert.Matches(@"\ncmdstat_incr:calls=2,.*,rejected_calls=0,failed_calls=1\r", info);
+        Assert.Matches(@"\nused_memory_peak:[1-9]\d+\r\nused_memory_peak_human:[\d.]+M\r", info);
+        Assert.Matches(@"\ninstantaneous_ops_per_sec:\d+\r\nrejected_connections:0\r", info);
+    }
+
+    [Fact]
+    public void The_rate_of_commands_is_that_since_the_last_reading()
+    {
+        CommandRate rate = new();
+
+        Assert.Equal(10, rate.Read(100, TimeSpan.FromSeconds(10)));
+        Assert.Equal(10, rate.Read(101, TimeSpan.FromSeconds(10.001)));
+        Assert.Equal(50, rate.Read(200, TimeSpan.FromSeconds(12)));
     }
 
     [Theory]
