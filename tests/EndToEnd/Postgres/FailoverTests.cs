@@ -32,6 +32,18 @@ public sealed class FailoverTests : IAsyncLifetime
 
     [Fact]
     [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_killed_primary_of_the_newest_PostgreSQL_loses_nothing()
+    {
+        RealPostgres newest = await RealPostgres.StartNewestAsync();
+        await DisposeAsync();
+        _first = newest;
+        _second = await newest.AddSynchronousStandbyAsync();
+
+        await A_killed_primary_loses_nothing();
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
     public async Task A_frozen_primary_loses_nothing()
     {
         await using Site site = await Site.StartAsync(_first.Address, _second.Address);

@@ -4,17 +4,18 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Postgres;
 
-/// <summary>One server of Debian's PostgreSQL on loopback. The superuser is "admin", and needs no password.</summary>
+/// <summary>One server of PostgreSQL on loopback. The superuser is "admin", and needs no password.</summary>
 internal sealed class RealPostgres : IAsyncDisposable
 {
     private const string Versions = "/usr/lib/postgresql";
 
     private readonly TemporaryFolder _folder = ServerUser.CreateFolder();
+    private readonly string _programs;
     private ForeignProgram? _server;
 
-    private RealPostgres() { }
+    private RealPostgres(string programs) => _programs = programs;
 
-    /// <summary>The folder with the programs of the newest version.</summary>
+    /// <summary>The folder with the programs of Debian's newest version.</summary>
     public static string Programs { get; } =
         Path.Combine((Directory.Exists(Versions) ? Directory.GetDirectories(Versions).Max() : null) ?? Versions, "bin");
 
@@ -27,10 +28,24 @@ internal sealed class RealPostgres : IAsyncDisposable
     public string Data => _folder.Combine("data");
 
     /// <summary>Has the user "holdfast", who is no superuser, and its database "sessions".</summary>
-    public static async Task<RealPostgres> StartPrimaryAsync()
+    public static Task<RealPostgres> StartPrimaryAsync() => StartPrimaryAsync(Programs);
+
+    /// <summary>The same with the newest PostgreSQL of conda-forge.</summary>
+    public static async Task<RealPostgres> StartNewestAsync()
     {
-        ForeignProgram.SkipUnlessInstalled(Path.Combine(Programs, "initdb"));
-        RealPostgres primary = new();
+        string programs = Environment.GetEnvironmentVariable("HOLDFAST_TEST_NEWEST_POSTGRES") ?? "";
+        using ForeignProgram check = ServerUser.Start("/", "test", "-x", Path.Combine(programs, "initdb"));
+        ForeignProgram.Require(
+            await check.ExitCodeAsync(CancellationToken.None) == 0,
+            "HOLDFAST_TEST_NEWEST_POSTGRES names no folder with an initdb that the server's user can run"
+        );
+        return await StartPrimaryAsync(programs);
+    }
+
+    private static async Task<RealPostgres> StartPrimaryAsync(string programs)
+    {
+        ForeignProgram.SkipUnlessInstalled(Path.Combine(programs, "initdb"));
+        RealPostgres primary = new(programs);
         await primary.RunAsync(
             "initdb",
             "-D",
@@ -106,7 +121,7 @@ internal sealed class RealPostgres : IAsyncDisposable
     /// <summary>Returns a copy that streams from this server.</summary>
     public async Task<RealPostgres> AddStandbyAsync(string name)
     {
-        RealPostgres standby = new();
+        RealPostgres standby = new(_programs);
         await standby.RunAsync("pg_basebackup", "-D", standby.Data, "-d", ConnectionFor(name), "-R", "-N", "-c", "fast");
         await standby.StartAsync();
         await WaitUntilAsync(
@@ -127,7 +142,7 @@ internal sealed class RealPostgres : IAsyncDisposable
     /// <summary>Returns a new cluster with what pg_dump finds here now.</summary>
     public async Task<RealPostgres> CopyByDumpAsync()
     {
-        RealPostgres copy = await StartPrimaryAsync();
+        RealPostgres copy = await StartPrimaryAsync(_programs);
         string dump = copy._folder.Combine("dump.sql");
         await copy.RunAsync("pg_dump", "-f", dump, UrlOf(Address));
         await copy.RunAsync("psql", "-v", "ON_ERROR_STOP=1", "-f", dump, UrlOf(copy.Address));
@@ -140,6 +155,15 @@ internal sealed class RealPostgres : IAsyncDisposable
 
     /// <summary>Returns a connection of the superuser.</summary>
     public Task<NpgsqlConnection> ConnectAsync() => ConnectAsync(Port, "sessions");
+
+    /// <summary>Returns a connection of the superuser whose transaction has run a statement, and keeps its snapshot.</summary>
+    public async Task<NpgsqlConnection> BeginAsync(string sql, string database = "sessions")
+    {
+        NpgsqlConnection connection = await ConnectAsync(Port, database);
+        await using NpgsqlCommand begin = new($"BEGIN ISOLATION LEVEL REPEATABLE READ; {sql}", connection);
+        await begin.ExecuteNonQueryAsync();
+        return connection;
+    }
 
     public async Task SetAsync(string setting, string value)
     {
@@ -171,10 +195,22 @@ internal sealed class RealPostgres : IAsyncDisposable
 
     public void Kill() => ProcessTree.Kill(_server!.Id);
 
+    /// <summary>Starts one of PostgreSQL's programs.</summary>
+    public ForeignProgram Start(string program, params string[] arguments) =>
+        ServerUser.Start(_folder.Path, Path.Combine(_programs, program), arguments);
+
+    /// <summary>Restarts the server with more lines in its configuration.</summary>
+    public async Task RestartWithAsync(params string[] settings)
+    {
+        await StopAsync();
+        await File.AppendAllLinesAsync(Path.Combine(Data, "postgresql.auto.conf"), settings);
+        await StartAsync();
+    }
+
     /// <summary>Runs one of PostgreSQL's programs, and returns its output.</summary>
     public async Task<string> RunAsync(string program, params string[] arguments)
     {
-        using ForeignProgram running = ServerUser.Start(_folder.Path, Path.Combine(Programs, program), arguments);
+        using ForeignProgram running = Start(program, arguments);
         Assert.True(await running.ExitCodeAsync(CancellationToken.None) == 0, running.Printed);
         return running.Printed;
     }
@@ -205,7 +241,7 @@ internal sealed class RealPostgres : IAsyncDisposable
     private async Task<bool> TryStartAsync()
     {
         _server?.Dispose();
-        _server = ServerUser.Start(_folder.Path, Path.Combine(Programs, "postgres"), "-D", Data, "-p", $"{Port}");
+        _server = Start("postgres", "-D", Data, "-p", $"{Port}");
         await Eventually.TrueAsync(
             () => _server.HasExited || _server.Printed.Contains("ready to accept", StringComparison.Ordinal),
             "PostgreSQL"
@@ -213,5 +249,5 @@ internal sealed class RealPostgres : IAsyncDisposable
         return !_server.HasExited;
     }
 
-    private string ConnectionFor(string standby) => $"host=127.0.0.1 port={Port} user=admin application_name={standby}";
+    public string ConnectionFor(string standby) => $"host=127.0.0.1 port={Port} user=admin application_name={standby}";
 }

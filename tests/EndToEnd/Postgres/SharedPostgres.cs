@@ -3,13 +3,13 @@ using Xunit;
 namespace Holdfast.Acceptance.Postgres;
 
 /// <summary>One server for the tests of a class. Each test gets a schema of its own.</summary>
-public sealed class SharedPostgres : IAsyncLifetime
+public class SharedPostgres : IAsyncLifetime
 {
     // A test that finds no PostgreSQL is skipped. A fixture that finds none would fail.
     private Task<RealPostgres>? _server;
     private int _schemas;
 
-    internal Task<RealPostgres> ServerAsync() => _server ??= RealPostgres.StartPrimaryAsync();
+    internal Task<RealPostgres> ServerAsync() => _server ??= StartAsync();
 
     internal async Task<(string Url, string Schema)> NewSchemaAsync()
     {
@@ -23,9 +23,12 @@ public sealed class SharedPostgres : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
         if (_server is { IsCompletedSuccessfully: true })
         {
             await (await _server).DisposeAsync();
         }
     }
+
+    private protected virtual Task<RealPostgres> StartAsync() => RealPostgres.StartPrimaryAsync();
 }
