@@ -10,7 +10,8 @@ using static Holdfast.Postgres.Connecting.Commands;
 namespace Holdfast.Postgres;
 
 /// <summary>Removes expired rows for their key events, before the <see cref="Sweeper"/> does. The instance that deletes a row has its key.</summary>
-internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal ids, RemovalClock clock) : IExpiredEntries
+internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal ids, RemovalClock clock, Sweeper sweeper)
+    : IExpiredEntries
 {
     /// <summary>All sessions of a server share a few thousand locks.</summary>
     private const int BatchRows = 200;
@@ -34,7 +35,7 @@ internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal id
         ORDER BY due_at_ms, key LIMIT $4
         """;
 
-    private (long DueAtMs, byte[] Key) _searched = (0, []);
+    private (long DueAtMs, byte[] Key)? _searched;
 
     public bool IsClockConfirmed => clock.Read() is var time && time.CertainMs == time.NowMs;
 
@@ -67,7 +68,7 @@ internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal id
         List<(long DueAtMs, byte[] Key, byte[] Header)> rows = [];
         WriteResult result = await chores.RunAsync(SearchAsync, cancellationToken).ConfigureAwait(false);
         bool hasMore = result.Status == StoreStatus.Ok && rows.Count == BatchRows;
-        _searched = hasMore ? (rows[^1].DueAtMs, rows[^1].Key) : (0, []);
+        _searched = hasMore ? (rows[^1].DueAtMs, rows[^1].Key) : null;
         if (result.Status != StoreStatus.Ok)
         {
             return new(result, []);
@@ -83,18 +84,15 @@ internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal id
 
         async Task SearchAsync(NpgsqlConnection connection, Primary primary)
         {
+            (long dueAtMs, byte[] key) = _searched ?? (sweeper.SweptUntilMs(primary), []);
             await using NpgsqlBatch transaction = connection.Transaction(
                 primary.Guard(),
-                Statement(
-                    SearchSql,
-                    Value(clock.Read().CertainMs),
-                    Value(_searched.DueAtMs),
-                    Value(_searched.Key),
-                    Value(BatchRows)
-                )
+                Statement($"SELECT {UseIndexesSql}"),
+                Statement(SearchSql, Value(clock.Read().CertainMs), Value(dueAtMs), Value(key), Value(BatchRows))
             );
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync(CancellationToken.None).ConfigureAwait(false);
             await primary.ConfirmAsync(row).ConfigureAwait(false);
+            await row.NextResultAsync(CancellationToken.None).ConfigureAwait(false);
             rows.Clear(); // the statement may be repeated
             while (await row.ReadAsync(CancellationToken.None).ConfigureAwait(false))
             {

@@ -44,7 +44,7 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
                     logger.OtherRolesCanWrite(roles);
                 }
 
-                if (tables.Revision < Schema.RevisionWithTombstones)
+                if (tables.Revision < Schema.Revision)
                 {
                     logger.FunctionsAreOld(Remedy);
                 }

@@ -6,6 +6,7 @@ using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
 using Holdfast.Postgres.Requests;
 using Holdfast.Postgres.Tables;
+using Holdfast.Postgres.Vacuum;
 using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
@@ -77,6 +78,8 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         _opening = new Opening(Hosts, _chores, options.Timeout, time, logger) { HasHighDatabases = options.HasHighDatabases };
         KeyListing listing = new(_opening, _chores, _ids, () => NowMs);
         RemovalClock removals = new(() => NowMs, expiryClock ?? time);
+        Vacuum = new VacuumWatch(_chores, expiryClock ?? time, logger);
+        Sweeper = new Sweeper(Hosts, _chores, Vacuum, metrics, removals, options.History, time, logger);
         Capabilities = new()
         {
             WhyUnsupported = (_, need) => Messages.WhyUnsupported(need, hasSecret: _ids is not null),
@@ -94,7 +97,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             SealedExport = listing,
             SealedImport = this,
             Replicas = _standbys,
-            ExpiredEntries = _ids is null ? null : new ExpiredEntries(this, _chores, _ids, removals),
+            ExpiredEntries = _ids is null ? null : new ExpiredEntries(this, _chores, _ids, removals, Sweeper),
         };
         _writeHealth = new WriteHealth(Hosts);
         _links =
@@ -115,7 +118,6 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             time,
             options.EndOfRound
         );
-        Sweeper = new Sweeper(Hosts, _chores, metrics, removals, options.History, time, logger);
         _background = OpenAndSweepAsync();
     }
 
@@ -138,6 +140,8 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     internal override IEntryStore Adapted => this;
 
     internal HostWatch Hosts { get; }
+
+    internal VacuumWatch Vacuum { get; }
 
     internal Sweeper Sweeper { get; }
 

@@ -32,7 +32,17 @@ internal static partial class StoreLog
     [LoggerMessage(
         606,
         LogLevel.Warning,
-        "The functions in PostgreSQL are those of an earlier release, so a write or delete of a recently deleted key takes two more round trips. {Remedy}"
+        "The functions in PostgreSQL are those of an earlier release, so keys that change often are slower. {Remedy}"
     )]
     public static partial void FunctionsAreOld(this ILogger logger, string remedy);
+
+    [LoggerMessage(607, LogLevel.Warning, "{Warning}")]
+    public static partial void VacuumHeldBack(this ILogger logger, string warning);
+
+    [LoggerMessage(
+        608,
+        LogLevel.Warning,
+        "The status cannot name what keeps vacuum from Holdfast's tables: {Problem}. Allow that for Holdfast's user, or monitor long transactions yourself"
+    )]
+    public static partial void VacuumUnchecked(this ILogger logger, string problem);
 }

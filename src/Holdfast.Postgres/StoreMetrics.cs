@@ -32,7 +32,7 @@ internal sealed class StoreMetrics : IDisposable
             () => ReadStates(hosts),
             description: "1 for the state that a host is in, and 0 for the others"
         );
-        Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies => copies.Required);
+        Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies => copies.Guaranteed);
         Gauge("connected_standbys", "Standbys that are connected to the primary, synchronous or not", copies => copies.Connected);
         Gauge("commits_waiting", "1 while writes fail for lack of a synchronous standby", copies => copies.LacksStandby ? 1 : 0);
 

@@ -2,6 +2,7 @@ using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
 using Holdfast.Postgres.Requests;
 using Holdfast.Postgres.Tables;
+using Holdfast.Postgres.Vacuum;
 using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
@@ -15,11 +16,16 @@ namespace Holdfast.Postgres;
 /// Only the due time of a row is indexed, and its expiry is not. So a renewal can stay within its page (a HOT update). A stub
 /// keeps the header and the nonce, which has the TTL. That is why a renewal with another TTL writes an entry of up to 64 KiB
 /// again.
+/// <para>
+/// The index keeps the swept rows while any transaction can see them. So a sweep continues where the last one has ended, and starts
+/// over only when the transactions from before the last such start are gone.
+/// </para>
 /// </remarks>
 /// <param name="history">For so long, the stub of an expired session stays.</param>
 internal sealed class Sweeper(
     HostWatch hosts,
     Chores chores,
+    VacuumWatch vacuum,
     StoreMetrics metrics,
     RemovalClock clock,
     TimeSpan history,
@@ -31,6 +37,9 @@ internal sealed class Sweeper(
     public const long StubEndMs = 1;
 
     private const int BatchRows = 500;
+
+    /// <summary>Only a sweep that starts over removes receipts, and that may be the first for hours.</summary>
+    private const int BatchReceipts = 20_000;
 
     /// <summary>A commit that has just found an entry alive must still find its row.</summary>
     private const long GraceMs = 60_000;
@@ -45,7 +54,7 @@ internal sealed class Sweeper(
             ends_at_ms > $1 - $3 AND get_byte(key, 0) <> {DatabaseCode.Own} AND length(entry) >= {EntrySeal.EntryBytes(
             0
         )} AS stays
-          FROM holdfast_entries WHERE due_at_ms <= $1 ORDER BY due_at_ms LIMIT $2 FOR UPDATE SKIP LOCKED
+          FROM holdfast_entries WHERE due_at_ms BETWEEN $4 AND $1 ORDER BY due_at_ms LIMIT $2 FOR UPDATE SKIP LOCKED
         ), removed AS (
           DELETE FROM holdfast_entries WHERE key = ANY (ARRAY(SELECT key FROM due WHERE has_ended AND NOT stays))
         ), emptied AS (
@@ -58,15 +67,24 @@ internal sealed class Sweeper(
         SELECT count(*), count(*) FILTER (WHERE has_ended AND NOT is_stub) FROM due
         """;
 
+    /// <summary>Where the next batch must begin. That includes the rows that were skipped because of a lock.</summary>
+    private const string RestSql = "SELECT coalesce(min(due_at_ms), $2) FROM holdfast_entries WHERE due_at_ms BETWEEN $1 AND $2";
+
     /// <summary>No batch is repeated for that long. The last logout before that time stays, because an instance may still look for it.</summary>
     private const string ReceiptsSql = $"""
-        DELETE FROM holdfast_receipts WHERE writer IN (
+        DELETE FROM holdfast_receipts WHERE $1 > 0 AND writer IN (
           SELECT writer FROM holdfast_receipts WHERE written_at < now() - interval '2 hours' AND writer IS DISTINCT FROM (
             SELECT writer FROM holdfast_receipts WHERE written_at < now() - interval '2 hours' AND {Receipt.OfLogoutsSql} LIMIT 1)
           LIMIT $1 FOR UPDATE SKIP LOCKED)
         """;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
+
+    private volatile Progress _progress = new(default, 0);
+
+    /// <summary>A search for due rows may begin at this time.</summary>
+    public long SweptUntilMs(Primary primary) =>
+        _progress is var swept && swept.Server == primary.Answer.StartedAt ? swept.UntilMs : 0;
 
     public async Task RunAsync()
     {
@@ -103,12 +121,14 @@ internal sealed class Sweeper(
     /// <summary>Goes on until no row is due. A full disk has no room for stubs.</summary>
     public async Task<WriteResult> SweepAsync()
     {
-        WriteResult result = await SweepAsync((long)history.TotalMilliseconds).ConfigureAwait(false);
-        return result.Status == StoreStatus.OutOfSpace ? await SweepAsync(historyMs: 0).ConfigureAwait(false) : result;
+        VacuumAnswer? horizon = await vacuum.AskAsync().ConfigureAwait(false);
+        WriteResult result = await SweepAsync(horizon, (long)history.TotalMilliseconds).ConfigureAwait(false);
+        return result.Status == StoreStatus.OutOfSpace ? await SweepAsync(horizon, historyMs: 0).ConfigureAwait(false) : result;
     }
 
-    private async Task<WriteResult> SweepAsync(long historyMs)
+    private async Task<WriteResult> SweepAsync(VacuumAnswer? horizon, long historyMs)
     {
+        bool startsOver = horizon is null || horizon.OldestXid >= _progress.StartXid;
         long due;
         WriteResult result;
         do
@@ -122,18 +142,33 @@ internal sealed class Sweeper(
         // A sweep that is lost is made again. So it waits for no standby, and holds no row meanwhile.
         async Task SweepBatchAsync(NpgsqlConnection connection, Primary primary)
         {
+            startsOver |= _progress.Server != primary.Answer.StartedAt;
+            Progress progress = startsOver ? new(primary.Answer.StartedAt, horizon?.NextXid ?? 0) : _progress;
+            long untilMs = clock.Read().CertainMs - GraceMs;
             await using NpgsqlBatch transaction = connection.Transaction(
                 primary.Guard(),
                 Statement("SET LOCAL synchronous_commit = off"),
-                Statement(ReceiptsSql, Value(BatchRows)),
-                Statement(s_entriesSql, Value(clock.Read().CertainMs - GraceMs), Value(BatchRows), Value(historyMs))
+                Statement(ReceiptsSql, Value(startsOver ? BatchReceipts : 0)),
+                Statement($"SELECT {UseIndexesSql}"),
+                Statement(s_entriesSql, Value(untilMs), Value(BatchRows), Value(historyMs), Value(progress.UntilMs)),
+                Statement(RestSql, Value(progress.UntilMs), Value(untilMs))
             );
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
             await primary.ConfirmAsync(row).ConfigureAwait(false);
+            await row.NextResultAsync().ConfigureAwait(false);
             await row.ReadAsync().ConfigureAwait(false);
             due = row.GetInt64(0);
             metrics.CountRemoved(row.GetInt64(1));
             await row.NextResultAsync().ConfigureAwait(false);
+            await row.ReadAsync().ConfigureAwait(false);
+            progress = progress with { UntilMs = row.GetInt64(0) };
+            await row.NextResultAsync().ConfigureAwait(false); // the commit
+            (_progress, startsOver) = (progress, false);
         }
     }
+
+    /// <param name="Server">Another server may have lost the last sweeps.</param>
+    /// <param name="StartXid">The id of the next transaction when a sweep last started over.</param>
+    /// <param name="UntilMs">The rows that were due earlier are swept.</param>
+    private sealed record Progress(DateTimeOffset Server, long StartXid, long UntilMs = 0);
 }

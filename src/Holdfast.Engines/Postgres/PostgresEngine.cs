@@ -68,10 +68,15 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         var storage = await Store.CheckHealthAsync(cancellationToken);
         var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
         var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, time.GetUtcNow() - Store.Hosts.Now);
+        string?[] warnings = [Store.Hosts.Loss, Store.Vacuum.Warning];
         return status with
         {
             MayHostStop = mayHostStop,
-            Warnings = Store.Hosts.Loss is { } loss ? [.. status.Warnings, new(loss, LosesWrites: false)] : status.Warnings,
+            Warnings =
+            [
+                .. status.Warnings,
+                .. warnings.OfType<string>().Select(text => new EngineWarning(text, LosesWrites: false)),
+            ],
         };
     }
 

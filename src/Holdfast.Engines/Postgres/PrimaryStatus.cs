@@ -35,6 +35,10 @@ internal static class PrimaryStatus
             : status;
     }
 
+    public static string DescribeOtherCandidates(Replication copies) =>
+        $"synchronous_standby_names lets {string.Join(", ", copies.OtherCandidates)} confirm commits. A logical subscriber or a backup "
+        + "tool cannot replace the primary, so a failover can undo logouts. List only the standbys there, by name.";
+
     private static string DescribeLoss(Replication copies)
     {
         const string Loss = "Losing the primary now would";
@@ -43,7 +47,7 @@ internal static class PrimaryStatus
             return $"{Loss} lose sessions, unless its synchronous standby comes back with its data.";
         }
 
-        if (copies.Required > 0)
+        if (copies.Guaranteed > 0)
         {
             return $"{Loss} lose no session: a synchronous standby has every acknowledged write.";
         }
@@ -58,9 +62,12 @@ internal static class PrimaryStatus
             return $"{Loss} lose all sessions, unless its disk survives: no standby is connected.";
         }
 
-        var cause = copies.CommitLevel is "off" or "local"
-            ? $"synchronous_commit is {copies.CommitLevel}"
-            : "synchronous_standby_names is empty";
+        var cause = copies switch
+        {
+            { Required: > 0 } => $"{string.Join(", ", copies.OtherCandidates)} can confirm a commit that no standby has",
+            { CommitLevel: "off" or "local" } => $"synchronous_commit is {copies.CommitLevel}",
+            _ => "synchronous_standby_names is empty",
+        };
         return $"{Loss} lose the newest sessions and undo the newest logouts: {cause}.";
     }
 
@@ -140,6 +147,11 @@ internal static class PrimaryStatus
                 "synchronous_commit is off, so a crash of PostgreSQL loses acknowledged writes. Turn it on for Holdfast's user.",
                 LosesWrites: false
             );
+        }
+
+        if (copies is { OtherCandidates.Count: > 0, Required: > 0 })
+        {
+            yield return new(DescribeOtherCandidates(copies), LosesWrites: false);
         }
 
         if (copies is { Candidates: null, Required: > 0 })

@@ -42,6 +42,11 @@ internal static class StandbyCheck
             return new(StopVerdict.Unknown, PrimaryStatus.StatisticsHidden);
         }
 
+        if (copies.OtherCandidates.Count > 0)
+        {
+            return new(StopVerdict.NotNow, PrimaryStatus.DescribeOtherCandidates(copies));
+        }
+
         var left = candidates.Count - (MayBeCandidate(asked, hosts, candidates) ? 1 : 0);
         return left >= copies.Required && !copies.CommitsWait
             ? new(StopVerdict.Yes, $"other standbys confirm commits while {asked.Address} is away.")

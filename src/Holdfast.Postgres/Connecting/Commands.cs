@@ -5,6 +5,12 @@ namespace Holdfast.Postgres.Connecting;
 /// <summary>Short ways to write statements. Prepare one only on a direct link, because PgBouncer may give each one another server.</summary>
 internal static class Commands
 {
+    /// <summary>A select list that makes the rest of a transaction use indexes. The planner does not know what dead rows cost.</summary>
+    public const string UseIndexesSql = """
+        set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
+        set_config('enable_indexscan', 'on', true), set_config('jit', 'off', true)
+        """;
+
     public static NpgsqlParameter Value<T>(T value) => new NpgsqlParameter<T> { TypedValue = value };
 
     /// <param name="values">For <c>$1</c>, <c>$2</c> and so on.</param>
@@ -20,10 +26,20 @@ internal static class Commands
     /// of the database would take its snapshot before the locks.
     /// </summary>
     public static NpgsqlBatch Transaction(this NpgsqlConnection connection, params IEnumerable<NpgsqlBatchCommand> statements) =>
-        connection.Batch([new("BEGIN ISOLATION LEVEL READ COMMITTED"), .. statements, new("COMMIT")]);
+        Join(connection, [new("BEGIN ISOLATION LEVEL READ COMMITTED"), .. statements, new("COMMIT")]);
 
     /// <summary>The statements in one round trip. They share an implicit transaction, and so a server behind PgBouncer.</summary>
-    public static NpgsqlBatch Batch(this NpgsqlConnection connection, params IEnumerable<NpgsqlBatchCommand> statements)
+    /// <remarks>
+    /// The default level may be serializable, which a standby refuses. Outside of BEGIN, SET TRANSACTION would log a warning each time.
+    /// </remarks>
+    public static NpgsqlBatch Batch(this NpgsqlConnection connection, params IEnumerable<NpgsqlBatchCommand> statements) =>
+        Join(connection, [new("SET transaction_isolation = 'read committed'"), .. statements]);
+
+    /// <summary>One statement at the default isolation level.</summary>
+    public static NpgsqlBatch Alone(this NpgsqlConnection connection, NpgsqlBatchCommand statement) =>
+        Join(connection, [statement]);
+
+    private static NpgsqlBatch Join(NpgsqlConnection connection, IEnumerable<NpgsqlBatchCommand> statements)
     {
         NpgsqlBatch batch = new(connection);
         foreach (NpgsqlBatchCommand statement in statements)

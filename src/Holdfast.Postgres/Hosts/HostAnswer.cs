@@ -15,6 +15,9 @@ internal sealed record HostAnswer(long? Timeline, DateTimeOffset StartedAt, Repl
     /// <summary>True if Holdfast's user cannot write. So it is with the old server of a blue/green switch, or on a full disk.</summary>
     public bool IsReadOnly { get; init; }
 
+    /// <summary>True if that is the default isolation level of Holdfast's user.</summary>
+    public bool IsSerializable { get; init; }
+
     public bool IsStandby => Timeline is null;
 
     /// <summary>True if the table of entries is there, and no restore is still filling it.</summary>
@@ -25,6 +28,10 @@ internal sealed record HostAnswer(long? Timeline, DateTimeOffset StartedAt, Repl
 
     /// <summary>Why it could not be asked for that.</summary>
     public string? ReceiptProblem { get; init; }
+
+    /// <summary>Compares the settings that a role or a database can give to new connections.</summary>
+    public bool HasDefaultsOf(HostAnswer other) =>
+        IsSerializable == other.IsSerializable && Replication.CommitLevel == other.Replication.CommitLevel;
 
     public bool MayShareClusterWith(HostAnswer other) => Cluster is null || other.Cluster is null || Cluster == other.Cluster;
 

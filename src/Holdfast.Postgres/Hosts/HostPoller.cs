@@ -172,7 +172,7 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
         }
         else
         {
-            (answer, newest) = await _probe.AskDetailsAsync(connection, answer, sought).ConfigureAwait(false);
+            (answer, newest) = await _probe.AskDetailsAsync(connection, answer, (long)clockMs, sought).ConfigureAwait(false);
         }
 
         watch.Update(election =>

@@ -181,18 +181,20 @@ internal sealed class HostWatch : IAsyncDisposable
 
         async Task CheckAsync(NpgsqlConnection connection)
         {
-            (HostAnswer role, _, int backend) = await Probe.AskRoleAsync(connection).ConfigureAwait(false);
+            (HostAnswer role, double clockMs, int backend) = await Probe.AskRoleAsync(connection).ConfigureAwait(false);
             link.NoteBackend(backend);
             if (role.StartedAt != startedAt)
             {
-                (HostAnswer other, _) = await new Probe().AskDetailsAsync(connection, role, null).ConfigureAwait(false);
+                (HostAnswer other, _) = await new Probe()
+                    .AskDetailsAsync(connection, role, (long)clockMs, null)
+                    .ConfigureAwait(false);
                 Update(election => election.Saw(other, Now));
                 _servers[host].TryAnotherAddress();
                 throw new IOException(other.IsStandby ? "the name leads to a standby" : Primary.OtherServer);
             }
 
             // ALTER DATABASE changes only new connections.
-            if (role.IsReadOnly)
+            if (role.IsReadOnly || (PrimaryAnswer is { } known && !role.HasDefaultsOf(known)))
             {
                 _pollers[host].Reconnect();
             }

@@ -11,7 +11,8 @@ internal sealed class Probe
     private const string RoleSql = """
         SELECT pg_postmaster_start_time(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on',
           extract(epoch FROM clock_timestamp())::float8 * 1000,
-          current_setting('synchronous_standby_names'), current_setting('synchronous_commit'), pg_backend_pid()
+          current_setting('synchronous_standby_names'), current_setting('synchronous_commit'), pg_backend_pid(),
+          current_setting('default_transaction_isolation') = 'serializable'
         """;
 
     /// <summary>The timeline in the control file changes only with the first checkpoint after a promotion.</summary>
@@ -19,26 +20,34 @@ internal sealed class Probe
 
     private const string ClusterSql = "SELECT system_identifier FROM pg_control_system()";
 
-    private const string StandbysSql = """
-        SELECT (SELECT count(*)::integer FROM pg_stat_replication),
-          CASE WHEN pg_has_role('pg_read_all_stats', 'USAGE') THEN
-            ARRAY(SELECT application_name FROM pg_stat_replication WHERE state = 'streaming' AND sync_state <> 'async') END
-        """;
-
     private const string CommitsWaitSql =
         "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '1 second')";
 
     private const string UpstreamSql = "SELECT (SELECT conninfo FROM pg_stat_wal_receiver WHERE status = 'streaming')";
 
-    /// <summary>pg_restore creates the primary key when all rows are in.</summary>
-    private const string ReceiptsSql = $"""
+    /// <summary>Also finds a recent receipt, which limits the search for the newest. pg_restore creates the primary key when all rows are in.</summary>
+    private const string ReceiptsSql = """
         SELECT to_regclass('holdfast_entries_pkey') IS NOT NULL,
-          EXISTS (SELECT FROM holdfast_receipts WHERE writer = $1 AND batch >= $2), newest.*
-        FROM (SELECT) one LEFT JOIN (SELECT writer, batch, written_at FROM holdfast_receipts WHERE {Receipt.OfLogoutsSql} LIMIT 1) newest ON true
+          EXISTS (SELECT FROM holdfast_receipts WHERE writer = $1 AND batch >= $2), recent.*
+        FROM (SELECT) one LEFT JOIN (
+          (SELECT writer, batch, written_at FROM holdfast_receipts WHERE writer BETWEEN 0 AND $3 ORDER BY writer DESC LIMIT 1)
+          UNION ALL
+          (SELECT writer, batch, written_at FROM holdfast_receipts WHERE writer BETWEEN $3 AND $4 ORDER BY writer DESC LIMIT 1)
+          LIMIT 1) recent ON true
         """;
 
-    /// <summary>A locked table must not make the host look silent.</summary>
-    private const string GuardSql = "SELECT pg_postmaster_start_time(), set_config('lock_timeout', '50ms', true)";
+    /// <summary>The inner limit makes the planner scan each range by itself.</summary>
+    private const string NewestSql = """
+        SELECT newest.* FROM unnest($1, $2) AS writers (low, high) LEFT JOIN LATERAL (
+          SELECT writer, batch, written_at FROM holdfast_receipts WHERE writer BETWEEN low AND high ORDER BY written_at DESC LIMIT 1
+        ) newest ON true ORDER BY written_at DESC NULLS LAST LIMIT 1
+        """;
+
+    /// <summary>A locked table must not make the host look silent, and a refused question must not end the connection.</summary>
+    private const string GuardSql = $"""
+        SELECT pg_postmaster_start_time(), set_config('lock_timeout', '50ms', true), set_config('exit_on_error', 'off', true),
+          {UseIndexesSql}
+        """;
 
     /// <summary>Each refusal is a line in the server's log, so a refused question is left out so many times.</summary>
     private const int SkipsAfterRefusal = 60;
@@ -50,23 +59,26 @@ internal sealed class Probe
     /// <returns>Also the time on the host's clock, and the id of the process that has answered.</returns>
     public static async Task<(HostAnswer Answer, double ClockMs, int Backend)> AskRoleAsync(NpgsqlConnection connection)
     {
-        await using NpgsqlCommand command = connection.Command(RoleSql);
+        await using NpgsqlBatch command = connection.Batch(Statement(RoleSql));
         await using NpgsqlDataReader row = await command.ExecuteReaderAsync().ConfigureAwait(false);
         await row.ReadAsync().ConfigureAwait(false);
         Replication settings = new() { StandbyNames = row.GetString(4), CommitLevel = row.GetString(5) };
         HostAnswer answer = new(row.GetBoolean(1) ? null : HostAnswer.NoTimeline, row.GetDateTime(0), settings)
         {
             IsReadOnly = row.GetBoolean(2),
+            IsSerializable = row.GetBoolean(7),
         };
         return (answer, row.GetDouble(3), row.GetInt32(6));
     }
 
     /// <summary>Completes the answer about the role.</summary>
+    /// <param name="nowMs">The time on the host's clock.</param>
     /// <param name="lastLogout">The answer says whether the server has it.</param>
     /// <returns>Also the newest receipt that may be a logout, if <see cref="HostAnswer.ReceiptProblem"/> is null.</returns>
     public async Task<(HostAnswer Answer, Receipt? Newest)> AskDetailsAsync(
         NpgsqlConnection connection,
         HostAnswer role,
+        long nowMs,
         Receipt? lastLogout
     )
     {
@@ -84,23 +96,29 @@ internal sealed class Probe
             return (role with { Replication = copies with { Upstream = upstream } }, null);
         }
 
-        (int? connected, string[]? candidates) = await AskAsync(connection, StandbysSql, ReadStandbys).ConfigureAwait(false);
+        Replication? receivers = await AskAsync(connection, WalReceivers.Sql, row => WalReceivers.Read(row, copies))
+            .ConfigureAwait(false);
         HostAnswer answer = role with
         {
             Timeline = await AskAsync(connection, TimelineSql, row => row.GetInt64(0)).ConfigureAwait(false),
             Cluster = await AskAsync(connection, ClusterSql, row => row.GetFieldValue<long?>(0)).ConfigureAwait(false),
-            Replication = copies with
+            Replication = (receivers ?? copies) with
             {
-                Connected = connected,
-                Candidates = candidates,
                 CommitsWait = await AskAsync(connection, CommitsWaitSql, row => row.GetBoolean(0)).ConfigureAwait(false),
             },
         };
         try
         {
-            NpgsqlBatchCommand question = Statement(ReceiptsSql, Value(lastLogout?.Writer ?? 0), Value(lastLogout?.Batch ?? 0));
-            (bool hasTables, bool holds, Receipt? newest) = await RunAsync(connection, question, ReadReceipts)
+            NpgsqlBatchCommand question = Statement(
+                ReceiptsSql,
+                Value(lastLogout?.Writer ?? 0),
+                Value(lastLogout?.Batch ?? 0),
+                Value(Receipt.DatedWriter(-1, nowMs)),
+                Value(Receipt.LastDatedWriter)
+            );
+            (bool hasTables, bool holds, Receipt? recent) = await RunAsync(connection, question, ReadReceipts)
                 .ConfigureAwait(false);
+            Receipt? newest = await FindNewestAsync(connection, recent, nowMs).ConfigureAwait(false);
             return (answer with { HasTables = hasTables, Holds = holds ? lastLogout : null }, newest);
         }
         catch (PostgresException refusal) when (!EndsConnection(refusal))
@@ -108,16 +126,12 @@ internal sealed class Probe
             return (answer with { ReceiptProblem = Failures.Explain(refusal) }, null);
         }
 
-        static (int?, string[]?) ReadStandbys(NpgsqlDataReader row) =>
-            (row.GetInt32(0), row.IsDBNull(1) ? null : row.GetFieldValue<string[]>(1));
-
         static (bool, bool, Receipt?) ReadReceipts(NpgsqlDataReader row) =>
-            (
-                row.GetBoolean(0),
-                row.GetBoolean(1),
-                row.IsDBNull(2) ? null : new Receipt(row.GetInt64(2), row.GetInt64(3), row.GetDateTime(4))
-            );
+            (row.GetBoolean(0), row.GetBoolean(1), ReadReceipt(row, 2));
     }
+
+    private static Receipt? ReadReceipt(NpgsqlDataReader row, int column) =>
+        row.IsDBNull(column) ? null : new(row.GetInt64(column), row.GetInt64(column + 1), row.GetDateTime(column + 2));
 
     private static bool EndsConnection(PostgresException error) => error.InvariantSeverity != "ERROR";
 
@@ -127,6 +141,19 @@ internal sealed class Probe
 
     /// <summary>The election needs these answers, unless the server never gives them.</summary>
     private static bool DecidesRole(string sql) => sql is TimelineSql or ClusterSql;
+
+    /// <param name="recent">Any receipt on the server that may be a logout. The newer it is, the less is read.</param>
+    private async Task<Receipt?> FindNewestAsync(NpgsqlConnection connection, Receipt? recent, long nowMs)
+    {
+        (long First, long Last)[] writers = Receipt.WritersSince(recent?.WrittenAt.ToUnixTimeMilliseconds() ?? 0, nowMs);
+        NpgsqlBatchCommand question = Statement(
+            NewestSql,
+            Value(Array.ConvertAll(writers, range => range.First)),
+            Value(Array.ConvertAll(writers, range => range.Last))
+        );
+        Receipt? found = await RunAsync(connection, question, row => ReadReceipt(row, 0)).ConfigureAwait(false);
+        return found is null || recent?.WrittenAt > found.WrittenAt ? recent : found;
+    }
 
     /// <summary>Returns the default of the type if the server refuses the question.</summary>
     private async Task<T?> AskAsync<T>(NpgsqlConnection connection, string sql, Func<NpgsqlDataReader, T> read)

@@ -18,13 +18,22 @@ internal sealed partial record Replication
     /// <summary>The names of the standbys that can confirm commits. Null if the user lacks <c>pg_read_all_stats</c>.</summary>
     public IReadOnlyList<string>? Candidates { get; init; }
 
+    /// <summary>The names of the <see cref="WalReceivers"/> that can confirm commits, but are no standbys.</summary>
+    public IReadOnlyList<string> OtherCandidates { get; init; } = [];
+
+    /// <summary>How many of those may confirm a commit now. The rest take over when a standby leaves.</summary>
+    public int OthersConfirming { get; init; }
+
+    /// <summary>How many standbys are sure to have an acknowledged commit.</summary>
+    public int Guaranteed => Math.Max(Required - OthersConfirming, 0);
+
     /// <summary>True if a commit has waited for a standby for more than a second.</summary>
     public bool CommitsWait { get; init; }
 
     /// <summary>On a standby: the connection string by which it streams. Null if it does not, or the user may not see it.</summary>
     public string? Upstream { get; init; }
 
-    /// <summary>How many standbys must have a commit before it is acknowledged.</summary>
+    /// <summary>How many receivers must confirm a commit before it is acknowledged.</summary>
     public int Required
     {
         get
@@ -40,13 +49,24 @@ internal sealed partial record Replication
     }
 
     /// <summary>True if commits cannot be acknowledged.</summary>
-    public bool LacksStandby => Required > 0 && (CommitsWait || (Candidates?.Count ?? Connected) < Required);
+    public bool LacksStandby =>
+        Required > 0 && (CommitsWait || (Candidates?.Count ?? Connected) + OtherCandidates.Count < Required);
 
     /// <summary>On a standby: its name in the list of the primary.</summary>
     public string? OwnName =>
         Upstream is null
             ? null
             : ApplicationName().Matches(Upstream).MinBy(name => name.Groups["fallback"].Success)?.Groups["name"].Value;
+
+    /// <summary>True if <see cref="StandbyNames"/> has this name, or a star.</summary>
+    public bool Lists(string name) =>
+        ListedName()
+            .Matches(StandbyNames, RequiredNumber().Match(StandbyNames).Length)
+            .Select(listed => listed.Groups["name"].Value.Replace("\"\"", "\"", StringComparison.Ordinal))
+            .Any(listed => listed == "*" || listed.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    [GeneratedRegex("""(?<name>[^\s,()"]+)|(?:"(?<name>(?:[^"]|"")*)")""")]
+    private static partial Regex ListedName();
 
     [GeneratedRegex(@"^\s*(?:any|first)?\s*([0-9]{1,9})\s*\(", RegexOptions.IgnoreCase)]
     private static partial Regex RequiredNumber();

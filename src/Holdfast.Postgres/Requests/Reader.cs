@@ -46,7 +46,12 @@ internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> 
         }
 
         byte[][] keys = [.. places.Select(place => place.Read.RowKeys[place.Index])];
-        await using NpgsqlCommand command = connection.Command(ReadSql, Value(keys), primary.TimeoutParameter());
+        NpgsqlBatchCommand statement = Statement(ReadSql, Value(keys), primary.TimeoutParameter());
+
+        // The predicate locks of a serializable read stay in shared memory until all older serializable transactions have ended.
+        await using NpgsqlBatch command = primary.Answer.IsSerializable
+            ? connection.Batch(statement)
+            : connection.Alone(statement);
         if (primary.IsDirect)
         {
             await command.PrepareAsync().ConfigureAwait(false); // only the first call on a connection reaches the server

@@ -9,14 +9,13 @@ namespace Holdfast.Postgres.Requests;
 /// <summary>Asks the primary how much of its log each standby has on disk. All waiting callers share one statement.</summary>
 internal sealed class StandbyCounter : IReplicas, ISender<StandbyCounter.Question>
 {
-    /// <summary>pg_receivewal, a base backup and a logical subscriber cannot replace the primary, so they do not count.</summary>
-    private const string Sql = """
-        SELECT (CASE current_setting('synchronous_commit') WHEN 'off' THEN pg_current_wal_insert_lsn()
+    private const string Sql = $$"""
+        SELECT {{WalReceivers.ColumnsSql}},
+          (CASE current_setting('synchronous_commit') WHEN 'off' THEN pg_current_wal_insert_lsn()
             ELSE pg_current_wal_flush_lsn() END - '0/0')::bigint,
-          CASE WHEN pg_has_role('pg_read_all_stats', 'USAGE') THEN
-            ARRAY(SELECT (flush_lsn - '0/0')::bigint FROM pg_stat_replication WHERE flush_lsn IS NOT NULL AND replay_lsn IS NOT NULL
-              AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = pid AND slot_type = 'logical')) END,
+          coalesce(array_agg((flush_lsn - '0/0')::bigint) FILTER (WHERE is_standby AND flush_lsn IS NOT NULL), '{}'),
           current_setting('synchronous_standby_names'), current_setting('synchronous_commit')
+        FROM {{WalReceivers.TableSql}}
         """;
 
     private readonly PrimaryLink _link;
@@ -65,11 +64,11 @@ internal sealed class StandbyCounter : IReplicas, ISender<StandbyCounter.Questio
     /// <summary>A user who may not see the standbys still knows how many must confirm each commit.</summary>
     private static Func<long?, ReplicaCount> Read(NpgsqlDataReader row, string primary)
     {
-        (long end, long[]? confirmed) = (row.GetInt64(0), row.IsDBNull(1) ? null : row.GetFieldValue<long[]>(1));
-        Replication settings = new() { StandbyNames = row.GetString(2), CommitLevel = row.GetString(3) };
+        (long end, long[] confirmed) = (row.GetInt64(4), row.GetFieldValue<long[]>(5));
+        Replication copies = WalReceivers.Read(row, new() { StandbyNames = row.GetString(6), CommitLevel = row.GetString(7) });
         return position =>
-            confirmed is null
-                ? new(WriteResult.Ok, settings.Required, primary)
+            copies.Candidates is null
+                ? new(WriteResult.Ok, copies.Guaranteed, primary)
                 : ReplicaCount.Of(primary, position ?? end, confirmed);
     }
 

@@ -15,6 +15,9 @@ internal sealed class WriteHealth(HostWatch hosts)
         + "switch. Turn default_transaction_read_only off, or point the name at the new server";
 
     private volatile string? _lastFailure;
+    private volatile bool _isDiskFull;
+
+    public bool IsDiskFull => _isDiskFull;
 
     /// <param name="hasValues">Deletes succeed on a full disk too, so their success shows nothing.</param>
     public void Note(WriteResult batch, bool hasValues)
@@ -22,6 +25,7 @@ internal sealed class WriteHealth(HostWatch hosts)
         if (batch.Status != StoreStatus.Ok || hasValues)
         {
             _lastFailure = batch.Reason;
+            _isDiskFull = batch.Status == StoreStatus.OutOfSpace;
         }
     }
 

@@ -120,8 +120,7 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         }
 
         metrics.CountBatch("write", batch.Count);
-        bool mayLogOut = batch.Exists(commit => Array.Exists(commit.Changes, change => change.MayLogOut));
-        SentBatch numbered = new(Receipt.WriterOf(_id, mayLogOut), ++_batch, batch.Count);
+        SentBatch numbered = new(WriterOf(batch), ++_batch, batch.Count);
         WriteResult sent = await RunAsync(numbered, batch, batch).ConfigureAwait(false);
         if (!link.HasRepeated || batch.TrueForAll(commit => commit.Sent is null))
         {
@@ -159,6 +158,20 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         {
             await SendTogetherAsync(deletes).ConfigureAwait(false);
         }
+    }
+
+    private long WriterOf(List<Commit> batch)
+    {
+        if (!batch.Exists(commit => Array.Exists(commit.Changes, change => change.MayLogOut)))
+        {
+            return Receipt.HarmlessWriter(_id);
+        }
+
+        // A full disk has no room for a new row in each period.
+        TimeSpan left = batch.Max(commit => commit.Waiting.Deadline) - hosts.Now;
+        return health.IsDiskFull
+            ? Receipt.UndatedWriter(_id)
+            : Receipt.DatedWriter(_id, hosts.NowMs + (long)left.TotalMilliseconds);
     }
 
     private static long DrawId() => BinaryPrimitives.ReadInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(long)));

@@ -11,13 +11,10 @@ internal static partial class Schema
     public const int Format = 1;
 
     /// <summary>The revision of the functions in schema.sql.</summary>
-    public const int Revision = 4;
+    public const int Revision = 5;
 
     /// <summary>Older functions delete nothing when they flush a database above 15.</summary>
     public const int RevisionWithHighDatabases = 4;
-
-    /// <summary>With older functions, a write after a delete of its key is slower.</summary>
-    public const int RevisionWithTombstones = 3;
 
     /// <summary>Older functions fail on a server without timelines.</summary>
     public const int RevisionWithoutTimelines = 2;

@@ -21,9 +21,11 @@ CREATE TABLE IF NOT EXISTS holdfast_receipts (
 );
 
 -- The first row has the place 0, and the timeline as its version. That is 0 if the server does not tell it.
+-- While vacuum is held back, a key has many dead rows, and its live row is usually the last one in the index. So both functions
+-- search backwards. With "key =" instead of BETWEEN, the planner would drop that order.
 CREATE OR REPLACE FUNCTION holdfast_read(keys bytea[], now_ms bigint)
 RETURNS TABLE (place integer, ends_at_ms bigint, version bigint, entry bytea)
-LANGUAGE plpgsql STABLE SET enable_seqscan = off SET enable_hashjoin = off SET enable_mergejoin = off
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET enable_sort = off SET enable_indexscan = on
 SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 BEGIN
   place := 0;
@@ -35,7 +37,8 @@ BEGIN
   RETURN NEXT;
   RETURN QUERY
     SELECT asked.place::integer, e.ends_at_ms, e.version, e.entry
-    FROM unnest(keys) WITH ORDINALITY AS asked (key, place) JOIN holdfast_entries e USING (key)
+    FROM unnest(keys) WITH ORDINALITY AS asked (key, place),
+      LATERAL (SELECT * FROM holdfast_entries WHERE key BETWEEN asked.key AND asked.key ORDER BY key DESC LIMIT 1) e
     WHERE e.ends_at_ms = 0 OR e.ends_at_ms > now_ms;
 END $$;
 
@@ -50,7 +53,8 @@ CREATE OR REPLACE FUNCTION holdfast_commit(
   kinds smallint[], conditions smallint[], keys bytea[], basis_versions bigint[], basis_ends bigint[],
   ends bigint[], versions bigint[], entries bytea[])
 RETURNS smallint[]
-LANGUAGE plpgsql SET enable_seqscan = off SET plan_cache_mode = force_generic_plan SET jit = off SET lock_timeout = '1s' AS $$
+LANGUAGE plpgsql SET enable_seqscan = off SET enable_sort = off SET enable_indexscan = on SET enable_tidscan = on
+SET plan_cache_mode = force_generic_plan SET jit = off SET lock_timeout = '1s' AS $$
 DECLARE
   results smallint[];
   outcome smallint;
@@ -88,7 +92,8 @@ BEGIN
   -- Nearly every write checks that a fence or a tombstone is absent. One query usually answers that for the whole batch.
   IF 1 = ANY (conditions) THEN
       SELECT CASE WHEN min(ends_at_ms) = 0 THEN NULL ELSE coalesce(max(ends_at_ms), 0) END INTO own_end_ms
-      FROM holdfast_entries WHERE key = ANY (keys) AND key > own_keys AND key < high_keys;
+      FROM holdfast_entries WHERE key = ANY (ARRAY(
+        SELECT asked FROM unnest(keys, conditions) AS changes (asked, needs) WHERE needs = 1 AND asked > own_keys AND asked < high_keys));
   END IF;
 
   FOR c IN 1..cardinality(last_changes) LOOP
@@ -98,8 +103,9 @@ BEGIN
     FOR i IN first_change..last_changes[c] LOOP
       CONTINUE WHEN outcome <> 0 OR conditions[i] = 0
           OR (conditions[i] = 1 AND keys[i] BETWEEN own_keys AND high_keys AND own_end_ms <= greatest(now_ms, -basis_ends[i]));
-      SELECT version, ends_at_ms INTO live FROM holdfast_entries
-        WHERE key = keys[i] AND (ends_at_ms = 0 OR ends_at_ms > greatest(now_ms, -basis_ends[i]));
+      SELECT version, ends_at_ms INTO live
+        FROM (SELECT * FROM holdfast_entries WHERE key BETWEEN keys[i] AND keys[i] ORDER BY key DESC LIMIT 1) e
+        WHERE ends_at_ms = 0 OR ends_at_ms > greatest(now_ms, -basis_ends[i]);
       IF NOT FOUND THEN
         outcome := CASE WHEN conditions[i] = 1 THEN 0 ELSE 2 END;
       ELSIF conditions[i] = 1
@@ -114,6 +120,15 @@ BEGIN
       IF keys[i] BETWEEN own_keys AND high_keys AND own_end_ms IS NOT NULL THEN
           own_end_ms := CASE WHEN ends[i] <> 0 THEN greatest(own_end_ms, ends[i]) END;
       END IF;
+
+      -- This finds nothing if the key is new, or if a sweep has just changed its row.
+      IF kinds[i] IN (1, 3) AND conditions[i] <> 1 THEN
+        UPDATE holdfast_entries SET ends_at_ms = ends[i], due_at_ms = least(due_at_ms, nullif(ends[i], 0)),
+            version = CASE kinds[i] WHEN 1 THEN versions[i] ELSE version END, entry = CASE kinds[i] WHEN 1 THEN entries[i] ELSE entry END
+          WHERE ctid = (SELECT ctid FROM holdfast_entries WHERE key BETWEEN keys[i] AND keys[i] ORDER BY key DESC LIMIT 1);
+        CONTINUE WHEN FOUND;
+      END IF;
+
       IF kinds[i] = 1 THEN
         INSERT INTO holdfast_entries AS e VALUES (keys[i], ends[i], nullif(ends[i], 0), versions[i], entries[i])
           ON CONFLICT (key) DO UPDATE SET ends_at_ms = excluded.ends_at_ms, version = excluded.version,
@@ -138,7 +153,7 @@ BEGIN
   RETURN results;
 END $$;
 
-COMMENT ON FUNCTION holdfast_commit IS 'revision 4';
+COMMENT ON FUNCTION holdfast_commit IS 'revision 5';
 
 -- Default privileges can have given the new tables to other roles, as to "anon" on Supabase.
 DO $$

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Npgsql;
 using Xunit;
 
 namespace Holdfast.Acceptance.Postgres;
@@ -80,6 +81,97 @@ public sealed class OperatorTests
             "DEGRADED Sessions can be read, but writes fail: the primary waits for a synchronous standby",
             "status"
         );
+    }
+
+    [Theory]
+    [InlineData("subscriber")]
+    [InlineData("pg_receivewal")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task A_receiver_that_cannot_be_promoted_is_no_synchronous_standby(string name)
+    {
+        await using RealPostgres primary = await RealPostgres.StartPrimaryAsync();
+        await primary.RestartWithAsync("wal_level = logical");
+        await using RealPostgres standby = await primary.AddStandbyAsync("second");
+        await using RealPostgres? subscriber = name == "subscriber" ? await SubscribeAsync(primary) : null;
+        using ForeignProgram? tool = subscriber is null
+            ? primary.Start(name, "-d", primary.ConnectionFor(name), "-D", ".", "--synchronous")
+            : null;
+        await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(
+            RealPostgres.UrlOf(primary.Address, standby.Address),
+            HoldfastProcess.LongPostgresTimeout
+        );
+        await using RedisSocket client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+
+        await primary.SetAsync("synchronous_standby_names", "*");
+        await ExpectAsync(holdfast, $"^not now: .* lets {name} confirm commits", "ok-to-stop", standby.Address);
+        await primary.SetAsync("synchronous_standby_names", "ANY 1 (*)");
+        await ExpectAsync(holdfast, $"undo the newest logouts: {name} can confirm", "status");
+
+        await primary.AskAsync("REVOKE pg_read_all_stats FROM holdfast");
+        await client.AskAsync("SET", "a", "v");
+        Assert.Equal(":0\r\n", await client.AskAsync("WAIT", "1", "1"));
+        await primary.SetAsync("synchronous_standby_names", "second");
+        await ExpectAsync(holdfast, "would lose no session", "status");
+
+        await primary.SetAsync("synchronous_standby_names", "");
+        using ForeignProgram backup = primary.Start(
+            "pg_basebackup",
+            "-d",
+            primary.ConnectionFor("pg_basebackup"),
+            "-D",
+            "backup",
+            "-c",
+            "fast",
+            "-r",
+            "32k"
+        );
+        await primary.WaitUntilAsync("SELECT count(*) = 2 FROM pg_stat_replication WHERE application_name = 'pg_basebackup'");
+        await standby.StopAsync();
+        await ExpectAsync(holdfast, "no standby is connected", "status");
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task The_status_names_a_transaction_that_keeps_vacuum_from_the_table()
+    {
+        await using RealPostgres server = await RealPostgres.StartPrimaryAsync();
+        await using NpgsqlConnection report = await server.BeginAsync("SELECT 1");
+        await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(
+            RealPostgres.UrlOf(server.Address),
+            HoldfastProcess.LongPostgresTimeout
+        );
+
+        await Eventually.TrueAsync(() => holdfast.Output.Contains("Vacuum cannot", StringComparison.Ordinal), "the warning");
+
+        await ExpectAsync(holdfast, $@"Vacuum cannot .* pg_terminate_backend\({report.ProcessID}\)", "status");
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task Info_has_no_keyspace_while_the_count_fails()
+    {
+        await using RealPostgres server = await RealPostgres.StartPrimaryAsync();
+        await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(server.Address));
+        await using RedisSocket client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+
+        await server.AskAsync("REVOKE ALL ON holdfast_entries FROM holdfast");
+
+        string info = "";
+        await Eventually.TrueAsync(
+            async () => (info = await client.AskAsync("INFO")).Contains("keyspace_unavailable:1", StringComparison.Ordinal),
+            "a failed count"
+        );
+        Assert.DoesNotContain("# Keyspace", info, StringComparison.Ordinal);
+    }
+
+    private static async Task<RealPostgres> SubscribeAsync(RealPostgres primary)
+    {
+        RealPostgres subscriber = await RealPostgres.StartPrimaryAsync();
+        await primary.AskAsync("CREATE PUBLICATION orders");
+        await subscriber.AskAsync(
+            $"CREATE SUBSCRIPTION orders CONNECTION '{primary.ConnectionFor("subscriber")} dbname=sessions' PUBLICATION orders"
+        );
+        return subscriber;
     }
 
     /// <summary>Repeats a command until its output, in one line, matches.</summary>

@@ -17,6 +17,15 @@ public sealed class ReplicationTests
         Assert.Equal(required, new Replication { StandbyNames = names, CommitLevel = level }.Required);
 
     [Theory]
+    [InlineData("*", "orders", true)]
+    [InlineData("ANY 1 (db2,ORDERS)", "orders", true)]
+    [InlineData("FIRST 1 (db2, \"my, orders\")", "my, orders", true)]
+    [InlineData("FIRST 1 (db2, first2)", "first", false)]
+    [InlineData("", "orders", false)]
+    public void A_receiver_is_listed_by_its_name_or_a_star(string names, string name, bool isListed) =>
+        Assert.Equal(isListed, new Replication { StandbyNames = names }.Lists(name));
+
+    [Theory]
     [InlineData("user=r fallback_application_name=15/main sslmode=prefer", "15/main")]
     [InlineData("fallback_application_name=walreceiver application_name=db2", "db2")]
     [InlineData("application_name='db 2' port=5432", "db 2")]

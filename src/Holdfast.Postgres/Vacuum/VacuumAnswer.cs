@@ -1,0 +1,11 @@
+namespace Holdfast.Postgres.Vacuum;
+
+/// <summary>What the primary says about the removal of dead rows.</summary>
+/// <param name="NextXid">The id of the next transaction.</param>
+/// <param name="OldestXid">Vacuum must keep the rows that this transaction or a later one has replaced.</param>
+/// <param name="Holder">Who needs those rows; null if nobody does.</param>
+internal sealed record VacuumAnswer(long NextXid, long OldestXid, VacuumObstacle? Holder)
+{
+    /// <summary>Why vacuum does not run although most rows are dead; null if it can.</summary>
+    public VacuumObstacle? Hindrance { get; init; }
+}
