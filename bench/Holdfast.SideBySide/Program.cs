@@ -17,6 +17,7 @@ var comparisons = new Dictionary<string, Func<ComparisonRun, Task>>
     ["start"] = Starts.RunAsync,
     ["collections"] = LargeCollections.RunAsync,
     ["messages"] = MessageDelays.RunAsync,
+    ["vacuum"] = OpenTransaction.RunAsync,
     ["cassandra"] = ClusterRounds.RunAsync,
 };
 

@@ -13,7 +13,8 @@ internal sealed partial class PostgresServer : IDisposable
     private readonly string _folder;
 
     /// <param name="primary">If given, this server becomes its synchronous standby.</param>
-    public PostgresServer(string folder, PostgresServer? primary = null)
+    /// <param name="moreOptions">For the command line of the server.</param>
+    public PostgresServer(string folder, PostgresServer? primary = null, string moreOptions = "")
     {
         _programs = Directory.Exists(Versions)
             ? Path.Combine(Directory.GetDirectories(Versions).Max()!, "bin")
@@ -31,7 +32,7 @@ internal sealed partial class PostgresServer : IDisposable
             primary.Ask("SELECT pg_reload_conf()");
         }
 
-        var options = $"-p {Port} -c listen_addresses=127.0.0.1 -c unix_socket_directories=";
+        var options = $"-p {Port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= {moreOptions}";
         RunAsOwner("pg_ctl", "start", "-D", Data, "-l", Path.Combine(folder, "log"), "-o", options);
     }
 
