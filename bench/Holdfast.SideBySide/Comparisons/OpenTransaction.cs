@@ -139,5 +139,6 @@ internal static class OpenTransaction
             channel. They have a subscriber, and the event `expired` is on.
 
             The figures are shared blocks, hit or read, from `pg_stat_statements`, for both instances together.
+            They are divided by the planned length of a round, so background work looks larger in a round that ran late.
             """;
 }
