@@ -10,6 +10,9 @@ namespace Holdfast.Health;
 /// <summary>Writes, reads, compares and deletes an entry through each coordinator, once an interval.</summary>
 internal sealed class Canary
 {
+    /// <summary>A storage may have to keep the deleted versions of a key, and each one makes the next write slower.</summary>
+    private const int RoundsPerKey = 30;
+
     private static readonly CanaryStep[] s_steps = Enum.GetValues<CanaryStep>();
 
     // An entry that could not be deleted expires.
@@ -20,6 +23,7 @@ internal sealed class Canary
     private readonly Histogram<double> _duration;
     private readonly ConcurrentDictionary<string, Results> _results = new(StringComparer.Ordinal);
     private long _roundEnded;
+    private long _rounds;
 
     public Canary(StoreChecks checks)
     {
@@ -78,6 +82,7 @@ internal sealed class Canary
 
             await Task.WhenAll(coordinators.Select(coordinator => CheckAsync(coordinator.Name, coordinator.Store, stopping)))
                 .ConfigureAwait(false);
+            _rounds++;
             Volatile.Write(ref _roundEnded, _time.GetTimestamp());
         }
     }
@@ -133,7 +138,7 @@ internal sealed class Canary
         var started = _time.GetTimestamp();
         var (failed, reason) = await CheckAsync(
                 store,
-                _checks.Keys.Canary(coordinator),
+                _checks.Keys.Canary(coordinator, _rounds / RoundsPerKey),
                 RandomNumberGenerator.GetBytes(32),
                 stopping
             )

@@ -11,7 +11,8 @@ namespace Holdfast.Health;
 /// <param name="process">Unique for each process, so that instances on the same cluster do not share entries.</param>
 internal sealed class InternalKeys(string process)
 {
-    public SessionKey Canary(string coordinator) => Create($"canary/{process}/{coordinator}");
+    public SessionKey Canary(string coordinator, long generation = 0) =>
+        Create(string.Create(CultureInfo.InvariantCulture, $"canary/{process}/{coordinator}/{generation}"));
 
     public SessionKey Sentinel(long number) =>
         Create(string.Create(CultureInfo.InvariantCulture, $"sentinel/{process}/{number}"));

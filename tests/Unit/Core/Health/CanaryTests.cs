@@ -26,6 +26,17 @@ public sealed class CanaryTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task No_key_collects_more_than_thirty_deleted_versions()
+    {
+        ScriptedStore a = Add("a");
+
+        Pass(s_interval * 61);
+
+        Assert.Equal([30, 30, 1], a.Written.GroupBy(key => Convert.ToHexString(key)).Select(writes => writes.Count()));
+        await StopAsync();
+    }
+
+    [Fact]
     public async Task Each_coordinator_is_tried_once_an_interval()
     {
         ScriptedStore a = Add("a"), b = Add("b");
