@@ -204,6 +204,7 @@ internal sealed class SessionService(
             else if (slot.Change != ChangeKind.Check)
             {
                 Watches.NoteWritten(slot.Key);
+                Tombstones.NoteWritten(slot);
             }
         }
     }

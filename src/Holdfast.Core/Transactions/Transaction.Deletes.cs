@@ -97,7 +97,8 @@ internal sealed partial class Transaction
     public async ValueTask<bool> IsLoggedOutAsync(SessionKey key) =>
         service.Tombstones.IsFinal(key)
         && _slots.Find(key)?.Intent.HasFlag(Intent.Create) is not true
-        && await Calls.ExistsAsync(Tombstones.FinalKeyOf(key));
+        && Tombstones.FinalKeyOf(key) is var tombstone
+        && (service.Tombstones.Unsaved.Contains(tombstone) || await Calls.ExistsAsync(tombstone));
 
     public async ValueTask FlushAsync(int database)
     {

@@ -172,6 +172,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             ("history", history.RunAsync),
             ("files", _files.RunAsync),
             ("connections", doors.RedisConnections.WatchAsync),
+            ("tombstones", doors.Sessions.Tombstones.Unsaved.RunAsync),
             .. doors.Broker.Loops(),
             .. doors.Sessions.Users.Loops(),
             .. _peers?.Loops() ?? [],

@@ -68,7 +68,7 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
 
     /// <summary>
     /// Sends only what a logout needs, and lets it use the disk's reserve. If even a final tombstone finds no room, the session
-    /// is still deleted.
+    /// is still deleted, and <see cref="UnsavedTombstones"/> keeps the tombstone.
     /// </summary>
     private async ValueTask<WriteResult> SendOnFullDiskAsync(WriteResult refusal)
     {
@@ -82,7 +82,7 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
 
         if (result.Status == StoreStatus.Ok && hadTombstones && !LeavesTombstones)
         {
-            Service.Tombstones.ReportMissing(refusal);
+            Service.Tombstones.NoteMissing(Slots, refusal);
         }
 
         // A refusal in doubt may have taken effect and caused the conflict. A command such as LPOP must then not run again.

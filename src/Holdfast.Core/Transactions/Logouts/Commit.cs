@@ -60,6 +60,14 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
         {
             var (key, arrival) = (Logouts.Tombstones.FinalKeyOf(slot.Key), ArrivalOf(slot.ArrivedAt));
             Tombstones.Add(slot.IsLogout ? new(key, [], arrival) { Leaves = TombstoneKind.Final } : new(key, [slot], arrival));
+            if (
+                !slot.IsLogout
+                && (slot.Intent & (Intent.Create | Intent.MoveTo)) == 0
+                && service.Tombstones.Unsaved.Contains(key)
+            )
+            {
+                slot.DroppedBy = TombstoneKind.Final;
+            }
         }
     }
 

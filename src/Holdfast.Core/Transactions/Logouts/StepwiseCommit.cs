@@ -72,7 +72,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
     {
         if (tombstone.Status != StoreStatus.Ok)
         {
-            Service.Tombstones.ReportMissing(tombstone);
+            Service.Tombstones.NoteMissing(Slots, tombstone);
         }
 
         return IsFinalLogout && tombstone.Status != StoreStatus.OutOfSpace ? tombstone : WriteResult.Ok;

@@ -40,10 +40,9 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
 
     private Change ToFinalChange(TimeSpan ttl)
     {
-        if (Leaves is { } kind)
+        if (Leaves is not null)
         {
-            var endsAtMs = arrival.NowMs + (long)ttl.TotalMilliseconds;
-            return new(ChangeKind.Put, key) { Value = new Tombstone(kind).Encode(), EndsAtMs = endsAtMs };
+            return Tombstones.FinalPutOf(key, arrival.NowMs + (long)ttl.TotalMilliseconds);
         }
 
         return IsRemoved

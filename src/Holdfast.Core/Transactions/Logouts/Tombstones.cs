@@ -25,6 +25,7 @@ internal sealed class Tombstones
         _finalPrefixes = [.. options.FinalLogout.Prefixes.Select(prefix => Encoding.UTF8.GetBytes(prefix))];
         (FinalTtl, _hasRedisClients) = (options.FinalLogout.Time, options.Redis.HasListener);
         (_store, _logger, _afterFinalLine, _missingLine) = (store, logger, new(time), new(time));
+        Unsaved = new(store, time);
         var meter = meters.Create(RequestMetrics.MeterName);
         _afterFinal = meter.CreateCounter<long>(
             "holdfast_logout_dropped_writes_total",
@@ -44,6 +45,8 @@ internal sealed class Tombstones
 
     public TimeSpan FinalTtl { get; }
 
+    public UnsavedTombstones Unsaved { get; }
+
     /// <summary>Whether the store writes or checks a tombstone in the same step as its session.</summary>
     public bool AreAtomic => _store.Supports(Need.MultiKeyCommits) && _store.Supports(Need.Fences);
 
@@ -52,6 +55,9 @@ internal sealed class Tombstones
 
     /// <summary>0.4.0 takes any entry under this key for a final tombstone. So other tombstones have keys of their own.</summary>
     public static SessionKey FinalKeyOf(in SessionKey key) => new((byte[])[.. "\0holdfast-logout/"u8, .. HashOf(key)]);
+
+    public static Change FinalPutOf(SessionKey tombstone, long expiresAtMs) =>
+        new(ChangeKind.Put, tombstone) { Value = new Tombstone(TombstoneKind.Final).Encode(), EndsAtMs = expiresAtMs };
 
     /// <summary>Without the first byte of a high database's code, because Kask's table takes only UTF-8.</summary>
     public static SessionKey KeyOfFlush(int database) =>
@@ -84,9 +90,26 @@ internal sealed class Tombstones
         }
     }
 
-    /// <summary>Reports a logout that has gone on without its tombstone.</summary>
-    public void ReportMissing(in WriteResult failure)
+    /// <summary>A creation ends a final logout, so that locks keep working.</summary>
+    public void NoteWritten(KeySlot slot)
     {
+        if (slot.Change == ChangeKind.Put && (slot.Intent & Intent.Create) != 0 && IsFinal(slot.Key))
+        {
+            Unsaved.Remove(FinalKeyOf(slot.Key));
+        }
+    }
+
+    /// <summary>For a commit whose logouts have gone on without their tombstones.</summary>
+    public void NoteMissing(KeySlot[] slots, in WriteResult failure)
+    {
+        foreach (var slot in slots)
+        {
+            if (failure.Status == StoreStatus.OutOfSpace && slot.IsLogout && IsFinal(slot.Key))
+            {
+                Unsaved.Add(FinalKeyOf(slot.Key), _store.NowMs + (long)FinalTtl.TotalMilliseconds);
+            }
+        }
+
         if (_missingLine.TryTake())
         {
             _logger.LogoutWithoutTombstone(failure.Reason);

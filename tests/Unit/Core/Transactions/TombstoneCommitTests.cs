@@ -127,6 +127,36 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
         Assert.False(await ExistsAsync(service));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_final_logout_without_room_for_its_tombstone_holds_and_reaches_other_instances_later(bool isPlain)
+    {
+        var service = await LogOutOnFullDiskAsync(isPlain);
+
+        Assert.Equal(Outcome.Done, await WriteAsync(service));
+        await service.Tombstones.Unsaved.SaveAsync(CancellationToken.None);
+        Assert.Equal(Outcome.Done, await WriteAsync(Instance(isPlain).Service));
+
+        Assert.False(await ExistsAsync(service));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_unsaved_tombstone_ends_with_a_creation_or_with_its_time(bool creates)
+    {
+        var service = await LogOutOnFullDiskAsync(isPlain: false);
+        _time.Advance(TimeSpan.FromSeconds(creates ? 1 : 60));
+
+        await WriteAsync(service, creates ? Condition.Absent : Condition.Always);
+        await service.Tombstones.Unsaved.SaveAsync(CancellationToken.None);
+        await WriteAsync(service);
+
+        Assert.True(await ExistsAsync(service));
+        Assert.Equal(0, _meters.Read()["holdfast_logout_dropped_writes_total"]);
+    }
+
     [Fact]
     public async Task A_write_is_stored_if_the_mark_ends_while_it_is_being_dropped()
     {
@@ -177,6 +207,16 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
         entry?.Value.Dispose();
         Assert.True(outcome is Outcome.Done or Outcome.Missing);
         return entry is not null;
+    }
+
+    private async Task<SessionService> LogOutOnFullDiskAsync(bool isPlain)
+    {
+        await WriteAsync(Instance(isPlain).Service);
+        var (service, store) = Instance(isPlain);
+        var callsWithTombstone = isPlain ? 1 : 2;
+        store.Before = call => Task.FromResult(call <= callsWithTombstone ? WriteResult.OutOfSpace("full") : WriteResult.Ok);
+        Assert.Equal(Outcome.Done, await service.DeleteAsync(s_key, Condition.Always, "a test"));
+        return service;
     }
 
     private (SessionService Service, SteppedStore Store) Instance(bool isPlain, string prefix = "s:")

@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using Holdfast.Sessions;
+
+namespace Holdfast.Transactions.Logouts;
+
+/// <summary>Keeps the final tombstones that a full disk has refused, and stores them when it has room. Thread-safe.</summary>
+/// <remarks>PostgreSQL and Cassandra have no reserve. While a tombstone does not fit, a late write through another instance hardly does.</remarks>
+internal sealed class UnsavedTombstones(IEntryStore store, TimeProvider time)
+{
+    private const int MaxCount = 100_000;
+    private const int PerCommit = 100;
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<SessionKey, long> _expiriesMs = [];
+
+    public void Add(SessionKey tombstone, long expiresAtMs)
+    {
+        if (_expiriesMs.Count < MaxCount)
+        {
+            _expiriesMs[tombstone] = expiresAtMs;
+        }
+    }
+
+    public bool Contains(SessionKey tombstone) =>
+        _expiriesMs.TryGetValue(tombstone, out var expiresAtMs) && expiresAtMs > store.NowMs;
+
+    public void Remove(SessionKey tombstone) => _expiriesMs.TryRemove(tombstone, out _);
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            await Task.Delay(s_interval, time, stopping);
+            await SaveAsync(stopping);
+        }
+    }
+
+    /// <summary>After a failure, the rest stays for the next call.</summary>
+    public async Task SaveAsync(CancellationToken cancellationToken)
+    {
+        Forget(_expiriesMs.Where(pair => pair.Value <= store.NowMs));
+        foreach (var due in _expiriesMs.Chunk(PerCommit))
+        {
+            var puts = Array.ConvertAll(due, pair => Tombstones.FinalPutOf(pair.Key, pair.Value));
+            var result = await store.CommitAsync(puts, cancellationToken);
+            await Task.Yield(); // a commit ends on the store's writing thread
+            if (result.Status != StoreStatus.Ok)
+            {
+                return;
+            }
+
+            Forget(due);
+        }
+    }
+
+    /// <summary>The tombstone of a later logout stays.</summary>
+    private void Forget(IEnumerable<KeyValuePair<SessionKey, long>> tombstones)
+    {
+        foreach (var tombstone in tombstones)
+        {
+            _expiriesMs.TryRemove(tombstone);
+        }
+    }
+}
