@@ -107,13 +107,13 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
                 .Select(number => new PrimaryLink(Hosts, metrics, time) { Writes = number >= options.Connections }),
         ];
         _reads = new(
-            _links[..options.Connections].Select(link => new Reader(link, metrics, () => NowMs)),
+            _links[..options.Connections].Select(link => new Reader(link, Vacuum, metrics, () => NowMs)),
             options.CompletesInline,
             time,
             options.EndOfRound
         );
         _commits = new(
-            _links[options.Connections..].Select(link => new Writer(link, Hosts, metrics, _writeHealth, () => NowMs)),
+            _links[options.Connections..].Select(link => new Writer(link, Hosts, Vacuum, metrics, _writeHealth, () => NowMs)),
             options.CompletesInline,
             time,
             options.EndOfRound

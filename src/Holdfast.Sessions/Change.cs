@@ -66,8 +66,11 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>For a put while a move forwards: a collection of the other store, with its edits, in place of <see cref="Value"/>.</summary>
     internal SessionValue? Edited { get; init; }
 
-    /// <summary>True for a small put without which a delete would not hold, or a read would fail. A store that keeps space for deletes takes it from there.</summary>
+    /// <summary>True for a put that only removes items, or without which a delete would not hold or a read would fail.</summary>
     internal bool IsTombstone { get; init; }
+
+    /// <summary>Whether a store that is short of space refuses it.</summary>
+    internal bool AddsData => Kind is ChangeKind.Put or ChangeKind.Renew && !IsTombstone;
 
     /// <summary>True for a record or a page, which only goes with another key of the same commit. That key's lock covers it.</summary>
     internal bool IsRecord { get; init; }

@@ -24,7 +24,7 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
         {
             foreach (ref readonly Change change in Changes)
             {
-                if (change.Kind is ChangeKind.Put or ChangeKind.Renew && !change.IsTombstone)
+                if (change.AddsData)
                 {
                     return true;
                 }

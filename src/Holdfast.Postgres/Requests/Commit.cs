@@ -26,8 +26,8 @@ internal sealed class Commit(RowChange[] changes, Waiting waiting)
 
     public bool Flushes => changes is [{ Kind: ChangeKind.Flush }, ..];
 
-    /// <summary>True if it needs no new space.</summary>
-    public bool OnlyDeletes => Array.TrueForAll(changes, change => change.Kind is not (ChangeKind.Put or ChangeKind.Renew));
+    /// <summary>True if it may succeed on a full disk. A row that only shrinks often fits into the free part of its block.</summary>
+    public bool OnlyRemoves => Array.TrueForAll(changes, change => !change.AddsData);
 
     /// <summary>Call this before each attempt. Returns false if the attempt must not apply the commit.</summary>
     public bool TrySend(SentBatch batch, int place)

@@ -1,5 +1,6 @@
 using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Vacuum;
 using Holdfast.Sessions;
 using Npgsql;
 using static Holdfast.Postgres.Connecting.Commands;
@@ -8,7 +9,7 @@ namespace Holdfast.Postgres.Requests;
 
 /// <summary>Sends batches of reads on one connection.</summary>
 /// <param name="nowMs">The time by which entries end.</param>
-internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> nowMs) : ISender<Read>
+internal sealed class Reader(PrimaryLink link, VacuumWatch vacuum, StoreMetrics metrics, Func<long> nowMs) : ISender<Read>
 {
     /// <summary>Does the work of <see cref="Primary.Guard"/> itself, because a second statement costs the server a fifth more.</summary>
     /// <remarks>With the time 0, the function returns expired rows too.</remarks>
@@ -49,8 +50,9 @@ internal sealed class Reader(PrimaryLink link, StoreMetrics metrics, Func<long> 
         NpgsqlBatchCommand statement = Statement(ReadSql, Value(keys), primary.TimeoutParameter());
 
         // The predicate locks of a serializable read stay in shared memory until all older serializable transactions have ended.
-        await using NpgsqlBatch command = primary.Answer.IsSerializable
-            ? connection.Batch(statement)
+        await using NpgsqlBatch command =
+            vacuum.ListHints() is [_, ..] hints ? connection.Transaction([.. hints, statement])
+            : primary.Answer.IsSerializable ? connection.Batch(statement)
             : connection.Alone(statement);
         if (primary.IsDirect)
         {

@@ -20,6 +20,9 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
     /// <summary>The lock of a session covers its tombstone and its record.</summary>
     public bool NeedsLock { get; init; } = true;
 
+    /// <inheritdoc cref="Change.AddsData"/>
+    public bool AddsData { get; init; } = Kind is ChangeKind.Put or ChangeKind.Renew;
+
     public long EndsAtMs { get; init; }
 
     /// <summary>Empty unless it is a put, or a renewal with another TTL than the entry has.</summary>
@@ -74,6 +77,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
         return new RowChange(change.Kind, RowKeys.Of(change.Key, seal), change.Condition)
         {
             NeedsLock = change is { IgnoresUpToMs: <= 0, IsRecord: false },
+            AddsData = change.AddsData,
             BasisVersion = change.Basis.Version,
             BasisEndsAtMs = change.IgnoresUpToMs > 0 ? -change.IgnoresUpToMs : change.Basis.EndsAtMs,
             EndsAtMs = change.EndsAtMs,

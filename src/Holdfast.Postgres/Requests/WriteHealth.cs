@@ -14,10 +14,13 @@ internal sealed class WriteHealth(HostWatch hosts)
         "the primary is read-only for Holdfast's user. Providers do that when its disk is nearly full, and in a blue/green "
         + "switch. Turn default_transaction_read_only off, or point the name at the new server";
 
-    private volatile string? _lastFailure;
-    private volatile bool _isDiskFull;
+    /// <summary>Some writes succeed on a full disk, so only a time without a refusal shows that it has room.</summary>
+    private static readonly TimeSpan s_fullFor = TimeSpan.FromMinutes(5);
 
-    public bool IsDiskFull => _isDiskFull;
+    private volatile string? _lastFailure;
+    private long _fullUntilTicks;
+
+    public bool IsDiskFull => hosts.Now.Ticks < Volatile.Read(ref _fullUntilTicks);
 
     /// <param name="hasValues">Deletes succeed on a full disk too, so their success shows nothing.</param>
     public void Note(WriteResult batch, bool hasValues)
@@ -25,7 +28,11 @@ internal sealed class WriteHealth(HostWatch hosts)
         if (batch.Status != StoreStatus.Ok || hasValues)
         {
             _lastFailure = batch.Reason;
-            _isDiskFull = batch.Status == StoreStatus.OutOfSpace;
+        }
+
+        if (batch.Status == StoreStatus.OutOfSpace)
+        {
+            Volatile.Write(ref _fullUntilTicks, (hosts.Now + s_fullFor).Ticks);
         }
     }
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
 using Holdfast.Postgres.Tables;
+using Holdfast.Postgres.Vacuum;
 using Holdfast.Sessions;
 using Npgsql;
 using static Holdfast.Postgres.Connecting.Commands;
@@ -19,8 +20,14 @@ namespace Holdfast.Postgres.Requests;
 /// </para>
 /// </remarks>
 /// <param name="nowMs">The time by which entries end.</param>
-internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics metrics, WriteHealth health, Func<long> nowMs)
-    : ISender<Commit>
+internal sealed class Writer(
+    PrimaryLink link,
+    HostWatch hosts,
+    VacuumWatch vacuum,
+    StoreMetrics metrics,
+    WriteHealth health,
+    Func<long> nowMs
+) : ISender<Commit>
 {
     /// <summary>All sessions of a server share a few thousand locks. A larger batch locks its databases instead.</summary>
     private const int KeyLocksMax = 256;
@@ -128,19 +135,18 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         }
 
         _inDoubt = numbered.IsResolved ? null : numbered;
-        if (sent.Status == StoreStatus.Ok && _batch >= BatchesPerId)
+        if (sent.Status == StoreStatus.Ok && _batch >= BatchesPerId && !health.IsDiskFull)
         {
             (_id, _batch) = (DrawId(), 0);
         }
 
         // Logouts must not fail with the writes beside them. Only a first attempt is known to have changed nothing.
-        bool hasValues = batch.Exists(commit => !commit.OnlyDeletes);
-        bool triesDeletesAlone = sent.Status == StoreStatus.OutOfSpace && hasValues && !link.HasRepeated;
-        List<Commit> deletes = triesDeletesAlone ? batch.FindAll(commit => commit.OnlyDeletes) : [];
-        health.Note(sent, hasValues);
+        bool triesRemovalsAlone = sent.Status == StoreStatus.OutOfSpace && batch.Count > 1 && !link.HasRepeated;
+        List<Commit> removals = triesRemovalsAlone ? batch.FindAll(commit => commit.OnlyRemoves) : [];
+        health.Note(sent, hasValues: batch.Exists(commit => !commit.OnlyRemoves));
         for (int index = 0; index < batch.Count; index++)
         {
-            if (!deletes.Contains(batch[index]))
+            if (!removals.Contains(batch[index]))
             {
                 batch[index]
                     .TrySetResult(
@@ -154,9 +160,9 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
             }
         }
 
-        if (deletes.Count > 0)
+        foreach (Commit removal in removals)
         {
-            await SendTogetherAsync(deletes).ConfigureAwait(false);
+            await SendTogetherAsync([removal]).ConfigureAwait(false);
         }
     }
 
@@ -194,7 +200,10 @@ internal sealed class Writer(PrimaryLink link, HostWatch hosts, StoreMetrics met
         connection.Notice += NoteCancelledWait;
         try
         {
-            await using NpgsqlBatch transaction = connection.Transaction(Statement(Sql, ArgumentsOf(batch, commits, primary)));
+            await using NpgsqlBatch transaction = connection.Transaction([
+                .. vacuum.ListHints(),
+                Statement(Sql, ArgumentsOf(batch, commits, primary)),
+            ]);
             if (primary.IsDirect)
             {
                 await transaction.PrepareAsync().ConfigureAwait(false);

@@ -21,12 +21,13 @@ CREATE TABLE IF NOT EXISTS holdfast_receipts (
 );
 
 -- The first row has the place 0, and the timeline as its version. That is 0 if the server does not tell it.
--- While vacuum is held back, a key has many dead rows, and its live row is usually the last one in the index. So both functions
--- search backwards. With "key =" instead of BETWEEN, the planner would drop that order.
+-- While vacuum is held back, a key has many dead rows, and its live row is usually the last one in the index. Holdfast then sets
+-- holdfast.dead_rows, and both functions search backwards, which is slower on a clean table.
+-- With "key =" instead of BETWEEN, the planner would drop that order.
 CREATE OR REPLACE FUNCTION holdfast_read(keys bytea[], now_ms bigint)
 RETURNS TABLE (place integer, ends_at_ms bigint, version bigint, entry bytea)
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET enable_sort = off SET enable_indexscan = on
-SET plan_cache_mode = force_generic_plan SET jit = off AS $$
+SET enable_hashjoin = off SET enable_mergejoin = off SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 BEGIN
   place := 0;
   BEGIN
@@ -35,11 +36,18 @@ BEGIN
     version := 0;
   END;
   RETURN NEXT;
-  RETURN QUERY
-    SELECT asked.place::integer, e.ends_at_ms, e.version, e.entry
-    FROM unnest(keys) WITH ORDINALITY AS asked (key, place),
-      LATERAL (SELECT * FROM holdfast_entries WHERE key BETWEEN asked.key AND asked.key ORDER BY key DESC LIMIT 1) e
-    WHERE e.ends_at_ms = 0 OR e.ends_at_ms > now_ms;
+  IF current_setting('holdfast.dead_rows', true) = 'many' THEN
+    RETURN QUERY
+      SELECT asked.place::integer, e.ends_at_ms, e.version, e.entry
+      FROM unnest(keys) WITH ORDINALITY AS asked (key, place),
+        LATERAL (SELECT * FROM holdfast_entries WHERE key BETWEEN asked.key AND asked.key ORDER BY key DESC LIMIT 1) e
+      WHERE e.ends_at_ms = 0 OR e.ends_at_ms > now_ms;
+  ELSE
+    RETURN QUERY
+      SELECT asked.place::integer, e.ends_at_ms, e.version, e.entry
+      FROM unnest(keys) WITH ORDINALITY AS asked (key, place) JOIN holdfast_entries e USING (key)
+      WHERE e.ends_at_ms = 0 OR e.ends_at_ms > now_ms;
+  END IF;
 END $$;
 
 -- Applies a batch of commits in order. Each one is applied whole or not at all.
@@ -60,6 +68,7 @@ DECLARE
   outcome smallint;
   first_change integer := 1;
   live record;
+  backwards constant boolean := current_setting('holdfast.dead_rows', true) IS NOT DISTINCT FROM 'many';
   own_keys constant bytea := decode('10', 'hex');
   high_keys constant bytea := decode('ff', 'hex');  -- the databases from 16 on
   own_end_ms bigint;  -- no fence or tombstone of this batch ends later; null if that is unknown
@@ -103,9 +112,14 @@ BEGIN
     FOR i IN first_change..last_changes[c] LOOP
       CONTINUE WHEN outcome <> 0 OR conditions[i] = 0
           OR (conditions[i] = 1 AND keys[i] BETWEEN own_keys AND high_keys AND own_end_ms <= greatest(now_ms, -basis_ends[i]));
-      SELECT version, ends_at_ms INTO live
-        FROM (SELECT * FROM holdfast_entries WHERE key BETWEEN keys[i] AND keys[i] ORDER BY key DESC LIMIT 1) e
-        WHERE ends_at_ms = 0 OR ends_at_ms > greatest(now_ms, -basis_ends[i]);
+      IF backwards THEN
+        SELECT version, ends_at_ms INTO live
+          FROM (SELECT * FROM holdfast_entries WHERE key BETWEEN keys[i] AND keys[i] ORDER BY key DESC LIMIT 1) e
+          WHERE ends_at_ms = 0 OR ends_at_ms > greatest(now_ms, -basis_ends[i]);
+      ELSE
+        SELECT version, ends_at_ms INTO live FROM holdfast_entries
+          WHERE key = keys[i] AND (ends_at_ms = 0 OR ends_at_ms > greatest(now_ms, -basis_ends[i]));
+      END IF;
       IF NOT FOUND THEN
         outcome := CASE WHEN conditions[i] = 1 THEN 0 ELSE 2 END;
       ELSIF conditions[i] = 1
@@ -122,7 +136,7 @@ BEGIN
       END IF;
 
       -- This finds nothing if the key is new, or if a sweep has just changed its row.
-      IF kinds[i] IN (1, 3) AND conditions[i] <> 1 THEN
+      IF backwards AND kinds[i] IN (1, 3) AND conditions[i] <> 1 THEN
         UPDATE holdfast_entries SET ends_at_ms = ends[i], due_at_ms = least(due_at_ms, nullif(ends[i], 0)),
             version = CASE kinds[i] WHEN 1 THEN versions[i] ELSE version END, entry = CASE kinds[i] WHEN 1 THEN entries[i] ELSE entry END
           WHERE ctid = (SELECT ctid FROM holdfast_entries WHERE key BETWEEN keys[i] AND keys[i] ORDER BY key DESC LIMIT 1);

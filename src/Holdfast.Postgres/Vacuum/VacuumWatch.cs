@@ -69,6 +69,9 @@ internal sealed class VacuumWatch(Chores chores, TimeProvider time, ILogger logg
     /// <summary>In sentences; null if vacuum can do its work.</summary>
     public string? Warning => _warning;
 
+    /// <summary>The statements that make the functions of schema.sql skip dead rows in one transaction; none while vacuum works.</summary>
+    public NpgsqlBatchCommand[] ListHints() => _warning is null ? [] : [new("SET LOCAL holdfast.dead_rows = 'many'")];
+
     /// <summary>Returns null if the server does not tell.</summary>
     public async Task<VacuumAnswer?> AskAsync()
     {

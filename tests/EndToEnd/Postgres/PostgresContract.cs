@@ -6,7 +6,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace Holdfast.Acceptance.Postgres;
 
 /// <summary>Two instances of <see cref="PostgresSessionStore"/> together keep the contract of one store.</summary>
-public abstract class PostgresContract(SharedPostgres postgres) : EntryStoreContract
+/// <param name="moreOptions">For the end of the URL.</param>
+public abstract class PostgresContract(SharedPostgres postgres, string moreOptions = "") : EntryStoreContract
 {
     private readonly FakeTimeProvider _clock = new();
     private PostgresSessionStore[] _instances = [];
@@ -19,6 +20,7 @@ public abstract class PostgresContract(SharedPostgres postgres) : EntryStoreCont
     protected override async ValueTask<IEntryStore> OpenAsync()
     {
         (string url, _) = await postgres.NewSchemaAsync();
+        url += moreOptions;
         _instances = await Task.WhenAll(Stores.OpenAsync(url, _clock), Stores.OpenAsync(url, _clock));
         return _instances[0];
     }

@@ -54,6 +54,9 @@ public sealed class VacuumTests : IAsyncLifetime
         );
         _clock.Advance(TimeSpan.FromMinutes(2));
 
+        await ExpectAsync($"process {report.ProcessID} ");
+        await _store.Commit(new Change(ChangeKind.Delete, Key("a")));
+
         // The first statements on a connection also read the catalogue.
         await Eventually.TrueAsync(async () => await CountMostBlocksAsync() < 60, "statements that skip the dead rows");
         Assert.Equal("1", await _server.AskAsync("SELECT count(*) FROM holdfast_entries"));
