@@ -37,7 +37,11 @@ internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore
         await ExistsAsync(_marks.Of(key)) || await IsClosedAsync(Databases.DatabaseOf(key.Utf8.Span)!.Value);
 
     /// <summary>The change that hides an old entry, for the commit that deletes its key.</summary>
-    public Change MarkOf(SessionKey key, OldEntry entry) => Marks.Put(_marks.Of(key), entry.EndsAtMs) with { IsTombstone = true };
+    public Change MarkOf(SessionKey key, OldEntry entry) =>
+        Marks.Put(_marks.Of(key), entry.EndsAtMs) with
+        {
+            MayUseDiskReserve = true,
+        };
 
     private async Task<List<NotTaken>> CopyAsync(int database, IReadOnlyList<byte[]> names, Change[] ticket)
     {

@@ -47,10 +47,10 @@ internal sealed class CopyingRoute(Arrivals arrivals, OldStore old, IEntryStore 
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {
         var byFlush = changes.Where(change => !MovingStore.IsOwn(change)).ToLookup(change => change.Kind == ChangeKind.Flush);
-        var onlyDeletes = Array.TrueForAll(changes, change => change.Kind is not (ChangeKind.Put or ChangeKind.Renew));
+        var onlyRemoves = Array.TrueForAll(changes, change => !change.AddsData);
         var closes = byFlush[true]
-            .Select(flush => arrivals.Close(Databases.DatabaseOf(flush.Key.Utf8.Span)!.Value) with { IsTombstone = true });
-        return await TrySettleAsync(byFlush[false].Select(change => change.Key), mayDoWithout: onlyDeletes)
+            .Select(flush => arrivals.Close(Databases.DatabaseOf(flush.Key.Utf8.Span)!.Value) with { MayUseDiskReserve = true });
+        return await TrySettleAsync(byFlush[false].Select(change => change.Key), mayDoWithout: onlyRemoves)
             ? await store.CommitAsync((Change[])[.. changes, .. closes], cancellationToken)
             : await _onFullDisk.DeleteAsync([.. changes, .. closes], cancellationToken);
     }

@@ -17,7 +17,7 @@ internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore
             ? new(StoreStatus.Ok, entry)
             : await store.ReadAsync(key, cancellationToken);
 
-    /// <param name="changes">None of them may write a value.</param>
+    /// <param name="changes">None of them may add data.</param>
     public async ValueTask<WriteResult> DeleteAsync(Change[] changes, CancellationToken cancellationToken)
     {
         List<Change> commit = [];
@@ -43,7 +43,7 @@ internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore
             }
 
             commit.Add(isCopied || change.Condition == Condition.Always ? change : change with { Condition = Condition.Absent });
-            if (change.Kind == ChangeKind.Delete)
+            if (change.Kind is ChangeKind.Delete or ChangeKind.Put)
             {
                 hidden.Add((change.Key, entry));
             }
@@ -51,7 +51,8 @@ internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore
 
         var marks = hidden.Select(one => arrivals.MarkOf(one.Key, one.Entry));
         var result = await store.CommitAsync((Change[])[.. commit, .. marks], cancellationToken);
-        if (result.Status != StoreStatus.OutOfSpace || hidden.Count == 0 || !store.Supports(Need.MultiKeyCommits))
+        var hasPuts = Array.Exists(changes, change => change.Kind == ChangeKind.Put);
+        if (result.Status != StoreStatus.OutOfSpace || hasPuts || hidden.Count == 0 || !store.Supports(Need.MultiKeyCommits))
         {
             return result;
         }

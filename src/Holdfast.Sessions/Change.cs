@@ -67,10 +67,10 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     internal SessionValue? Edited { get; init; }
 
     /// <summary>True for a put that only removes items, or without which a delete would not hold or a read would fail.</summary>
-    internal bool IsTombstone { get; init; }
+    internal bool MayUseDiskReserve { get; init; }
 
     /// <summary>Whether a store that is short of space refuses it.</summary>
-    internal bool AddsData => Kind is ChangeKind.Put or ChangeKind.Renew && !IsTombstone;
+    internal bool AddsData => Kind is ChangeKind.Put or ChangeKind.Renew && !MayUseDiskReserve;
 
     /// <summary>True for a record or a page, which only goes with another key of the same commit. That key's lock covers it.</summary>
     internal bool IsRecord { get; init; }

@@ -160,7 +160,7 @@ internal static class ProxyCommands
         var mayWrite = caller?.Rights.HasFlag(Rights.Write) is not false;
         return mayWrite && await sessions.CommitOnceAsync(raise) is not Outcome.OutOfSpace and var outcome
             ? outcome
-            : await server.FenceQuota.StoreAsync(caller, () => sessions.CommitOnceAsync(raise with { IsTombstone = true }));
+            : await server.FenceQuota.StoreAsync(caller, () => sessions.CommitOnceAsync(raise with { MayUseDiskReserve = true }));
     }
 
     private static ProxyLink LinkOf(Call call) =>

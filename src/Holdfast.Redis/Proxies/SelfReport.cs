@@ -142,7 +142,7 @@ internal sealed class SelfReport(
         Change create = new(ChangeKind.Put, InternalKeys.StorageId, Condition.Absent)
         {
             Value = new(Encoding.ASCII.GetBytes(DrawId())),
-            IsTombstone = true,
+            MayUseDiskReserve = true,
         };
         var isThere = (await store.CommitOneAsync(create, stopping)).Status is StoreStatus.Ok or StoreStatus.Exists;
         _failedToCreate = isThere ? null : time.GetTimestamp();

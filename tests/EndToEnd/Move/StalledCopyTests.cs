@@ -58,6 +58,31 @@ public sealed class StalledCopyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_final_logout_with_an_uncopied_index_holds()
+    {
+        (string, string)[] final =
+        [
+            ("HOLDFAST__SESSIONS__FINAL_LOGOUT", "1h"),
+            ("HOLDFAST__SESSIONS__FINAL_LOGOUT_PREFIXES", "user"),
+        ];
+        await _redis.Address.AskAsync("SADD index user7 user8");
+        await ChangeOverWithoutCopyAsync(() => StartEmbeddedAsync(_folder, _redis.Address));
+        await using (var full = await StartEmbeddedAsync(_folder, _redis.Address, [s_noSpace, .. final]))
+        {
+            await using var site = await RedisSocket.ConnectAsync(full.Redis!);
+            Assert.Equal("*2\r\n:1\r\n:1", (await site.PipelineAsync("MULTI", "DEL user7", "SREM index user7", "EXEC"))[^1]);
+        }
+
+        await using var holdfast = await StartEmbeddedAsync(_folder, _redis.Address, final);
+        await holdfast.FinishAsync();
+        await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        Assert.Equal(
+            ["+OK", ":0", "*1\r\n$5\r\nuser8"],
+            await client.PipelineAsync("SET user7 late", "EXISTS user7", "SMEMBERS index")
+        );
+    }
+
+    [Fact]
     public async Task An_abandon_that_fails_for_lack_of_space_hides_no_session()
     {
         await ChangeOverWithoutCopyAsync(() => StartEmbeddedAsync(_folder, _redis.Address));

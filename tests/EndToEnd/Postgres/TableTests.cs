@@ -251,7 +251,7 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
                 results
             );
             Assert.Equal((null, "v"), (await store.Text(Key("user0")), await store.Text(Key("user20"))));
-            Change shrinks = Put(Key("user20"), "") with { IsTombstone = true };
+            Change shrinks = Put(Key("user20"), "") with { MayUseDiskReserve = true };
             results = await Task.WhenAll(
                 Enumerable.Range(0, 20).Select(number => store.Commit(number % 2 == 0 ? smaller : shrinks))
             );

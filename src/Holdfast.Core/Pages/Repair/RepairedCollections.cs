@@ -81,7 +81,7 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
         if (await salvage.SurveyAsync())
         {
             // The old files of the repair may have filled the disk, and a whole collection must be readable all the same.
-            await _calls.UploadAsync([unchanged, collection.OwnerAt(key).ToPut(collection.Id) with { IsTombstone = true }]);
+            await _calls.UploadAsync([unchanged, collection.OwnerAt(key).ToPut(collection.Id) with { MayUseDiskReserve = true }]);
             return;
         }
 

@@ -93,7 +93,7 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
     {
         Tombstones.RemoveAll(isOmitted);
         return Runner.Calls.CommitAsync(
-            Array.ConvertAll(ListChanges(records: null), change => change with { IsTombstone = true })
+            Array.ConvertAll(ListChanges(records: null), change => change with { MayUseDiskReserve = true })
         );
     }
 

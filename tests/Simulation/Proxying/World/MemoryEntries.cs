@@ -32,7 +32,7 @@ internal sealed class MemoryEntries(TimeProvider time) : IEntryStore
     {
         foreach (var change in changes.Span)
         {
-            if (IsFull && change is { Kind: ChangeKind.Put or ChangeKind.Renew, IsTombstone: false })
+            if (IsFull && change is { Kind: ChangeKind.Put or ChangeKind.Renew, MayUseDiskReserve: false })
             {
                 return new(WriteResult.OutOfSpace("the disk is full"));
             }
