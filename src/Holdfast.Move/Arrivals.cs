@@ -189,7 +189,7 @@ internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore
         StoreFailedException.IsOk(await writes.PutAsOfAsync(put, move.BeganMs - ClockMarginMs, CancellationToken.None));
     }
 
-    private Change IsOpen(int database) => Marks.Absent(_marks.OfDatabase(database));
+    public Change IsOpen(int database) => Marks.Absent(_marks.OfDatabase(database));
 
     private async Task<bool> TryCommitAsync(params Change[] changes) =>
         StoreFailedException.IsOk(await store.CommitAsync(changes, CancellationToken.None));

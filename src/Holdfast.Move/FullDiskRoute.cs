@@ -22,6 +22,7 @@ internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore
     {
         List<Change> commit = [];
         List<(SessionKey Key, OldEntry Entry)> hidden = [];
+        HashSet<int> copiedInto = [];
         foreach (var change in changes)
         {
             if (
@@ -43,12 +44,19 @@ internal sealed class FullDiskRoute(Arrivals arrivals, OldStore old, IEntryStore
             }
 
             commit.Add(isCopied || change.Condition == Condition.Always ? change : change with { Condition = Condition.Absent });
-            if (change.Kind is ChangeKind.Delete or ChangeKind.Put)
+            if (change.Kind == ChangeKind.Delete)
             {
                 hidden.Add((change.Key, entry));
             }
+            else if (change.Kind == ChangeKind.Put)
+            {
+                // The put is a copy too, so it must not pass a delete or a flush that has come since the old entry was read.
+                commit.Add(arrivals.MarkOf(change.Key, entry) with { Condition = Condition.Absent });
+                copiedInto.Add(Databases.DatabaseOf(change.Key.Utf8.Span)!.Value);
+            }
         }
 
+        commit.AddRange(copiedInto.Select(arrivals.IsOpen));
         var marks = hidden.Select(one => arrivals.MarkOf(one.Key, one.Entry));
         var result = await store.CommitAsync((Change[])[.. commit, .. marks], cancellationToken);
         var hasPuts = Array.Exists(changes, change => change.Kind == ChangeKind.Put);
