@@ -43,6 +43,9 @@ internal sealed record DepartureState(int Number, string Id, string Target, Depa
     /// <summary>True if a ledger was opened among other keys after the switch. Outdated copies then pass for keys of clients.</summary>
     public bool HasUncheckedKeys { get; init; }
 
+    /// <summary>True if a Redis that is no replica has taken over after the switch. Nothing tells how old its data is.</summary>
+    public bool HasReplacedRedis { get; init; }
+
     /// <summary>Null before the first look.</summary>
     public Evictions? Evictions { get; init; }
 

@@ -25,6 +25,10 @@ internal static partial class OldFailures
     public static bool IsPermanent(string cause) =>
         cause.StartsWith(Forbidding, StringComparison.Ordinal) || cause.StartsWith(Lacking, StringComparison.Ordinal);
 
+    /// <summary>Whether a failure shows that the server runs.</summary>
+    public static bool IsRefusal(StoreFailedException failure) =>
+        failure.IsPermanent || failure.Message.Contains(Password, StringComparison.Ordinal);
+
     /// <summary>Returns the rest of a sentence that begins with the store.</summary>
     public static string Explain(Exception failure, string command) =>
         failure switch

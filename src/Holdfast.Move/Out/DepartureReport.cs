@@ -138,6 +138,12 @@ internal static class DepartureReport
                 + "Holdfast cannot restore sessions that were written since then: raise maxmemory there.";
         }
 
+        if (state.HasReplacedRedis)
+        {
+            yield return "Holdfast cannot check that the Redis at the new address has all writes of the former one. "
+                + "If it started from an older snapshot, later logouts are undone. 'holdfast sessions end-all' logs everybody out.";
+        }
+
         if (state.HasUncheckedKeys)
         {
             yield return "Redis has lost the move's own key, so Holdfast could not check all copies. "

@@ -149,7 +149,7 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
             if (await FindOutageAsync(after) is { } outage)
             {
                 throw new StoreFailedException(
-                    $"nothing was changed, because only Redis has the logins and logouts since 'move finish', and {DepartureReport.DescribeOutage(outage)}"
+                    $"nothing was changed, because only Redis has the logins and logouts since 'move finish', and {DepartureReport.DescribeOutage(outage.Message)}"
                 );
             }
 
@@ -179,7 +179,8 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
     {
         await using var trial = Open(Changed(state));
         var found = await trial.IdentifyAsync();
-        if (target != state.Target && state.Server?.IsContinuedBy(found) != true)
+        var isAnother = target != state.Target && state.Server?.IsContinuedBy(found) != true;
+        if (isAnother)
         {
             await trial.DemandRightsAsync();
             if (!(replaces && state.IsForwarding) && await FindDoubtAsync(state, trial) is { } doubt)
@@ -193,7 +194,12 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
             }
         }
 
-        await new DepartureRecord(state, context.Record, context.Store).UpdateAsync(Changed);
+        await new DepartureRecord(state, context.Record, context.Store).UpdateAsync(before =>
+            Changed(before) with
+            {
+                HasReplacedRedis = before.HasReplacedRedis || (isAnother && before.IsForwarding),
+            }
+        );
 
         DepartureState Changed(DepartureState before) => before with { Target = target, SecretUrl = secretUrl };
     }
@@ -206,11 +212,13 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
             return "Holdfast does not find its copy there";
         }
 
-        return await FindOutageAsync(state) is null ? "the first one still runs, and may have later logouts" : null;
+        return await FindOutageAsync(state) is not { } outage || OldFailures.IsRefusal(outage)
+            ? "the first one still runs, and may have later logouts"
+            : null;
     }
 
     /// <summary>Returns null if the Redis answers. A new connection fails at once, where an open one would wait for its timeout.</summary>
-    private async Task<string?> FindOutageAsync(DepartureState state)
+    private async Task<StoreFailedException?> FindOutageAsync(DepartureState state)
     {
         try
         {
@@ -220,7 +228,7 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
         }
         catch (StoreFailedException failure)
         {
-            return failure.Message;
+            return failure;
         }
     }
 

@@ -28,10 +28,12 @@ public sealed class NewTargetTests : IDisposable
             await first.Address.AskAsync("SAVE");
             using var clone = await RealRedis.StartAsync("--dir", _folder.Path);
             Assert.Contains("is another Redis", await holdfast.MoveOutAsync(clone, exitCode: 1));
+            await first.Address.AskAsync("CONFIG SET requirepass another");
+            Assert.Contains("still runs", await holdfast.MoveOutAsync(clone, exitCode: 1));
         }
 
         using var second = await RealRedis.StartAsync("--dir", _folder.Path);
-        await holdfast.MoveOutAsync(second);
+        Assert.Contains("older snapshot", await holdfast.MoveOutAsync(second));
 
         Assert.Equal($"*3\r\n{Bulk("changed")}{Null}{Bulk("in")}", await holdfast.Redis!.AskAsync("MGET ada bob idle"));
         Assert.Contains("is done", await holdfast.FinishAsync());
