@@ -41,6 +41,13 @@ internal sealed class Writer(
         WHERE pg_postmaster_start_time() = $18
         """;
 
+    /// <summary>Well before the sweeper would remove the row.</summary>
+    private static readonly TimeSpan s_spareRenewal = TimeSpan.FromMinutes(30);
+
+    /// <summary>A full disk has no room for a new receipt. So logouts then use this one, whose row was written while there was room.</summary>
+    private readonly long _spare = Receipt.UndatedWriter(DrawId());
+    private TimeSpan _spareDueAt;
+    private long _batchOfNextId = BatchesPerId;
     private long _id = DrawId();
     private long _batch;
     private SentBatch? _inDoubt;
@@ -135,9 +142,14 @@ internal sealed class Writer(
         }
 
         _inDoubt = numbered.IsResolved ? null : numbered;
-        if (sent.Status == StoreStatus.Ok && _batch >= BatchesPerId && !health.IsDiskFull)
+        if (sent.Status == StoreStatus.Ok && _batch >= _batchOfNextId && !health.IsDiskFull)
         {
-            (_id, _batch) = (DrawId(), 0);
+            (_id, _batchOfNextId) = (DrawId(), _batch + BatchesPerId);
+        }
+
+        if (sent.Status == StoreStatus.Ok && numbered.Writer == _spare)
+        {
+            _spareDueAt = hosts.Now + s_spareRenewal;
         }
 
         // Logouts must not fail with the writes beside them. Only a first attempt is known to have changed nothing.
@@ -173,10 +185,9 @@ internal sealed class Writer(
             return Receipt.HarmlessWriter(_id);
         }
 
-        // A full disk has no room for a new row in each period.
         TimeSpan left = batch.Max(commit => commit.Waiting.Deadline) - hosts.Now;
-        return health.IsDiskFull
-            ? Receipt.UndatedWriter(_id)
+        return health.IsDiskFull || hosts.Now >= _spareDueAt
+            ? _spare
             : Receipt.DatedWriter(_id, hosts.NowMs + (long)left.TotalMilliseconds);
     }
 

@@ -44,11 +44,11 @@ public sealed class VacuumTests : IAsyncLifetime
         // 20,000 dead receipts from 15 minutes ago, and a live one from 5. The deadlines of this store lie 40 periods ahead.
         await _server.AskAsync(
             """
-            INSERT INTO holdfast_receipts SELECT ((SELECT min(writer) FROM holdfast_receipts) - (100::bigint << 46) + n) & ((1::bigint << 62) - 1),
+            INSERT INTO holdfast_receipts SELECT ((SELECT min(writer) FROM holdfast_receipts WHERE writer >= 0) - (100::bigint << 46) + n) & ((1::bigint << 62) - 1),
               -1, '{0}', now() FROM generate_series(1, 20000) n;
             DELETE FROM holdfast_receipts WHERE batch = -1;
             INSERT INTO holdfast_receipts SELECT (min(writer) - (60::bigint << 46)) & ((1::bigint << 62) - 1), 1, '{0}',
-              min(written_at) - interval '5 minutes' FROM holdfast_receipts;
+              min(written_at) - interval '5 minutes' FROM holdfast_receipts WHERE writer >= 0;
             ANALYZE holdfast_receipts, holdfast_entries
             """
         );
@@ -60,6 +60,24 @@ public sealed class VacuumTests : IAsyncLifetime
         // The first statements on a connection also read the catalogue.
         await Eventually.TrueAsync(async () => await CountMostBlocksAsync() < 60, "statements that skip the dead rows");
         Assert.Equal("1", await _server.AskAsync("SELECT count(*) FROM holdfast_entries"));
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task On_a_full_disk_a_logout_needs_no_new_receipt()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 600).Select(user => _store.Commit(Put(Key($"{user}"), "v"))));
+        await _server.AskAsync(
+            """
+            DELETE FROM holdfast_receipts WHERE writer >= 0;
+            CREATE FUNCTION no_space() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE disk_full; END $$;
+            CREATE TRIGGER no_space AFTER INSERT ON holdfast_entries FOR EACH ROW EXECUTE FUNCTION no_space();
+            CREATE TRIGGER no_space AFTER INSERT ON holdfast_receipts FOR EACH ROW EXECUTE FUNCTION no_space()
+            """
+        );
+
+        Assert.Equal(StoreStatus.OutOfSpace, await _store.Commit(Put(Key("login"), "v")));
+        Assert.Equal(StoreStatus.Ok, await _store.Commit(new Change(ChangeKind.Delete, Key("7"))));
     }
 
     [Fact]
@@ -83,7 +101,11 @@ public sealed class VacuumTests : IAsyncLifetime
     {
         await using PostgresSessionStore other = await Stores.OpenAsync(RealPostgres.UrlOf(_server.Address));
         await _store.Commit(Put(Key("a"), "v"));
-        await other.Commit(new Change(ChangeKind.Delete, Key("a")));
+        for (int logout = 0; logout < 20; logout++) // the first one of each connection has an undated receipt
+        {
+            await other.Commit(new Change(ChangeKind.Delete, Key("a")));
+        }
+
         string? writer = await _server.AskAsync("SELECT writer FROM holdfast_receipts ORDER BY written_at DESC");
         await Eventually.TrueAsync(() => $"{_store.Hosts.LastLogout?.Writer}" == writer, "the other's logout");
 
