@@ -80,13 +80,19 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
             result = await SendWithoutAsync(slot => slot.Leaves is not null);
         }
 
-        if (result.Status == StoreStatus.Ok && hadTombstones && !LeavesTombstones)
+        if (hadTombstones && !LeavesTombstones)
         {
-            Service.Tombstones.NoteMissing(Slots, refusal);
+            result = await result.ThenAsync(NoteMissing, Runner.Token);
         }
 
         // A refusal in doubt may have taken effect and caused the conflict. A command such as LPOP must then not run again.
         return result.IsConflict() && refusal.Resolve is not null ? refusal : result;
+
+        ValueTask<WriteResult> NoteMissing(CancellationToken _)
+        {
+            Service.Tombstones.NoteMissing(Slots, refusal);
+            return new(WriteResult.Ok);
+        }
     }
 
     private ValueTask<WriteResult> SendWithoutAsync(Predicate<TombstoneSlot> isOmitted)

@@ -40,18 +40,28 @@ internal sealed class UnsavedTombstones(IEntryStore store, TimeProvider time)
     public async Task SaveAsync(CancellationToken cancellationToken)
     {
         Forget(_expiriesMs.Where(pair => pair.Value <= store.NowMs));
-        foreach (var due in _expiriesMs.Chunk(PerCommit))
+        if (await SaveAsync(PerCommit, cancellationToken) == StoreStatus.OutOfSpace)
+        {
+            await SaveAsync(perCommit: 1, cancellationToken); // takes the gaps into which a late write would fit
+        }
+    }
+
+    private async Task<StoreStatus> SaveAsync(int perCommit, CancellationToken cancellationToken)
+    {
+        foreach (var due in _expiriesMs.Chunk(perCommit))
         {
             var puts = Array.ConvertAll(due, pair => Tombstones.FinalPutOf(pair.Key, pair.Value));
             var result = await store.CommitAsync(puts, cancellationToken);
             await Task.Yield(); // a commit ends on the store's writing thread
             if (result.Status != StoreStatus.Ok)
             {
-                return;
+                return result.Status;
             }
 
             Forget(due);
         }
+
+        return StoreStatus.Ok;
     }
 
     /// <summary>The tombstone of a later logout stays.</summary>

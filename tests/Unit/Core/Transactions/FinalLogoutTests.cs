@@ -127,7 +127,7 @@ public sealed class FinalLogoutTests
     }
 
     [Fact]
-    public async Task A_logout_works_on_a_full_disk_and_the_log_says_that_it_has_no_mark()
+    public async Task A_logout_works_on_a_full_disk_and_the_log_says_if_it_has_no_mark()
     {
         await using var server = await EmbeddedServer.StartAsync(options =>
         {
@@ -139,6 +139,8 @@ public sealed class FinalLogoutTests
 
         Assert.Equal(":0", await AskAsync(client, "DEL s:1"));
         Assert.Equal(204, (await server.SendAsync("DELETE", "s:1")).Status);
+        Assert.DoesNotContain("its tombstone could not be stored", server.Log, StringComparison.Ordinal);
+        Assert.Equal(":0", await AskAsync(client, "DEL not-final"));
 
         await Eventually.TrueAsync(
             () => server.Log.Contains("its tombstone could not be stored", StringComparison.Ordinal),
