@@ -22,7 +22,7 @@ internal readonly record struct Cell(int Column, long Timestamp, int TimeToLive,
 
     public bool IsExpiring => TimeToLive != 0;
 
-    public bool MayUseDiskReserve => TimeToLive == 0 && LocalDeletionTime != NeverDeleted;
+    public bool IsTombstone => TimeToLive == 0 && LocalDeletionTime != NeverDeleted;
 
     public bool IsLive(long nowSeconds) =>
         LocalDeletionTime == NeverDeleted || (TimeToLive != 0 && nowSeconds < LocalDeletionTime);

@@ -56,7 +56,7 @@ internal sealed class PaxosLog(ReplicaStore store, Guid table, PartitionKey key)
 
     private Proposal Decode(Row row, int column)
     {
-        if (!row.TryGetCell(column, out var saved) || saved.MayUseDiskReserve)
+        if (!row.TryGetCell(column, out var saved) || saved.IsTombstone)
         {
             return Proposal.None;
         }

@@ -102,7 +102,7 @@ internal sealed record Answer(RequestError? Error, PartitionData? Data, TimeSpan
 {
     public bool Succeeded => Error is null && After is not null;
 
-    public string? Value => Data is { Rows.Length: 1 } data && data.Rows[0].TryGetCell(0, out var cell) && !cell.MayUseDiskReserve
+    public string? Value => Data is { Rows.Length: 1 } data && data.Rows[0].TryGetCell(0, out var cell) && !cell.IsTombstone
         ? Encoding.UTF8.GetString(cell.Value)
         : null;
 }

@@ -97,7 +97,7 @@ internal sealed class ReadChecks(
 
     /// <summary>A compaction leaves the mark of a value that has expired, by a clock that may be off, and none of its bytes.</summary>
     private bool IsRestOf(Cell written, Cell cell) =>
-        written.IsExpiring && cell.MayUseDiskReserve && !written.IsLive((scheduler.UtcNow + MostSkew).ToUnixTimeSeconds());
+        written.IsExpiring && cell.IsTombstone && !written.IsLive((scheduler.UtcNow + MostSkew).ToUnixTimeSeconds());
 
     /// <summary>Blocking read repair: a quorum reader never goes back behind what an earlier one of its data centre saw.</summary>
     private void CheckMonotonic(Node node, string key, PartitionData data, long before)
