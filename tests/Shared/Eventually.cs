@@ -41,5 +41,8 @@ internal static class Eventually
 
     /// <summary>Cancels at the limit.</summary>
     public static CancellationTokenSource CancelAtLimit() => new(Limit);
+
+    /// <summary>For a build of the whole program, which needs minutes of processor time while all other tests run.</summary>
+    public static CancellationTokenSource CancelAtBuildLimit() => new(3 * Limit);
 #pragma warning restore RS0030
 }

@@ -29,7 +29,7 @@ internal sealed class OtherBuilds : IDisposable
             "-p:RestoreLockedMode=false",
             $"-p:NuGetLockFilePath={_folder.Combine("none.lock.json")}",
         ];
-        using CancellationTokenSource patience = Eventually.CancelAtLimit();
+        using CancellationTokenSource patience = Eventually.CancelAtBuildLimit();
         using ForeignProgram build = ForeignProgram.Start(_folder.Path, "dotnet", arguments);
         Assert.True(await build.ExitCodeAsync(patience.Token) == 0, build.Printed);
         return _folder.Combine(system);

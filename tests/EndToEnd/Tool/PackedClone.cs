@@ -28,7 +28,7 @@ public sealed class PackedClone : IAsyncLifetime
     /// <summary>Runs a command in the clone. It has this machine's NuGet cache, and so must not install a package of Holdfast.</summary>
     public async Task<string> RunAsync(string program, params string[] arguments)
     {
-        using CancellationTokenSource limit = Eventually.CancelAtLimit();
+        using CancellationTokenSource limit = Eventually.CancelAtBuildLimit();
         var result = await ForeignProgram.RunAsync(
             _folder.Path,
             program,
