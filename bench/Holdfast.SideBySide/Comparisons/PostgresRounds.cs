@@ -20,10 +20,13 @@ internal static class PostgresRounds
         List<Contestant> all = [];
         foreach (var build in run.Builds)
         {
-            all.Add(await starter.HoldfastAsync(build, Dialect.Redis, server.Url));
+            // In one database, all builds would run the SQL functions of the newest.
+            var url = server.CreateDatabase($"build{all.Count}");
+            all.Add(await starter.HoldfastAsync(build, Dialect.Redis, url));
+            RedisBenchmark.Fill(all[^1], keys);
+            server.Ask("VACUUM ANALYZE", url);
         }
 
-        RedisBenchmark.Fill(all[0], keys);
         server.Ask("VACUUM ANALYZE");
         all.Add(new Contestant(Pgbench, Dialect.Redis, server.Port, []));
         Measured[] loads =

@@ -42,7 +42,15 @@ internal sealed partial class PostgresServer : IDisposable
 
     private string Data => Path.Combine(_folder, "data");
 
-    public string Ask(string sql) => Tool.Run(Path.Combine(_programs, "psql"), "-XAtc", sql, Url).Trim();
+    public string Ask(string sql, string? url = null) =>
+        Tool.Run(Path.Combine(_programs, "psql"), "-XAtc", sql, url ?? Url).Trim();
+
+    /// <summary>Returns its URL.</summary>
+    public string CreateDatabase(string name)
+    {
+        Ask($"CREATE DATABASE {name}");
+        return $"postgres://bench@127.0.0.1:{Port}/{name}";
+    }
 
     /// <summary>Runs a script as a prepared statement from 32 clients. The sample has only its rate.</summary>
     public Sample Bench(string script, TimeSpan length)
