@@ -44,11 +44,12 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
         }
 
         var byFlush = changes.Where(change => !MovingStore.IsOwn(change)).ToLookup(change => change.Kind == ChangeKind.Flush);
-        var isForWrite = byFlush[false].Any(change => change.Kind != ChangeKind.Check);
         HashSet<SessionKey> held = [];
-        held.UnionWith(
-            await courier.HandOverAsync(byFlush[false].Select(change => change.Key), (key, _) => held.Add(key), isForWrite)
-        );
+        foreach (var keys in byFlush[false].GroupBy(ForbidsRestore, change => change.Key))
+        {
+            held.UnionWith(await courier.HandOverAsync(keys, (key, _) => held.Add(key), isForWrite: keys.Key));
+        }
+
         Change[] outdated =
         [
             .. byFlush[true],
@@ -99,6 +100,15 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
         await courier.HandOverAsync(page.Keys.Select(listed => listed.Key));
         return page with { Keys = [], Cursor = page.Cursor == 0 ? IRoute.OldCursor : page.Cursor };
     }
+
+    /// <summary>After a renewal that only extends the TTL, the store's entry still has the right value, and does not live too long.</summary>
+    private static bool ForbidsRestore(Change change) =>
+        change.Kind switch
+        {
+            ChangeKind.Check => false,
+            ChangeKind.Renew => change.Basis.EndsAtMs == 0 || change.EndsAtMs < change.Basis.EndsAtMs,
+            ChangeKind.Put or ChangeKind.Delete or ChangeKind.Flush => true,
+        };
 
     private static void Refuse(SessionKey key, WriteResult damage) => StoreFailedException.IsOk(damage);
 }

@@ -94,7 +94,8 @@ public sealed class EvictingTargetTests : IAsyncLifetime
         );
         await own.AskAsync($"SET large {new string('x', 100_000)} EX 50000");
         await SwitchWithoutSweepAsync(holdfast);
-        await own.AskAsync("EXISTS active idle leaves index large", "DEL leaves");
+        await own.AskAsync("EXISTS active idle leaves index large", "EXPIRE active 60000");
+        await own.AskAsync("MULTI", "GET idle", "EXPIRE index 60000", "DEL leaves", "EXEC");
 
         await EvictAsync();
 
