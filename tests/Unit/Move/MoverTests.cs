@@ -238,4 +238,57 @@ public sealed class MoverTests : IAsyncLifetime
 
         Assert.Equal("old", await instance.ReadAsync("high", 19));
     }
+
+    [Theory]
+    [InlineData(ChangeKind.Delete)]
+    [InlineData(ChangeKind.Flush)]
+    public async Task A_removal_on_a_full_disk_does_not_bring_back_an_uncopied_key(ChangeKind logout)
+    {
+        FillingStore store = new(_store);
+        await using var instance = await StartAsync(store, _old);
+        await instance.Mover.FinishAsync(default);
+        store.IsFull = true;
+        var read = await instance.Mover.Store.ReadAsync(KeyOf("deleted"), default);
+        using var value = read.Entry!.Value.Value;
+        Change removal = new(ChangeKind.Put, KeyOf("deleted"), Condition.SameValue)
+        {
+            Basis = read.Entry.Value,
+            Value = new("o"u8.ToArray()),
+            MayUseDiskReserve = true,
+        };
+        store.BeforeRemoval = () => instance.CommitAsync(new(logout, KeyOf("deleted")));
+
+        var result = await instance.Mover.Store.CommitAsync(new[] { removal }, default);
+
+        Assert.Equal((StoreStatus.Exists, Missing), (result.Status, await instance.ReadAsync("deleted")));
+    }
+
+    private sealed class FillingStore(IEntryStore store) : IEntryStore
+    {
+        public bool IsFull { get; set; }
+
+        public Func<Task> BeforeRemoval { get; set; } = () => Task.CompletedTask;
+
+        public long NowMs => store.NowMs;
+
+        Capabilities IEntryStore.Capabilities => store.Capabilities;
+
+        public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+            store.ReadAsync(key, cancellationToken);
+
+        public async ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
+        {
+            if (IsFull && changes.ToArray().Any(change => change.AddsData))
+            {
+                return WriteResult.OutOfSpace("the disk is full");
+            }
+
+            if (changes.ToArray().Any(change => change.Kind == ChangeKind.Put && !MovingStore.IsOwn(change)))
+            {
+                await BeforeRemoval();
+            }
+
+            return await store.CommitAsync(changes, cancellationToken);
+        }
+    }
 }
