@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Holdfast.Postgres.Hosts;
 
-/// <summary>Asks a primary who receives its WAL, and tells the standbys from the others.</summary>
+/// <summary>Lists the receivers of a primary's WAL, and finds the physical standbys among them.</summary>
 /// <remarks>
 /// A logical subscriber, pg_receivewal and pg_basebackup cannot replace the primary. The two tools never report a replay position. A user
 /// without <c>pg_read_all_stats</c> sees no state and no position, and knows the tools only by their default names.

@@ -1,6 +1,6 @@
 namespace Holdfast.Postgres.Vacuum;
 
-/// <summary>What the primary says about the removal of dead rows.</summary>
+/// <summary>The transaction ids that limit vacuum on the primary.</summary>
 /// <param name="NextXid">The id of the next transaction.</param>
 /// <param name="OldestXid">Vacuum must keep the rows that this transaction or a later one has replaced.</param>
 /// <param name="Holder">Who needs those rows; null if nobody does.</param>

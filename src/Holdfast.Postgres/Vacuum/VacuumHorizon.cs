@@ -1,6 +1,6 @@
 namespace Holdfast.Postgres.Vacuum;
 
-/// <summary>Works out since when one server has kept all dead rows. One call at a time.</summary>
+/// <summary>Measures how long vacuum has been held back on one server. Not thread-safe.</summary>
 /// <remarks>
 /// PostgreSQL hides the start of another role's transaction, and records none for a slot or a standby. But it shows their transaction
 /// ids to everybody, so this class remembers when it saw which id.
