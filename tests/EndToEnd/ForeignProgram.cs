@@ -63,7 +63,7 @@ internal sealed class ForeignProgram : IDisposable
         {
             using var running = Start(folder, program, arguments, environment);
             running.process.StandardInput.Close();
-            await running.process.EndAsync().WaitAsync(cancellation);
+            await running.process.EndAsync(cancellation);
             return (running.process.ExitCode == 0, running.Printed);
         }
         catch (System.ComponentModel.Win32Exception)
@@ -133,7 +133,7 @@ internal sealed class ForeignProgram : IDisposable
 
     public async Task<int> ExitCodeAsync(CancellationToken cancellation)
     {
-        await process.EndAsync().WaitAsync(cancellation);
+        await process.EndAsync(cancellation);
         return process.ExitCode;
     }
 

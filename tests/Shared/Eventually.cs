@@ -9,6 +9,8 @@ internal static class Eventually
     /// <summary>Only ends tests that hang: a slow machine, or one that stands still for a while, does not reach it.</summary>
     public static TimeSpan Limit { get; } = TimeSpan.FromMinutes(10);
 
+    private static TimeSpan BuildLimit => 3 * Limit;
+
     /// <summary>Checks until the condition holds.</summary>
     /// <exception cref="TimeoutException">It never held; <paramref name="what"/> names it.</exception>
     public static async Task TrueAsync(Func<Task<bool>> condition, string what)
@@ -39,10 +41,14 @@ internal static class Eventually
     /// <summary>Waits until the program has ended and its output is complete.</summary>
     public static Task EndAsync(this Process program) => program.WaitForExitAsync().WithinLimitAsync();
 
+    /// <summary>As <see cref="EndAsync(Process)"/>, but the caller's token can allow the time of a build.</summary>
+    public static Task EndAsync(this Process program, CancellationToken limit) =>
+        program.WaitForExitAsync(limit).WaitAsync(limit.CanBeCanceled ? BuildLimit : Limit, CancellationToken.None);
+
     /// <summary>Cancels at the limit.</summary>
     public static CancellationTokenSource CancelAtLimit() => new(Limit);
 
     /// <summary>For a build of the whole program, which needs minutes of processor time while all other tests run.</summary>
-    public static CancellationTokenSource CancelAtBuildLimit() => new(3 * Limit);
+    public static CancellationTokenSource CancelAtBuildLimit() => new(BuildLimit);
 #pragma warning restore RS0030
 }

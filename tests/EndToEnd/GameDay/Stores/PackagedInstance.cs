@@ -78,7 +78,8 @@ internal sealed class PackagedInstance : IStore
 
     private static async Task RunAsync(string program, string arguments)
     {
-        var (succeeded, printed) = await ForeignProgram.RunAsync(RepositoryRoot.Path, program, arguments.Split(' '));
-        Assert.True(succeeded, printed);
+        using CancellationTokenSource limit = Eventually.CancelAtBuildLimit();
+        var result = await ForeignProgram.RunAsync(RepositoryRoot.Path, program, arguments.Split(' '), limit.Token);
+        Assert.True(result is { Succeeded: true }, result?.Printed ?? $"{program} is not installed");
     }
 }
