@@ -45,7 +45,7 @@ internal sealed partial class PostgresServer : IDisposable
     public string Ask(string sql, string? url = null) =>
         Tool.Run(Path.Combine(_programs, "psql"), "-XAtc", sql, url ?? Url).Trim();
 
-    /// <summary>Returns its URL.</summary>
+    /// <summary>Returns the URL of the new database.</summary>
     public string CreateDatabase(string name)
     {
         Ask($"CREATE DATABASE {name}");
