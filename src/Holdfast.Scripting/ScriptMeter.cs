@@ -26,6 +26,9 @@ internal sealed class ScriptMeter(TimeProvider time, Action becomeLong)
     private bool _isLong;
     private bool _isStorageSlow;
 
+    /// <summary>Blocks the script's thread until a command has completed; null for an ordinary wait.</summary>
+    public Action<Task>? Suspend { get; init; }
+
     public long AllocatedBytes => GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore;
 
     /// <summary>Fewer when strings can be large, because one instruction may hash, compare or parse a whole string.</summary>
@@ -82,6 +85,13 @@ internal sealed class ScriptMeter(TimeProvider time, Action becomeLong)
     public T Wait<T>(ValueTask<T> command)
     {
         var began = time.GetTimestamp();
+        if (Suspend is not null)
+        {
+            var running = command.AsTask();
+            Suspend(running);
+            command = new(running);
+        }
+
         var result = Blocking.Wait(command);
         _isStorageSlow |= time.GetElapsedTime(began) > s_longestGap;
         return result;

@@ -5,7 +5,7 @@ namespace Holdfast.Scripting;
 /// Few long scripts run at once, and few wait for that, so some threads are always left for short scripts. A thread ends when it has been idle
 /// for a while. Each connection has at most one script here, which bounds the queue.
 /// </remarks>
-internal sealed class ScriptThreads(TimeProvider time)
+internal sealed class ScriptThreads(TimeProvider time) : IScriptThreads
 {
     public const int MostLongRunning = 2;
     public const int MostLong = 8;

@@ -25,7 +25,7 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public ScriptCache Scripts { get; } = new();
 
-    public ScriptThreads ScriptThreads { get; } = new(sessions.Time);
+    public IScriptThreads ScriptThreads { get; set; } = new ScriptThreads(sessions.Time);
 
     public CommandMetrics Metrics => metrics;
 

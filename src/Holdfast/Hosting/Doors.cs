@@ -43,6 +43,7 @@ internal sealed class Doors
         (Sessions, Broker) = (service, service.Broker);
         Http = new SessionEndpoint(options.Service, service, time, Metrics, logger, health, access);
         RedisServer redis = new(service, health, report, new CommandMetrics(meters)) { Backups = backups };
+        RedisServer = redis;
         Dispatcher commands = new(redis, redis.Metrics, new EquivalentRequests(Metrics), time);
         ReadPasswordUsage = () =>
             access?.ReadPasswordUsage(redis.Clients.WithMonitors.Select(client => client.Login.Credential)) ?? [];
@@ -57,6 +58,8 @@ internal sealed class Doors
     public Broker Broker { get; }
 
     public SessionEndpoint Http { get; }
+
+    public RedisServer RedisServer { get; }
 
     public ServeClient Redis { get; }
 

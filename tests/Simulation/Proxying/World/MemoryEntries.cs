@@ -81,7 +81,11 @@ internal sealed class MemoryEntries(TimeProvider time) : IEntryStore
                 _entries.Remove(key);
                 break;
             case ChangeKind.Flush:
-                throw new NotSupportedException();
+                _entries
+                    .Keys.Where(other => Databases.DatabaseOf(other.Span) == Databases.DatabaseOf(key))
+                    .ToList()
+                    .ForEach(other => _entries.Remove(other));
+                break;
         }
     }
 }

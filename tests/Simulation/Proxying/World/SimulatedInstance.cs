@@ -94,6 +94,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
             process.Time,
             logger
         );
+        doors.RedisServer.ScriptThreads = new LockstepScripts(process);
         _running = new(process, route, health, doors, meters);
         site.Scheduler.After(site.Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)), () =>
             peers?.AddRange(WritesItsRow ? [id] : [])

@@ -7,7 +7,6 @@ namespace Holdfast.Simulation.Tests.Proxying.World;
 internal sealed class SimulatedProcess : SynchronizationContext
 {
     private readonly Scheduler _scheduler;
-    private readonly int _thread = Environment.CurrentManagedThreadId;
     private readonly Queue<Action> _held = [];
 
     public SimulatedProcess(Scheduler scheduler) => (_scheduler, Time) = (scheduler, new ProcessTime(this, scheduler.Time));
@@ -16,6 +15,9 @@ internal sealed class SimulatedProcess : SynchronizationContext
 
     /// <summary>How far its monotonic clock is ahead of the scheduler's.</summary>
     public TimeSpan ClockOffset { get; set; }
+
+    /// <summary>The one thread that may run now.</summary>
+    public int ThreadId { get; set; } = Environment.CurrentManagedThreadId;
 
     public Action? OnKill { get; set; }
 
@@ -51,7 +53,7 @@ internal sealed class SimulatedProcess : SynchronizationContext
 
     public override void Post(SendOrPostCallback d, object? state)
     {
-        if (Environment.CurrentManagedThreadId != _thread)
+        if (Environment.CurrentManagedThreadId != ThreadId)
         {
             Escape ??= Environment.StackTrace;
             return;
