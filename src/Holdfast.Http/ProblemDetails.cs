@@ -33,6 +33,9 @@ internal sealed class ProblemDetails(int status, string name, string title, stri
     public static ProblemDetails Collection { get; } = new(
         409, "wrong_kind", "Wrong kind of value", "The key has a hash, set or list, which only Redis clients can read");
 
+    public static ProblemDetails Overtaken { get; } = new(
+        409, "overtaken", "Overtaken by a delete", "The write was held up, and its key was deleted meanwhile: do not repeat it");
+
     public static ProblemDetails PreconditionFailed { get; } = new(
         412, "precondition_failed", "Precondition failed", "The condition in If-Match or If-None-Match does not hold");
 
@@ -67,6 +70,7 @@ internal sealed class ProblemDetails(int status, string name, string title, stri
     {
         Outcome.Missing => NotFound,
         Outcome.Exists => PreconditionFailed,
+        Outcome.Overtaken => Overtaken,
         Outcome.Invalid => BadRequest,
         Outcome.NotLoggedIn => NotAuthorized,
         Outcome.Forbidden => Forbidden,

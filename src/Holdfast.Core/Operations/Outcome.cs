@@ -19,6 +19,9 @@ internal enum Outcome
     Forbidden,
     ValueTooLarge,
 
+    /// <summary>The write was held up, and would undo a later logout. A repeat would undo it too.</summary>
+    Overtaken,
+
     /// <summary>The <see cref="BufferBudget"/> is used up. The same request may succeed later.</summary>
     Busy,
 

@@ -70,7 +70,7 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>The bytes that an HTTP request puts, in place of a <see cref="Value"/>.</summary>
     public ReadOnlySequence<byte> Body { get; set; }
 
-    /// <summary>The timestamp at which the key's last logout, or else its first write, reached Holdfast.</summary>
+    /// <summary>The timestamp at which the first save since the key's last logout reached Holdfast. Without one, that of the logout or first write.</summary>
     public long ArrivedAt { get; set; } = long.MaxValue;
 
     /// <summary>The tombstone that its logout leaves; null for none.</summary>

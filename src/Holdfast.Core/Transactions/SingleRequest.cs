@@ -46,6 +46,12 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
     {
         using var request = this;
         var result = await _runner.RunAsync(Transaction);
+        if (result is RunResult.Overtaken)
+        {
+            Transaction.Service.Tombstones.ReportRefused();
+            return Outcome.Overtaken;
+        }
+
         Invariant.Check(result is RunResult.Done or RunResult.Failed);
         return result is RunResult.Failed failed ? failed.Error.Outcome : Outcome;
     }

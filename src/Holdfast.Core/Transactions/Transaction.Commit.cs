@@ -53,6 +53,24 @@ internal sealed partial class Transaction
         return Attempt.Done.Instance;
     }
 
+    /// <summary>Call this for each connection whose commands have taken effect, before their replies.</summary>
+    public void NoteUses(ConnectionPast past)
+    {
+        if (_flushes is not null || (_slots.Count > 0 && !LogoutRule.IsLate(runner.Age)))
+        {
+            past.NoteUseOfAny(service.Time);
+            return;
+        }
+
+        foreach (var slot in _slots.All)
+        {
+            if (slot.DroppedBy is null)
+            {
+                past.NoteUse(slot.Key, service.Time);
+            }
+        }
+    }
+
     /// <summary>Describes a failure of the attempt's last call of the store.</summary>
     public StorageError ErrorOf(WriteResult failure)
     {
@@ -98,7 +116,7 @@ internal sealed partial class Transaction
 
     private ValueTask<Attempt> SendAsync(KeySlot[] slots)
     {
-        if (LogoutRule.IsTooOld(runner.Age) && slots.Any(slot => LogoutRule.MayDrop(slot, runner.IsBatch)))
+        if (LogoutRule.IsTooOld(runner.Age) && slots.Any(slot => LogoutRule.IsSave(slot, runner.IsBatch)))
         {
             return new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld)));
         }

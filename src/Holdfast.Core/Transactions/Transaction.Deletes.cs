@@ -74,7 +74,7 @@ internal sealed partial class Transaction
             slot.DeletedBy = null;
         }
 
-        NoteLogout(slot, LogoutRule.TombstoneOfDelete(existed, hasRead, valueRead));
+        NoteLogout(slot, LogoutRule.TombstoneOfDelete(slot, drains: hasRead && valueRead != EntryKind.Bytes));
         return existed;
     }
 
@@ -91,6 +91,15 @@ internal sealed partial class Transaction
         }
 
         NoteLogout(SlotOf(key), TombstoneKind.Logout);
+    }
+
+    /// <summary>Says that the client has already sent the next save of a key. As within one commit, a delete is then no logout.</summary>
+    public void ExpectSave(SessionKey key)
+    {
+        if (!service.Tombstones.IsFinal(key))
+        {
+            _slots.Find(key)?.Leaves = null;
+        }
     }
 
     /// <summary>Whether a final logout would drop a write of the key.</summary>
@@ -132,7 +141,7 @@ internal sealed partial class Transaction
 
     private void NoteLogout(KeySlot slot, TombstoneKind? tombstone)
     {
-        (slot.Intent, slot.ArrivedAt) = (slot.Intent | Intent.LogOut, ArrivedAt);
+        (slot.Intent, slot.ArrivedAt) = ((slot.Intent & ~Intent.Save) | Intent.LogOut, ArrivedAt);
         if (service.Tombstones.AreLeft && slot.Leaves != TombstoneKind.Logout)
         {
             slot.Leaves = tombstone ?? slot.Leaves;

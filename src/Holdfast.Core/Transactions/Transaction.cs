@@ -212,8 +212,18 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _effect.Done |= Operation.Write;
         CreatesWithoutCondition |= intent == Intent.Create && !service.Store.Supports(key, Need.Conditions);
         var slot = SlotOf(key);
+        if (intent == Intent.Save && (slot.Intent & Intent.Save) == 0)
+        {
+            // Some frameworks delete a session before they save it. That is no logout.
+            (slot.ArrivedAt, slot.Leaves) = (ArrivedAt, null);
+        }
+
         slot.Intent |= intent;
-        slot.ArrivedAt = Math.Min(slot.ArrivedAt, ArrivedAt);
+        if (intent == Intent.Save || (slot.Intent & Intent.Save) == 0)
+        {
+            slot.ArrivedAt = Math.Min(slot.ArrivedAt, ArrivedAt);
+        }
+
         return slot;
     }
 

@@ -200,6 +200,10 @@ internal sealed class Relay : IDisposable
             {
                 announced = _burst.First;
                 AddHeader(link, _ages.BeginAttempt(_burst.Pending[.._underWay], clock));
+                if (_ages.FactsOf(announced, link.Name) is not AttemptFacts.None and var facts)
+                {
+                    AddHeader(link, AgeHeader.Amend(_ages.AgeOf(announced), facts));
+                }
             }
         }
 
@@ -208,7 +212,7 @@ internal sealed class Relay : IDisposable
             if (request.AgeFrom > announced?.AgeFrom)
             {
                 announced = request;
-                AddHeader(link, new(Commands: 0, _ages.AgeOf(request), Deadline: default));
+                AddHeader(link, AgeHeader.Amend(_ages.AgeOf(request), AttemptFacts.None));
             }
 
             if (_context.Services.Scripts.Expand(request, link) is { } expanded)
@@ -312,7 +316,7 @@ internal sealed class Relay : IDisposable
         }
 
         Settle(1);
-        Advance();
+        Advance(answeredBy: _failover.Link);
     }
 
     private void Lose(Goodbye? goodbye)
@@ -341,9 +345,9 @@ internal sealed class Relay : IDisposable
 
     private void RefuseForMemory() => _own.Refuse(Errors.Of(OperationException.Busy(_context.Services.Limits.BufferedBytes)));
 
-    private void Advance()
+    private void Advance(Link? answeredBy = null)
     {
-        _ages.NoteAnswered(_burst.First);
+        _ages.NoteAnswered(_burst.First, answeredBy?.Name);
         _burst.Advance();
         _context.Attempts.Forget();
     }

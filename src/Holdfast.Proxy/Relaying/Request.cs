@@ -51,6 +51,8 @@ internal sealed class Request
     /// <summary>Only for a known command with the right number of arguments.</summary>
     public Operation Operation => Command!.OperationOf?.Invoke(Arguments) ?? Command.Operation;
 
+    public bool MayUseKeys => Name.Length > 0 && (MayWrite || Operation != Operation.None || Name is "EVAL_RO" or "EVALSHA_RO");
+
     public bool MayLogIn => Name is "AUTH" or "HELLO";
 
     public bool WasSent { get; set; }

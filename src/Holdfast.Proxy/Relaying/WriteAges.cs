@@ -26,6 +26,9 @@ internal sealed class WriteAges(TimeProvider time)
     /// <summary>The latest <see cref="Request.DeletedAt"/> of the commands that have their replies.</summary>
     private long _deletedAt = long.MinValue;
 
+    /// <summary>The last answer to a command with keys, and the time of the last one that did not come from the same link.</summary>
+    private (string? Link, long At, long ElsewhereAt) _lastAnswer = (null, long.MinValue, long.MinValue);
+
     /// <summary>Sets <see cref="Request.AgeFrom"/> of each command, and returns the first header.</summary>
     /// <param name="instance">The estimate of its clock, and its usual round trip.</param>
     public AgeHeader BeginAttempt(ReadOnlySpan<Request> requests, (TimeSpan Uptime, TimeSpan RoundTrip) instance)
@@ -62,5 +65,20 @@ internal sealed class WriteAges(TimeProvider time)
     }
 
     /// <summary>Call this when a command leaves its burst.</summary>
-    public void NoteAnswered(Request request) => _deletedAt = Math.Max(_deletedAt, request.DeletedAt);
+    /// <param name="link">The name of the link that has answered; null for the proxy itself.</param>
+    public void NoteAnswered(Request request, string? link)
+    {
+        _deletedAt = Math.Max(_deletedAt, request.DeletedAt);
+        if (request.MayUseKeys)
+        {
+            _lastAnswer = (link, time.GetTimestamp(), LastAnswerBeside(link));
+        }
+    }
+
+    /// <param name="first">The first command of an attempt.</param>
+    public AttemptFacts FactsOf(Request first, string link) =>
+        (first.IsInDoubt ? AttemptFacts.Repeats : AttemptFacts.None)
+        | (first.ArrivedAt < LastAnswerBeside(link) ? AttemptFacts.FollowsOtherLink : AttemptFacts.None);
+
+    private long LastAnswerBeside(string? link) => link == _lastAnswer.Link ? _lastAnswer.ElsewhereAt : _lastAnswer.At;
 }

@@ -77,9 +77,15 @@ internal sealed class Batch : IWork, IDisposable
     public IEnumerable<SessionKey> WrittenKeys =>
         _commands.Where(command => command.MayWrite && command.Call.MayWrite).SelectMany(command => command.Call.NamedKeys());
 
+    /// <summary>The commands of the same connection that wait for a later batch.</summary>
+    private ArraySegment<PendingCommand> Behind { get; init; } = ArraySegment<PendingCommand>.Empty;
+
     /// <summary>The batch that these commands of one connection begin with.</summary>
-    public static Batch Next(ArraySegment<PendingCommand> commands) =>
-        new(commands[..BatchPlan.CountNext(commands[0].Call.Server.Sessions, commands)], commands[0].Call.Client.Waiting);
+    public static Batch Next(ArraySegment<PendingCommand> commands)
+    {
+        var count = BatchPlan.CountNext(commands[0].Call.Server.Sessions, commands);
+        return new(commands[..count], commands[0].Call.Client.Waiting) { Behind = commands[count..] };
+    }
 
     /// <summary>Finishes some commands, or makes the next batch smaller. It throws nothing. The replies last until the batch is disposed.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
@@ -115,6 +121,9 @@ internal sealed class Batch : IWork, IDisposable
                 break;
             case RunResult.Failed failed:
                 Recover(failed);
+                break;
+            case RunResult.Overtaken save:
+                Refuse(save);
                 break;
             case RunResult.Split when Sharing != Sharing.Shared:
                 SplitAt(_commands.Count / 2);
@@ -160,6 +169,10 @@ internal sealed class Batch : IWork, IDisposable
         }
 
         _running = null;
+        if (Behind.Count > 0 && (_transaction.Done & Operation.Delete) != 0)
+        {
+            AnnounceSaves();
+        }
 
         // The read may have hung in an outage. The commands of a client that has left meanwhile must not be committed.
         if (Sharing == Sharing.Shared && _commands.Any(command => command.Call.Client.Waiting.HasGivenUp(command.Call.ArrivedAt)))
@@ -175,10 +188,44 @@ internal sealed class Batch : IWork, IDisposable
         && command.Effect.Done.HasFlag(Operation.Read)
         && command.Effect.Done != Operation.Read;
 
+    /// <summary>Whether a delete is a logout must not depend on where its batch ends.</summary>
+    private void AnnounceSaves()
+    {
+        var saves = Behind.Where(command => !command.IsFinished && command.IsSave);
+        foreach (var key in saves.SelectMany(save => save.Call.NamedKeys()))
+        {
+            _transaction.ExpectSave(key);
+        }
+    }
+
+    /// <summary>Fails a save together with the delete that prepares it. Alone, that delete could remove a newer session.</summary>
+    private void Refuse(RunResult.Overtaken save)
+    {
+        foreach (var command in _commands.Where(command => _commands.Count == 1 || BelongsToSave(command)))
+        {
+            command.Fail(Errors.Overtaken());
+            command.Call.Client.Inbox.DiscardPlan();
+            command.Effect = new(command.Effect.Done);
+            _transaction.Service.Tombstones.ReportRefused();
+        }
+
+        bool BelongsToSave(PendingCommand command) =>
+            command.Call.ArrivedAt <= save.ArrivedAt
+            && (command.Operation.HasFlag(Operation.Write) || command is { Operation: Operation.Delete, Call.KeyCount: 1 })
+            && command.Call.NamedKeys().Contains(save.Key);
+    }
+
     private void Finish()
     {
+        WaitingClient? client = null;
         foreach (var command in _commands[.._replies])
         {
+            if (client != command.Call.Client.Waiting)
+            {
+                client = command.Call.Client.Waiting;
+                _transaction.NoteUses(client.Past);
+            }
+
             command.Reserved = _replyBytes > BufferBudget.ExemptBytes ? _transaction.TakeReservation(command.Reply.Size) : 0;
             command.Reply = Sharing == Sharing.Shared ? command.Reply.Copy() : command.Reply;
             command.IsFinished = true;
@@ -228,6 +275,11 @@ internal sealed class Batch : IWork, IDisposable
 
     private void Fail(PendingCommand command, RunResult.Failed failed)
     {
+        if (failed.IsInDoubt)
+        {
+            command.Call.Client.Waiting.Past.NoteUseOfAny(_transaction.Service.Time);
+        }
+
         command.Fail(failed.Error);
         command.Call.Client.Inbox.DiscardPlan();
         (command.IsInDoubt, command.IsPermanentFailure) = (failed.IsInDoubt, failed.IsPermanent);

@@ -51,10 +51,7 @@ internal static class OverlapPlan
     private static bool MayOverlap(PendingCommand command) =>
         command is { IsFinished: false, MustNotOverlap: false, Call: { KeyCount: <= MaxKeysOfCommand } call }
         && BatchPlan.KindOf(call) == BatchKind.Keys
-        && (
-            command.Operation == Operation.Read
-            || (call.Command!.Has(Traits.Unconditional) && call.Command.IsUnconditionalWith?.Invoke(call) is not false)
-        );
+        && (command.Operation == Operation.Read || command.IsUnconditional);
 
     /// <summary>A failover does not repeat a read or a renewal if a later command may have changed what it would find.</summary>
     private static bool StaysRepeatable(List<PendingCommand> lane, PendingCommand next) =>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Holdfast.Operations;
 using Holdfast.Redis.Commands;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Transactions;
 
@@ -58,6 +59,13 @@ internal sealed class PendingCommand(Call call, long started, Activity? span)
 
     /// <summary>A read whose renewal may fail, as GETEX, does not count: its client needs the value while writes fail.</summary>
     public bool MayWrite => Operation is not (Operation.Read or (Operation.Read | Operation.Renew));
+
+    /// <summary>True for a write without a condition, such as a plain SET. Only for a command that is not finished.</summary>
+    public bool IsUnconditional =>
+        call.Command!.Has(Traits.Unconditional) && call.Command.IsUnconditionalWith?.Invoke(call) is not false;
+
+    /// <summary>Whether it sets a string or some fields, as a page saves its session.</summary>
+    public bool IsSave => Operation == Operation.Write && IsUnconditional && call.Command!.Has(Traits.Idempotent);
 
     public void Fail(Exception failure) => (Failure, IsFinished) = (failure, true);
 }

@@ -65,6 +65,11 @@ internal sealed class SharedBatches(SessionService sessions)
         {
             Fences = fences.Length > 0 ? fences : null,
         };
+        if (members.Exists(member => member.Runner.Client.Past.IsRepeat(member.ArrivedAt)))
+        {
+            clients.Past.NoteRepeat(sessions.Time);
+        }
+
         PendingCommand[] commands = [.. members.SelectMany(member => member.Commands)];
         using Batch shared = new(commands, clients, isShared: true);
         leader.PassLockTo(shared.Runner);

@@ -60,7 +60,10 @@ internal static class ProxyCommands
             throw Errors.Syntax();
         }
 
-        ProxyLink link = new(NameAt(call, 2), new(time, report.Started, () => client.Waiting.HasClosed, CommandTable.Find));
+        ProxyLink link = new(
+            NameAt(call, 2),
+            new(time, report.Started, () => client.Waiting.HasClosed, CommandTable.Find, client.Waiting.Past)
+        );
         (client.Dialect, client.Waiting.Fence) = (link, link.Fence);
         return Reply.String(report.Process);
     }

@@ -2,13 +2,20 @@ using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
+using Holdfast.Transactions.Running;
 
 namespace Holdfast.Redis.Proxies;
 
 /// <summary>Decides which commands from a proxy run, and when they have reached the proxy.</summary>
 /// <param name="started">The timestamp from which <see cref="InstanceReport.Uptime"/> counts.</param>
 /// <param name="hasClosed">Whether the proxy has closed the link. This is a system call, which a busy link skips.</param>
-internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasClosed, CommandLookup findCommand)
+internal sealed class LinkInput(
+    TimeProvider time,
+    long started,
+    Func<bool> hasClosed,
+    CommandLookup findCommand,
+    ConnectionPast past
+)
 {
     /// <summary>A proxy waits longer than this before it gives up on a command.</summary>
     private static readonly TimeSpan s_shortPause = TimeSpan.FromMilliseconds(200);
@@ -44,9 +51,9 @@ internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasC
         }
 
         _admittedAt = now;
-        if (_announced.Count > 0 && AgeHeader.Parse(command) is { Commands: 0 } younger)
+        if (_announced.Count > 0 && AgeHeader.Parse(command) is { Commands: 0 } amendment)
         {
-            _announced.Age = younger.Age;
+            Amend(amendment);
             return false;
         }
 
@@ -83,6 +90,20 @@ internal sealed class LinkInput(TimeProvider time, long started, Func<bool> hasC
     private bool CouldUndoLogout(Arguments arguments) =>
         findCommand(arguments[0].Span) is { Operation: not Operation.Delete } command
         && (command.Name == "EXEC" || command.RepeatOf(arguments) != Repeat.Freely);
+
+    private void Amend(AgeHeader header)
+    {
+        _announced.Age = header.Age;
+        if (header.Facts.HasFlag(AttemptFacts.Repeats))
+        {
+            past.NoteRepeat(time);
+        }
+
+        if (header.Facts.HasFlag(AttemptFacts.FollowsOtherLink))
+        {
+            past.NoteUseOfAny(time);
+        }
+    }
 
     private void Announce(AgeHeader header, long receivedAt)
     {

@@ -83,6 +83,10 @@ internal static class Errors
             Refusal.Forbidden(caller, missing)
         );
 
+    /// <summary>Not LOADING: clients would repeat the write, and so undo the logout.</summary>
+    public static CommandException Overtaken() =>
+        new("ERR the write was held up, and its key was deleted meanwhile: do not repeat it", Outcome.Overtaken);
+
     public static CommandException FlushTurnedOff() =>
         new("NOPERM FLUSHDB and FLUSHALL are turned off (redis.allow_flush)", Outcome.Forbidden, Refusal.FlushTurnedOff);
 

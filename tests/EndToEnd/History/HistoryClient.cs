@@ -37,6 +37,17 @@ internal sealed class HistoryClient(Uri[] instances, Random random, bool hasProx
                 return null;
             }
 
+            // Only the workload Logouts deletes a key while its write hangs. It checks that the key stays deleted.
+            if (
+                hasProxy
+                && commands is [var save]
+                && save.EndsWith(" late", StringComparison.Ordinal)
+                && replies[0].StartsWith("-ERR the write was held up", StringComparison.Ordinal)
+            )
+            {
+                return replies;
+            }
+
             Assert.DoesNotContain(replies, reply => reply.StartsWith('-'));
             return replies;
         }

@@ -110,7 +110,7 @@ internal static class MetricsPage
             or "holdfast_flushes_total" or "holdfast_users_lost"),
         ("Requests and the objective", name => name.StartsWith("http_", StringComparison.Ordinal) || name.Contains("_slo_", StringComparison.Ordinal)
             || name.Contains("_storage_", StringComparison.Ordinal) || name.Contains("_limit_", StringComparison.Ordinal)
-            || name.Contains("_redis_", StringComparison.Ordinal) || name is "holdfast_refusals_total" or "holdfast_logout_dropped_writes_total" or "holdfast_logout_overtaken_writes_total"),
+            || name.Contains("_redis_", StringComparison.Ordinal) || name is "holdfast_refusals_total" or "holdfast_logout_dropped_writes_total" or "holdfast_logout_overtaken_writes_total" or "holdfast_logout_refused_writes_total"),
         ("Canary", name => name.StartsWith("holdfast_canary_", StringComparison.Ordinal)),
         ("Session loss", name => name.StartsWith("holdfast_session_", StringComparison.Ordinal)),
         ("Embedded store", name => name.StartsWith("holdfast_embedded_", StringComparison.Ordinal)),

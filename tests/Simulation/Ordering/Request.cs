@@ -5,7 +5,7 @@ internal enum Form
     Command,
     Transaction,
 
-    /// <summary>A script that replies 0 if the first command returns nil. Otherwise the script runs all commands, and replies 1.</summary>
+    /// <summary>A script that runs its other commands only if the first one returns no nil. It replies 1 if it has run them.</summary>
     Script,
 }
 
@@ -39,6 +39,27 @@ internal sealed class Request
     /// <summary>Whether docs/operate/proxy.md allows the proxy to apply it twice.</summary>
     public bool IsRepeatable => Form == Form.Command && Commands[0] is ["SET" or "MSET" or "HSET" or "DEL", .., not "NX"];
 
+    /// <summary>The commands that a client sends. The reply to the last one is the request's.</summary>
+    public string[][] OnWire =>
+        Form switch
+        {
+            Form.Transaction =>
+            [
+                ["MULTI"],
+                .. Commands,
+                ["EXEC"],
+            ],
+            Form.Script =>
+            [
+                [
+                    "EVAL",
+                    $"if not {InLua(Commands[0])} then return 0 end {string.Join(' ', Commands[1..].Select(InLua))} return 1",
+                    "0",
+                ],
+            ],
+            _ => Commands,
+        };
+
     public bool SharesKeyWith(Request other) => Flushes || other.Flushes || Keys.Intersect(other.Keys).Any();
 
     /// <summary>Whether it leaves a session under the key, without a look at the key first.</summary>
@@ -49,6 +70,8 @@ internal sealed class Request
     public bool Deletes(string key) => CommandsOf(key).LastOrDefault() is ["DEL" or "GETDEL", ..];
 
     public override string ToString() => _text;
+
+    private static string InLua(string[] command) => $"redis.call('{string.Join("','", command)}')";
 
     private IEnumerable<string[]> CommandsOf(string key) => Commands.Where(command => command.Contains(key));
 }

@@ -86,9 +86,11 @@ public sealed class LogoutTests
             await logout.ExpectAsync("DEL key -> :0");
 
             await suffering;
-            foreach (var _ in commands)
+            foreach (var command in commands)
             {
-                Assert.DoesNotMatch("^-", await page.ReadReplyAsync());
+                // The logout has found no key, so the save cannot count as earlier.
+                var isSave = command.Split(' ')[0] is "SET" or "HSET" or "EXEC";
+                Assert.Matches(isSave ? "^-ERR the write was held up" : "^[^-]", await page.ReadReplyAsync());
             }
 
             await page.ExpectAsync("EXISTS key -> :0");
@@ -168,7 +170,7 @@ public sealed class LogoutTests
             await redis.AskAsync("SET key old"); // also opens the link
             site.Instances.ForEach(instance => instance.Route.CommitDelay = TimeSpan.FromSeconds(0.45)); // the delete misses its window
 
-            var sending = redis.PipelineAsync("DEL key", "SET key new");
+            var sending = redis.PipelineAsync("DEL key", "PING", "SET key new");
             await site.PassAsync(0.1);
             site.Instances.ForEach(instance => instance.Network.Delay = TimeSpan.Zero);
             site.Instances.ForEach(instance => instance.Route.RefusesTombstones = true); // or the repeat would replace the first one

@@ -73,9 +73,10 @@ public sealed class OverlapTests
 
     [Theory]
     [InlineData("SET a 1, SET b 1")]
-    [InlineData("GET a, GET b, SET a 1, SET b 1")]
+    [InlineData("GET a, GET b, SET a 1, SET b 1", "-ERR the write was held up")] // the read may have seen the logout
+    [InlineData("GET b, MSET a 1 b 1")]
     [InlineData("GET c, GET d, DEL lock, SET a 1, SET b 1")]
-    public void A_logout_does_not_overtake_writes_that_wait_in_an_outage(string pipeline) =>
+    public void A_logout_does_not_overtake_writes_that_wait_in_an_outage(string pipeline, string lastReply = "+OK") =>
         Run(isThroughProxy: false, async (site, redis) =>
         {
             site.Instances[0].Route.FailsClients = true;
@@ -85,7 +86,8 @@ public sealed class OverlapTests
             site.Instances[0].Route.FailsClients = false;
             await Connect(site).ExpectAsync("DEL b -> :1");
 
-            Assert.DoesNotContain(await replies, reply => reply[0] == '-');
+            Assert.DoesNotContain((await replies)[..^1], reply => reply[0] == '-');
+            Assert.StartsWith(lastReply, (await replies)[^1], StringComparison.Ordinal);
             await redis.ExpectAsync("MGET a b -> *2 $1 1 $-1");
         });
 

@@ -154,7 +154,7 @@ public sealed class RepeatTests
             var proxy = await site.StartAsync();
             var page = proxy.Connect();
             var suffering = site.SufferAsync(await site.InstanceOfAsync(page), Fault.Freeze, TimeSpan.FromSeconds(5));
-            var saving = page.ExpectAsync("SET a user -> +OK");
+            var saving = page.ExpectAsync("SET a user -> -ERR the write was held up");
             await site.PassAsync(0.15);
 
             await proxy.Connect().ExpectAsync("DEL a -> :0");

@@ -184,11 +184,12 @@ public sealed class PipelineTests
         await using var server = await StartAsync(options => options.Redis.StorageWait = Eventually.Limit);
         await using var page = await server.ConnectAsync();
         await using var logout = await server.ConnectAsync();
+        await page.AskAsync("SET", "session", "in");
         var isAway = true;
         _recorder.BeforeCommit = changes =>
             Task.FromResult(
                 Volatile.Read(ref isAway) ? WriteResult.Unavailable("away")
-                : changes.Count(change => !Tombstone.IsKey(change.Key)) > 1 ? WriteResult.Exists
+                : changes.Count(change => !Tombstone.IsKey(change.Key) && !change.IsRecord) > 1 ? WriteResult.Exists
                 : WriteResult.Ok
             );
         var writing = page.PipelineAsync("SET a 1", "SET b 1", "SET c 1", "SET session v");

@@ -10,8 +10,6 @@ namespace Holdfast.Transactions.Logouts;
 /// <param name="AgeMs">How long ago that was.</param>
 internal readonly record struct Arrival(long EarliestMs, long LatestMs, long AgeMs)
 {
-    public TimeSpan Age => TimeSpan.FromMilliseconds(AgeMs);
-
     /// <summary>The latest that the store's clock can have shown when the age was measured.</summary>
     public long NowMs => LatestMs + AgeMs;
 

@@ -19,7 +19,7 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
     {
         foreach (var slot in Slots)
         {
-            Plan(slot, checksWrite: MayDrop(slot));
+            Plan(slot, checksWrite: IsSave(slot));
         }
 
         PlanFlushes();
@@ -35,13 +35,16 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
         foreach (var database in Flushed)
         {
             Tombstones.Add(
-                new(Logouts.Tombstones.KeyOfFlush(database), [], ArrivalOf(arrivedAt)) { Leaves = TombstoneKind.Logout }
+                new(Logouts.Tombstones.KeyOfFlush(database), [], ArrivalOf(arrivedAt))
+                {
+                    Leaves = LogoutRule.TombstoneAfter(Slots),
+                }
             );
         }
 
-        if (Tombstones.Count > 0 && LogoutRule.IsLate(ArrivalOf(arrivedAt).Age))
+        if (Tombstones.Count > 0 && IsHeldUp(arrivedAt))
         {
-            var byDatabase = Slots.Where(slot => MayDrop(slot)).GroupBy(slot => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
+            var byDatabase = Slots.Where(slot => IsSave(slot)).GroupBy(slot => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
             foreach (var writes in byDatabase.Where(writes => !Flushed.Contains(writes.Key)))
             {
                 Tombstones.Add(new(Logouts.Tombstones.KeyOfFlush(writes.Key), [.. writes], ArrivalOf(arrivedAt)));

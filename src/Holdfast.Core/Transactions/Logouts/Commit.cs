@@ -23,6 +23,13 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
 
     protected List<TombstoneSlot> Tombstones { get; } = new(slots.Length);
 
+    /// <summary>Whether each request uses one key. A batch may assume so, because it is split before anything is dropped.</summary>
+    private bool HasSeparateKeys => runner.IsBatch || slots.Length + flushed.Length == 1;
+
+    /// <summary>True for an MSET on Cassandra. It cannot be refused whole, because its first keys may be stored already.</summary>
+    private bool IsKeyByKey =>
+        !service.Store.Supports(Need.MultiKeyCommits) && slots.Count(static slot => slot.Change == ChangeKind.Put) > 1;
+
     /// <param name="afterConflict">A conflict does not name its key. So the next commit reads its tombstones first.</param>
     /// <exception cref="AttemptException">A read has failed before any session was changed.</exception>
     public abstract ValueTask<WriteResult> SendAsync(bool afterConflict);
@@ -37,7 +44,24 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
         return _lastArrival.Value.Arrival;
     }
 
-    protected bool MayDrop(KeySlot slot) => LogoutRule.MayDrop(slot, runner.IsBatch);
+    protected bool IsSave(KeySlot slot) => LogoutRule.IsSave(slot, runner.IsBatch);
+
+    protected bool IsHeldUp(long arrivedAt) =>
+        runner.HasWaited || runner.Client.Past.IsRepeat(arrivedAt) || LogoutRule.IsLate(service.Time.GetElapsedTime(arrivedAt));
+
+    protected Verdict Judge(KeySlot save, Tombstone tombstone)
+    {
+        var earliestPlace = Math.Max(save.ArrivedAt, runner.Client.Past.LastUseOf(save.Key));
+        var verdict = LogoutRule.Judge(
+            tombstone,
+            Arrival.Of(save.ArrivedAt, service.Time, service.Store),
+            save.Dependency == Dependency.None && HasSeparateKeys
+                ? Arrival.Of(earliestPlace, service.Time, service.Store).LatestMs
+                : null,
+            IsHeldUp(save.ArrivedAt)
+        );
+        return verdict == Verdict.Refuse && IsKeyByKey ? Verdict.Drop : verdict;
+    }
 
     /// <summary>Adds the tombstones that concern a key.</summary>
     /// <param name="checksWrite">Whether the commit looks for a logout that has arrived after the key's write.</param>
@@ -72,6 +96,7 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
     }
 
     /// <summary>Reads tombstones, and drops the writes that they overrule. Returns false if the commands must run again.</summary>
+    /// <exception cref="AttemptException">A save is refused, or its batch must be split.</exception>
     protected async ValueTask<bool> TryObeyAsync(List<TombstoneSlot> tombstones)
     {
         if (tombstones.Count == 0)
@@ -81,14 +106,27 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
 
         var read = await runner.Calls.ReadManyAsync(tombstones.ConvertAll(slot => slot.Key), static (_, _) => true);
         var nowMs = service.Store.NowMs + service.Store.Capabilities.ClockErrorMs();
+        List<KeySlot> refused = [];
         foreach (var (index, slot) in tombstones.Index())
         {
             slot.Take(read.Entries[index], nowMs);
             foreach (var write in slot.Found is null || slot.IsRemoved ? [] : slot.Writes)
             {
-                var (tombstone, arrival) = (slot.Found!.Value, Arrival.Of(write.ArrivedAt, service.Time, service.Store));
-                write.DroppedBy = LogoutRule.Drops(tombstone, arrival) ? tombstone.Kind : write.DroppedBy;
+                var verdict = Judge(write, slot.Found!.Value);
+                if (verdict == Verdict.Drop)
+                {
+                    write.DroppedBy = slot.Found.Value.Kind;
+                }
+                else if (verdict == Verdict.Refuse)
+                {
+                    refused.Add(write);
+                }
             }
+        }
+
+        if (refused.Find(write => write.DroppedBy is null) is { } overtaken)
+        {
+            throw new AttemptException(new Attempt.Overtaken(overtaken.Key, overtaken.ArrivedAt));
         }
 
         // The commands of a batch have different arrivals, and see each other's writes. So only a single command is dropped.

@@ -21,13 +21,11 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
     {
         foreach (var slot in Slots)
         {
-            Plan(slot, checksWrite: afterConflict && MayDrop(slot) && IsLate(slot));
+            Plan(slot, checksWrite: afterConflict && IsSave(slot) && IsHeldUp(slot.ArrivedAt));
         }
 
         return Tombstones.Count == 0 ? SendSessionsAsync() : SendInStepsAsync();
     }
-
-    private bool IsLate(KeySlot write) => Runner.HasWaited || LogoutRule.IsLate(Service.Time.GetElapsedTime(write.ArrivedAt));
 
     private async ValueTask<WriteResult> SendInStepsAsync()
     {
@@ -92,7 +90,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         var changes = BuildChanges();
         for (var index = 1; index <= Slots.Length; index++)
         {
-            if (Slots[^index] is { DroppedBy: null } write && MayDrop(write) && Service.Tombstones.AreLeft)
+            if (Slots[^index] is { DroppedBy: null } write && IsSave(write) && Service.Tombstones.AreLeft)
             {
                 changes[^index] = changes[^index] with
                 {
@@ -104,7 +102,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         return Runner.Calls.CommitAsync(changes);
     }
 
-    /// <summary>Returns null unless a logout has overtaken the write. A batch then gets a conflict, after which it is split.</summary>
+    /// <summary>Returns null unless a logout has overtaken the write. After a conflict, the next attempt splits or refuses it.</summary>
     private async ValueTask<WriteResult?> FindLogoutAsync(
         KeySlot write,
         IEntryStore store,
@@ -112,7 +110,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         CancellationToken token
     )
     {
-        if (!IsLate(write))
+        if (!IsHeldUp(write.ArrivedAt))
         {
             return null;
         }
@@ -125,13 +123,14 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         }
 
         var tombstone = Tombstone.Decode(value.ToMemory().Span);
-        if (!LogoutRule.Drops(tombstone, Arrival.Of(write.ArrivedAt, Service.Time, Service.Store)))
+        var verdict = Judge(write, tombstone);
+        if (verdict == Verdict.Drop && !Runner.IsBatch)
         {
-            return null;
+            write.DroppedBy = tombstone.Kind;
+            return WriteResult.Ok;
         }
 
-        write.DroppedBy = tombstone.Kind;
-        return Runner.IsBatch ? WriteResult.Exists : WriteResult.Ok;
+        return verdict == Verdict.Store ? null : WriteResult.Exists;
     }
 
     /// <summary>A final logout must hold whatever the clocks say. So a write looks for that tombstone again, and then deletes its value.</summary>

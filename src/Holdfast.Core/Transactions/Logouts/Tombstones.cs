@@ -16,6 +16,7 @@ internal sealed class Tombstones
     private readonly ILogger _logger;
     private readonly Counter<long> _afterFinal;
     private readonly Counter<long> _overtaken;
+    private readonly Counter<long> _refused;
     private readonly OnceAMinute _afterFinalLine;
     private readonly OnceAMinute _missingLine;
 
@@ -37,10 +38,16 @@ internal sealed class Tombstones
             null,
             "Writes that were acknowledged and dropped, because a logout that arrived after them reached the storage first."
         );
+        _refused = meter.CreateCounter<long>(
+            "holdfast_logout_refused_writes_total",
+            null,
+            "Writes that got an error, because they were held up and would have undone a later logout."
+        );
 
         // Alerts need series that exist.
         _afterFinal.Add(0);
         _overtaken.Add(0);
+        _refused.Add(0);
     }
 
     public TimeSpan FinalTtl { get; }
@@ -80,6 +87,8 @@ internal sealed class Tombstones
 
         return false;
     }
+
+    public void ReportRefused() => _refused.Add(1);
 
     public void ReportDropped(TombstoneKind cause)
     {

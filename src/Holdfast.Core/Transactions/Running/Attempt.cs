@@ -44,6 +44,9 @@ internal abstract record Attempt
     /// <summary>A logout or a disconnect concerns only some commands of a batch. Nothing was applied.</summary>
     public sealed record MustSplit : Attempt;
 
+    /// <inheritdoc cref="RunResult.Overtaken"/>
+    public sealed record Overtaken(SessionKey Key, long ArrivedAt) : Attempt;
+
     public static Attempt Of(StorageError error) =>
         error.Result switch
         {

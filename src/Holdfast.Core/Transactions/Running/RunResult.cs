@@ -18,6 +18,10 @@ internal abstract record RunResult
     /// <summary>The commands must run in smaller groups. Nothing was applied.</summary>
     public sealed record Split : RunResult;
 
+    /// <summary>A save would undo a later logout, so its request must get an error. Nothing was applied.</summary>
+    /// <param name="ArrivedAt">The timestamp at which that save reached Holdfast.</param>
+    public sealed record Overtaken(SessionKey Key, long ArrivedAt) : RunResult;
+
     /// <param name="IsInDoubt">Whether the changes may have taken effect all the same.</param>
     /// <param name="IsPermanent">False after an outage, in which another instance might serve.</param>
     public sealed record Failed(OperationException Error, bool IsInDoubt, bool IsPermanent) : RunResult;

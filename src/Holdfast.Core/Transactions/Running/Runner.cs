@@ -226,7 +226,11 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 IsPermanent: error.Outcome != Outcome.Unavailable
             ),
             Attempt.Unchecked first => await CheckAsync(first, transaction),
-            Attempt.MustSplit => new RunResult.Split(),
+            Attempt.Overtaken(var key, var arrivedAt) when work.Sharing != Sharing.Shared => new RunResult.Overtaken(
+                key,
+                arrivedAt
+            ),
+            Attempt.MustSplit or Attempt.Overtaken => new RunResult.Split(),
             _ => throw new UnreachableException(),
         };
     }

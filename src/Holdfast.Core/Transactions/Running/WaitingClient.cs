@@ -29,6 +29,8 @@ internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestC
     /// <summary>Once it is cancelled, no command of this client reaches the storage.</summary>
     public CancellationToken Stopped => _stopped?.Token ?? default;
 
+    public ConnectionPast Past { get; } = new();
+
     public bool HasClosed => hasClosed();
 
     /// <summary>Null unless the connection comes from a proxy.</summary>

@@ -25,12 +25,8 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [Theory]
     [InlineData("SET s late", "DEL s")]
     [InlineData("SETEX s 60 late", "UNLINK other s")]
-    [InlineData("MSET other 1 s late", "GETDEL s")]
-    [InlineData("SET s late KEEPTTL", "RENAME s new")]
-    [InlineData("SET other 1; GET s; SET s late", "MULTI; DEL s; EXEC")]
-    [InlineData("DEL s; HSET s f v; EXPIRE s 60", "DEL s; DEL s")]
-    [InlineData("DEL s; PING; SET s late", "EVAL redis.call('DEL',KEYS[1]) 1 s")]
-    [InlineData("MULTI; DEL s; HMSET s f v g w; HDEL s g; EXPIRE s 60; HSET s h x; EXEC", "DEL s")]
+    [InlineData("SET other 1; SET s late; EXPIRE s 60", "MULTI; DEL s; EXEC")]
+    [InlineData("MULTI; SET s late; EXPIRE s 60; EXEC", "DEL s; DEL s")]
     [InlineData("EVAL redis.call('SET',KEYS[1],'late') 1 s", "DEL s")]
     [InlineData("SET other 1; PING; SET s late", "FLUSHDB")]
     public async Task A_write_that_arrived_before_a_logout_does_not_undo_it(string page, string logout)
@@ -45,13 +41,58 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("MSET other 1 s late", "DEL s", "-")]
+    [InlineData("MSET other 1 s late", "GETDEL s", "-")]
+    [InlineData("SET s late KEEPTTL", "RENAME s new", "-")]
+    [InlineData("SET x 1; GET s; SET s late", "MULTI; DEL s; EXEC", "+$-")]
+    [InlineData("DEL s; HSET s f v; EXPIRE s 60; INCR x", "DEL s; DEL s", "--::")]
+    [InlineData("DEL s; PING; SET s late", "EVAL redis.call('DEL',KEYS[1]) 1 s", ":+-")]
+    [InlineData("MULTI; DEL s; HMSET s f v g w; HDEL s g; EXPIRE s 60; HSET s h x; EXEC", "DEL s", "++++++-")]
+    [InlineData("MULTI; SET s late; SADD other s; EXEC; PING", "DEL s", "+++-+")]
+    [InlineData("MULTI; SET s late; APPEND s r; EXEC", "GETDEL s", "+++-")]
+    public async Task A_save_that_does_not_fit_before_the_logout_is_refused_whole(
+        string page,
+        string logout,
+        string kindsOfReplies
+    )
+    {
+        await AskAsync("SET s in");
+
+        var replies = await RaceAsync(() => AskAsync(page), () => AskAsync(logout));
+
+        Assert.Equal(kindsOfReplies, string.Concat(replies.Split("; ").Select(reply => reply[0])));
+        Assert.Contains("-ERR the write was held up", replies);
+        Assert.Equal(":0", await AskAsync("EXISTS s other"));
+        Assert.Contains(
+            $"holdfast_logout_refused_writes_total{{}} {kindsOfReplies.Count('-')}\n",
+            await _server.AdminAsync("/metrics")
+        );
+        Assert.Equal("+OK; $3 new", await AskAsync("SET s new; GET s"));
+    }
+
+    [Theory]
+    [InlineData("DEL s; HSET s f quick; EXPIRE s 60", "$4 late")]
+    [InlineData("MULTI; DEL s; HSET s f quick; EXEC", "$4 late")]
+    [InlineData("DEL s; MGET a b c d e f g h i j k l m n o p q; HSET s f quick", "$4 late")] // three batches
+    [InlineData("DEL s; PING; HSET s f quick", "$5 quick")]
+    public async Task Two_pages_that_delete_a_session_to_save_it_do_not_lose_it(string other, string value)
+    {
+        await AskAsync("HSET s f in");
+
+        await RaceAsync(() => AskAsync("DEL s; HSET s f late; EXPIRE s 60"), () => AskAsync(other));
+
+        Assert.Equal(value, await AskAsync("HGET s f"));
+    }
+
+    [Theory]
     [InlineData("SET s in", "SET s late", "DEL s", 1, "EXISTS s", ":0")]
-    [InlineData("HSET s f v", "HSET s g w", "DEL s", 1, "EXISTS s", ":0")]
+    [InlineData("HSET s f v", "HSET s g w", "DEL s", 50, "EXISTS s", ":0")]
+    [InlineData("HSET s f v", "HSET s g w", "DEL s", 49, "HKEYS s", "*1 $1 g")]
     [InlineData("SET s in", "SET s late", "DEL s; PING; SET s new", 1, "GET s", "$3 new")]
     [InlineData("PING", "SET s late", "DEL s", 50, "EXISTS s", ":0")]
     [InlineData("PING", "SET s late", "DEL s", 49, "EXISTS s", ":1")]
     [InlineData("SET s in", "SET s late", "GETDEL s", 49, "EXISTS s", ":1")]
-    [InlineData("SET s in", "MSET s late other 1", "DEL s", 900, "EXISTS s other", ":1")]
+    [InlineData("SET s in", "MSET s late other 1", "DEL s", 49, "EXISTS s other", ":2")]
     [InlineData("SET s in", "SET s late", "SELECT 1; DEL s; FLUSHDB", 900, "GET s", "$4 late")]
     [InlineData("SET s in", "SET x 1; PING; SET s mine NX", "DEL s", 900, "GET s", "$4 mine")]
     [InlineData(
@@ -64,14 +105,14 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     )]
     [InlineData("PING", "SET s late", "GETDEL s", 900, "EXISTS s", ":0")]
     [InlineData("HSET s f v g w", "MULTI; EXPIRE s 60; HDEL s f; HSET s user alice; EXEC", "DEL s", 900, "EXISTS s", ":0")]
-    [InlineData("HSET s f v", "HSET s user alice; HINCRBY s hits 1", "DEL s", 900, "HKEYS s", "*1 $4 hits")]
+    [InlineData("HSET s f v", "HSET s user alice; HINCRBY s hits 1", "DEL s", 900, "HKEYS s", "*0")]
     [InlineData("SET s in", "SET s late; EXPIRE s 3600", "DEL s; PING; SET s new EX 10", 900, "GET s; TTL s", "$3 new; :3600")]
     [InlineData("SET s in", "SET x 1; WATCH s; MULTI; SET s mine; EXEC", "DEL s", 900, "GET s", "$4 mine")]
-    [InlineData("PING", "SET s late", "DEL s; SET s in; DEL s", 1, "EXISTS s", ":0")]
+    [InlineData("PING", "SET s late", "DEL s; SET s in; PING; DEL s", 1, "EXISTS s", ":0")]
     [InlineData("SET s 5", "INCR s", "DEL s", 900, "GET s", "$1 1")]
     [InlineData("HSET s f v", "HSET s g w", "MULTI; HGETALL s; DEL s; EXEC", 900, "HGET s g", "$1 w")]
     [InlineData("SET s in", "DEL s; PING; SET s again", "PING", 900, "GET s", "$5 again")]
-    public async Task Only_plain_writes_are_dropped_and_only_by_a_later_logout(
+    public async Task Only_saves_are_stopped_and_only_by_a_later_logout(
         string before,
         string page,
         string other,
@@ -125,6 +166,7 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [Fact]
     public async Task A_batch_that_is_split_after_its_wait_counts_as_served()
     {
+        await AskAsync("SET s in");
         var puts = 0;
         _recorder.BeforeCommit = changes =>
             changes[0].Kind != ChangeKind.Put ? Task.FromResult(WriteResult.Ok)
@@ -166,6 +208,14 @@ public sealed class LogoutOrderTests : IAsyncLifetime
         );
 
         Assert.Equal((201, ":0"), (written.Status, await AskAsync("EXISTS s")));
+    }
+
+    [Fact]
+    public async Task HTTP_refuses_a_held_write_if_the_logout_has_shown_that_there_was_none()
+    {
+        var written = await RaceAsync(() => _server.SendAsync("POST", "s", [1]), () => AskAsync("DEL s"));
+
+        Assert.Equal((409, ":0"), (written.Status, await AskAsync("EXISTS s")));
     }
 
     [Fact]
@@ -223,7 +273,8 @@ public sealed class LogoutOrderTests : IAsyncLifetime
         Assert.Equal(":0", await AskAsync("DEL s"));
         _held.SetResult(WriteResult.Ok);
 
-        Assert.Equal(["+OK", "+OK"], await Task.WhenAll(first, second));
+        Assert.StartsWith("-ERR the write was held up", await first);
+        Assert.Equal("+OK", await second);
         Assert.Equal("$-1; $6 second", await AskAsync("GET s; GET t"));
     }
 

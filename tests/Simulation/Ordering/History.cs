@@ -1,0 +1,83 @@
+using Holdfast.Simulation.Tests.Proxying.World;
+using Xunit;
+
+namespace Holdfast.Simulation.Tests.Ordering;
+
+/// <summary>Records what the clients of a site send and receive. The site's database must be empty at first.</summary>
+internal sealed class History(ProxySite site)
+{
+    private readonly List<Client> _clients = [];
+
+    public List<Exchange> Exchanges { get; } = [];
+
+    /// <summary>Returns the number of the new client.</summary>
+    public int Connect(SimulatedProxy proxy)
+    {
+        _clients.Add(new(proxy.Connect(), proxy));
+        return _clients.Count - 1;
+    }
+
+    /// <summary>Sends a pipeline at once, even if an earlier one has no replies yet.</summary>
+    /// <param name="pipeline">Semicolons divide its requests.</param>
+    public Task SendAsync(int client, string pipeline)
+    {
+        List<Exchange> sent = [.. pipeline.Split("; ").Select(text => new Exchange(client, new(text), site.Now))];
+        Exchanges.AddRange(sent);
+        return ExchangeAsync(_clients[client], sent);
+    }
+
+    /// <summary>Reads all values, and fails unless a serial order explains all replies. It leaves the database empty.</summary>
+    public async Task CheckAsync(SimulatedProxy proxy)
+    {
+        var reads = Exchanges
+            .SelectMany(exchange => exchange.Request.Commands)
+            .SelectMany(command =>
+                command switch
+                {
+                    ["HSET", var key, var field, _] => [$"HGET {key} {field}"],
+                    ["SET" or "MSET" or "INCR", ..] => command.Where(word => word[0] == ':').Select(key => $"GET {key}"),
+                    _ => [],
+                }
+            );
+        await site.PassAsync(0.001);
+        await SendAsync(Connect(proxy), $"MULTI {string.Join(", ", reads.Distinct().Append("FLUSHDB"))}");
+        foreach (var client in _clients)
+        {
+            await client.Socket.DisposeAsync();
+        }
+
+        Assert.True(Exchanges[^1].HasRunWhole && SerialOrder.Explains(Exchanges), $"No serial order explains this:\n{this}");
+    }
+
+    public override string ToString() => string.Join('\n', Exchanges);
+
+    private async Task ExchangeAsync(Client client, List<Exchange> exchanges)
+    {
+        var (turn, repeats) = (client.Sent++, client.Proxy.Services.Metrics.Repeats);
+        await client.Socket.SendAsync(
+            string.Concat(exchanges.SelectMany(exchange => exchange.Request.OnWire).Select(RedisSocket.Encode))
+        );
+        await site.UntilAsync(() => client.Answered == turn);
+        foreach (var exchange in exchanges)
+        {
+            var reply = "";
+            foreach (var _ in exchange.Request.OnWire)
+            {
+                reply = (await client.Socket.ReadReplyAsync()).TrimEnd().ReplaceLineEndings(" ");
+            }
+
+            // The proxy has raised its fence before such an error, so the request cannot take effect after it.
+            exchange.Reply = reply.Split(' ')[0] is "-INDOUBT" or "-LOADING" ? null : reply;
+            (exchange.AnsweredAt, exchange.MayBeRepeated) = (site.Now, client.Proxy.Services.Metrics.Repeats > repeats);
+        }
+
+        client.Answered++;
+    }
+
+    private sealed record Client(RedisSocket Socket, SimulatedProxy Proxy)
+    {
+        public int Sent { get; set; }
+
+        public int Answered { get; set; }
+    }
+}
