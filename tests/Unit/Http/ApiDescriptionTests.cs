@@ -2,6 +2,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Holdfast.Sessions;
 using Holdfast.Tests.Access;
+using Holdfast.Tests.Redis;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using YamlDotNet.Serialization;
 
@@ -129,6 +131,11 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
             return await slow.ReadResponseAsync();
         }
 
+        if (code == "409" && method is "post" or "put")
+        {
+            return await OvertakenAsync(method);
+        }
+
         if (code == "409")
         {
             await using var other = await Redis.EmbeddedServer.StartAsync();
@@ -152,6 +159,23 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
         var size = code == "413" ? (1024 * 1024) + 1 : 1;
         string[] headers = code switch { "403" => ["Origin: http://example.org"], "412" => ["If-Match: \"tag\""], _ => [] };
         return await _server.SendAsync(method.ToUpperInvariant(), target, method is "post" or "put" ? new byte[size] : null, headers);
+    }
+
+    private static async Task<RawResponse> OvertakenAsync(string method)
+    {
+        FakeTimeProvider time = new(TimeProvider.System.GetUtcNow());
+        StoreRecorder recorder = new();
+        await using var other = await EmbeddedServer.StartAsync(_ => { }, time, recorder);
+        await using var client = await other.ConnectAsync();
+        TaskCompletionSource<WriteResult> held = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        var commits = 0;
+        recorder.BeforeCommit = _ => Interlocked.Increment(ref commits) == 1 ? held.Task : Task.FromResult(WriteResult.Ok);
+        var writing = other.SendAsync(method.ToUpperInvariant(), "foo", [1]);
+        await Eventually.TrueAsync(() => commits == 1, "the write's commit");
+        time.Advance(TimeSpan.FromMilliseconds(900));
+        await client.AskAsync("DEL", "foo");
+        held.SetResult(WriteResult.Ok);
+        return await writing;
     }
 
     private static async Task<RawResponse> UnreadyAsync()

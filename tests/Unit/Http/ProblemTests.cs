@@ -12,9 +12,9 @@ namespace Holdfast.Tests.Http;
 /// </summary>
 public sealed class ProblemTests
 {
-    private static readonly Dictionary<int, ProblemDetails> s_all = typeof(ProblemDetails).GetProperties(BindingFlags.Public | BindingFlags.Static)
+    private static readonly ILookup<int, ProblemDetails> s_all = typeof(ProblemDetails).GetProperties(BindingFlags.Public | BindingFlags.Static)
         .Select(property => property.GetValue(null)).OfType<ProblemDetails>().Except([ProblemDetails.MalformedPath, ProblemDetails.Damaged])
-        .ToDictionary(problem => problem.Status);
+        .ToLookup(problem => problem.Status);
 
     private const string Errors = "https://www.mediawiki.org/wiki/Kask/errors/";
 
@@ -25,6 +25,7 @@ public sealed class ProblemTests
         { 403, "forbidden", "Forbidden", "Web pages may not send requests to this service" },
         { 404, "not_found", "Not found", "The value you requested was not found" },
         { 409, "wrong_kind", "Wrong kind of value", "The key has a hash, set or list, which only Redis clients can read" },
+        { 409, "overtaken", "Overtaken by a delete", "The write was held up, and its key was deleted meanwhile: do not repeat it" },
         { 412, "precondition_failed", "Precondition failed", "The condition in If-Match or If-None-Match does not hold" },
         { 413, "value_too_large", "Value too large", "The value is larger than this service accepts" },
         { 500, "server_error", "Internal server error", "The server encountered an error with your request" },
@@ -39,7 +40,7 @@ public sealed class ProblemTests
         var expected =
             $"{{\n  \"type\": \"{Errors}{name}\",\n  \"title\": \"{title}\",\n  \"detail\": \"{detail}\",\n  \"instance\": \"/v1/a\\\"b\"\n}}\n";
 
-        var (response, body) = await WriteAsync(status, "GET", "/v1/a\"b"u8.ToArray());
+        var (response, body) = await WriteAsync(status, name, "GET", "/v1/a\"b"u8.ToArray());
 
         Assert.Equal(Encoding.ASCII.GetBytes(expected), body);
         Assert.Equal(status, response.StatusCode);
@@ -54,7 +55,7 @@ public sealed class ProblemTests
     [MemberData(nameof(Documents))]
     public async Task HEAD_has_the_length_of_a_problem_alone(int status, string name, string title, string detail)
     {
-        var (response, body) = await WriteAsync(status, "HEAD", "/v1/a"u8.ToArray());
+        var (response, body) = await WriteAsync(status, name, "HEAD", "/v1/a"u8.ToArray());
 
         Assert.Empty(body);
         Assert.Equal(Errors.Length + name.Length + title.Length + detail.Length + "/v1/a".Length + 66, response.ContentLength);
@@ -62,13 +63,13 @@ public sealed class ProblemTests
 
     [Fact]
     public void No_problem_is_left_out() =>
-        Assert.Equal(Documents.Select(document => document.Data.Item1), s_all.Keys.Order());
+        Assert.Equal(Documents.Select(document => document.Data.Item1), s_all.SelectMany(problems => problems).Select(problem => problem.Status).Order());
 
-    private static async Task<(HttpResponse Response, byte[] Body)> WriteAsync(int status, string method, byte[] instance)
+    private static async Task<(HttpResponse Response, byte[] Body)> WriteAsync(int status, string name, string method, byte[] instance)
     {
         using var body = new MemoryStream();
         var context = new DefaultHttpContext { Request = { Method = method }, Response = { Body = body } };
-        s_all[status].Write(context, instance);
+        s_all[status].Single(problem => (problem == ProblemDetails.Overtaken) == (name == "overtaken")).Write(context, instance);
         await context.Response.BodyWriter.FlushAsync();
         return (context.Response, body.ToArray());
     }
