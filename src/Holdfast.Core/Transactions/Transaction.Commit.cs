@@ -121,9 +121,19 @@ internal sealed partial class Transaction
             return new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld)));
         }
 
+        // An optional renewal may run twice. Its commit can also end in doubt, and must then not replace a later receipt.
+        var (needsReceipts, isAtomic) = (
+            runner.Work.NeedsReceipts && Changes > Changes.OptionalRenewals,
+            service.Tombstones.AreAtomic
+        );
+        if (needsReceipts && !isAtomic)
+        {
+            return new(new Attempt.NoReceipt());
+        }
+
         int[] flushed = _flushes is null ? [] : [.. _flushes.Keys];
-        _commit = service.Tombstones.AreAtomic
-            ? new AtomicCommit(service, runner, slots, flushed)
+        _commit = isAtomic
+            ? new AtomicCommit(service, runner, slots, flushed, needsReceipts ? runner.Work.ListReceipts() : [])
             : new StepwiseCommit(service, runner, slots, flushed);
         _commit.UnsentRecords = ListRecords(slots);
         return ConcludeAsync(_commit.SendAsync(_hadConflict));

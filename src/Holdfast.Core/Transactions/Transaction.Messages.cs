@@ -30,6 +30,7 @@ internal sealed partial class Transaction
 
         Queue(new(channel.Copy(), payload.ToArray()));
         _hasPublished = true;
+        Require(runner.Work.NeedsReceipts ? Changes.Deletes : Changes.None); // without a commit, the proxy could send it twice
         return receivers;
     }
 

@@ -29,6 +29,9 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
     /// <summary>Whether it can stop the writes of a lost link.</summary>
     public bool CanFence => Report is { HasFences: true };
 
+    /// <inheritdoc cref="InstanceReport.HasReceipts"/>
+    public bool HasReceipts => Report is { HasReceipts: true };
+
     /// <inheritdoc cref="InstanceHealth.ReadLatency"/>
     public TimeSpan ReadLatency => _answer?.ReadLatency ?? TimeSpan.Zero;
 

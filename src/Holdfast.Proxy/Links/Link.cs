@@ -9,6 +9,7 @@ namespace Holdfast.Proxy.Links;
 internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Stream, budget)
 {
     private int _ownReplies;
+    private uint _attempts;
     private IPAddress? _client;
 
     /// <summary>The name of its fence.</summary>
@@ -55,6 +56,9 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
         Add(command);
         _ownReplies++;
     }
+
+    /// <summary>Returns the number for the next <see cref="Receipt"/>, which is never 0.</summary>
+    public uint NumberAttempt() => _attempts = (_attempts % uint.MaxValue) + 1;
 
     /// <summary>Sends the client's address if the address has changed. This travels with the next command.</summary>
     public void NameClient(IPAddress? address)

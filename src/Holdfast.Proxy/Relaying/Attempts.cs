@@ -59,9 +59,9 @@ internal sealed class Attempts(InstancePool pool)
 
     public void NoteFailure(Instance instance, Goodbye? goodbye)
     {
-        // A missed window of timestamps is no fault of the instance. The write may return there if another instance hangs.
+        // A missed window or a refused receipt is no fault of the instance, so the write may return there.
         HasFailed = true;
-        if (goodbye?.Reason != GoodbyeReason.Late)
+        if (goodbye?.Reason is not (GoodbyeReason.Late or GoodbyeReason.NoReceipt))
         {
             NoteTried(instance);
             _failed.Add(instance);

@@ -1,13 +1,12 @@
 using System.Runtime.InteropServices;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>The commands of one client that have arrived together, and have no reply yet.</summary>
 internal sealed class Burst
 {
-    private const int MaxRequests = 256;
-
     private readonly List<Request> _requests = [];
     private int _answered;
 
@@ -15,7 +14,7 @@ internal sealed class Burst
 
     public bool IsEmpty => _answered == _requests.Count;
 
-    public bool IsFull => _requests.Count == MaxRequests;
+    public bool IsFull => _requests.Count == Receipt.MaxReplies;
 
     public Request First => _requests[_answered];
 

@@ -36,8 +36,11 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
 
     public Fencing Fencing { get; } = new();
 
+    public Receipts Receipts { get; } = new(context);
+
     /// <summary>Whether the fence of a lost link must be raised before this command is sent, or gets its error.</summary>
-    public bool MustFenceBefore(Request request) => Fencing.IsDue && (request.MayWrite || request.Error is not null);
+    public bool MustFenceBefore(Request request) =>
+        Fencing.IsDue && (request.MayWrite || request.Error is not null || request is { Place: not null, MayUseKeys: true });
 
     /// <summary>Whether there is a link, and the client should stay with it.</summary>
     /// <inheritdoc cref="Link.IsOpen"/>
@@ -114,6 +117,10 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         if (goodbye?.Reason == GoodbyeReason.Late)
         {
             Fencing.NoteLate(goodbye.Timestamp);
+        }
+        else if (goodbye?.Reason == GoodbyeReason.NoReceipt)
+        {
+            Receipts.NoteRefused();
         }
 
         NoteFailure(instance, goodbye);
@@ -232,7 +239,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
                     _services.Abandoned.Add(name, context.Client.Handshake);
                 }
 
-                (mayRepeat, wait) = await Fencing.RaiseLostAsync(Link, instance, abandoned.Token);
+                (mayRepeat, wait) = await Fencing.RaiseLostAsync(Link, instance, Receipts, abandoned.Token);
             }
         }
         catch (Exception failed) when (failed is IOException or OperationCanceledException)

@@ -76,12 +76,13 @@ internal sealed class Fencing
         return hasFence || link.WasClosed;
     }
 
-    /// <summary>Raises the fence of the lost link.</summary>
+    /// <summary>Raises the fence of the lost link, and reads its receipt.</summary>
     /// <returns>Whether its writes may be repeated, and how long the next write must wait for the end of its window.</returns>
     /// <exception cref="IOException">The new link has ended.</exception>
     public async Task<(bool MayRepeat, TimeSpan Wait)> RaiseLostAsync(
         Link link,
         Instance instance,
+        Receipts receipts,
         CancellationToken cancellationToken
     )
     {
@@ -93,6 +94,11 @@ internal sealed class Fencing
         }
 
         var isRaised = await TryRaiseAsync(link, lost.Name, cancellationToken);
+        if (isRaised && instance.HasReceipts)
+        {
+            await receipts.ReadAsync(lost.Name, link, cancellationToken);
+        }
+
         (_lost, _after) = (null, Math.Max(_after, lost.Until));
 
         // A timestamp in the future would hide the next writes of other instances.

@@ -17,7 +17,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     private readonly Request[] _commands = [.. underWay, .. context.Client.Queued ?? []];
 
     private readonly Repeat _repeat =
-        link is not null ? RepeatRule.IfLost(underWay, context.Client.Queued, RelayContext.HasFence(link, instance))
+        link is not null ? IfLost(context, underWay, RelayContext.HasFence(link, instance))
         : raisesFence ? Repeat.BehindFence
         : Repeat.Freely;
 
@@ -54,6 +54,19 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
         };
         var target = untried ?? instance;
         return (hang with { ExpectedWait = hang.MayTryNewLink ? ExpectedWaitOn(target, waited) : null }, target);
+    }
+
+    /// <summary>With a receipt, any write can move. A flush stays, because it is slow on every instance.</summary>
+    private static Repeat IfLost(RelayContext context, Request[] underWay, bool hasFence)
+    {
+        var repeat = RepeatRule.IfLost(underWay, context.Client.Queued, hasFence);
+        var hasReceipt =
+            hasFence
+            && underWay is [{ Place: not null }, ..]
+            && context.Services.Pool.Choose(one => one.State.CanServe() && !one.HasReceipts) is null;
+        return repeat == Repeat.Never && hasReceipt && !underWay.Concat(context.Client.Queued ?? []).Any(IsAboutAllKeys)
+            ? Repeat.BehindFence
+            : repeat;
     }
 
     private static bool IsAboutAllKeys(Request request) =>

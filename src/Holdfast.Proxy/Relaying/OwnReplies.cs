@@ -22,6 +22,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
     /// <summary>Whether the proxy answers a command, or may do so once those before it have their replies.</summary>
     public bool MayAnswer(Request request) =>
         request.Error is not null
+        || !request.RecordedReply.IsEmpty
         || (request.Name == "EXEC" && Client.IsTransactionLost)
         || IsForProxy(request)
         || LacksDatabase(request);

@@ -73,7 +73,7 @@ internal sealed class Relay : IDisposable
             }
             else
             {
-                Route(OwnReplies.IsForProxy(_burst.First) || IsReady() ? Preparation.Ready : await _failover.PrepareLinkAsync());
+                Route(NeedsNoLink(_burst.First) || IsReady() ? Preparation.Ready : await _failover.PrepareLinkAsync());
             }
 
             await _context.Connection.SendIfLargeAsync();
@@ -126,12 +126,18 @@ internal sealed class Relay : IDisposable
         _context.Dispose();
     }
 
+    private static bool NeedsNoLink(Request request) => OwnReplies.IsForProxy(request) || !request.RecordedReply.IsEmpty;
+
     private bool IsReady() => _context.State == RelayState.Routing && _failover.TryKeepLink();
 
     /// <summary>Answers the first command, or gives it to the link.</summary>
     private void Route(Preparation preparation)
     {
-        if (preparation == Preparation.LoginRefused)
+        if (!_burst.First.RecordedReply.IsEmpty)
+        {
+            Replay(_burst.First);
+        }
+        else if (preparation == Preparation.LoginRefused)
         {
             // The client's library connects again, and shows the error of its login.
             _own.Refuse(Errors.NotLoggedIn());
@@ -192,6 +198,12 @@ internal sealed class Relay : IDisposable
 
     private void AddToLink(Link link)
     {
+        var attempt = _burst.Pending[.._underWay];
+        foreach (var request in attempt)
+        {
+            request.Place = null;
+        }
+
         Request? announced = null;
         if (_burst.Repeat != Repeat.Freely && !_failover.Fencing.IsDue)
         {
@@ -199,20 +211,24 @@ internal sealed class Relay : IDisposable
             if (_failover.Instance.ClockOf(link) is { } clock)
             {
                 announced = _burst.First;
-                AddHeader(link, _ages.BeginAttempt(_burst.Pending[.._underWay], clock));
-                if (_ages.FactsOf(announced, link.Name) is not AttemptFacts.None and var facts)
+                AddHeader(link, _ages.BeginAttempt(attempt, clock));
+                Amendment amendment = new(
+                    _ages.FactsOf(announced, link.Name),
+                    _failover.Receipts.Ask(attempt, link, _failover.Instance)
+                );
+                if (amendment != default)
                 {
-                    AddHeader(link, AgeHeader.Amend(_ages.AgeOf(announced), facts));
+                    AddHeader(link, AgeHeader.Amend(_ages.AgeOf(announced), amendment));
                 }
             }
         }
 
-        foreach (var request in _burst.Pending[.._underWay])
+        foreach (var request in attempt)
         {
             if (request.AgeFrom > announced?.AgeFrom)
             {
                 announced = request;
-                AddHeader(link, AgeHeader.Amend(_ages.AgeOf(request), AttemptFacts.None));
+                AddHeader(link, AgeHeader.Amend(_ages.AgeOf(request), default));
             }
 
             if (_context.Services.Scripts.Expand(request, link) is { } expanded)
@@ -288,9 +304,29 @@ internal sealed class Relay : IDisposable
     private void Accept(ReadOnlyMemory<byte> reply)
     {
         Invariant.Check(_failover.Link is not null && _burst.First.Error is null);
-        var (request, services) = (_burst.First, _context.Services);
+        _context.Services.Scripts.Note(_burst.First, reply.Span, _failover.Link);
+        PassOn(_burst.First, reply);
+        if (_context.Client.IsSubscribed)
+        {
+            _context.Listen(_failover.Link);
+        }
+
+        Settle(1);
+        Advance(answeredBy: _failover.Link);
+    }
+
+    /// <summary>The present link has not run the command. So the client goes on with another one, which gets its new state.</summary>
+    private void Replay(Request request)
+    {
+        _failover.Release(isReusable: true);
+        PassOn(request, request.RecordedReply);
+        _context.Client.LoseLink();
+        Advance();
+    }
+
+    private void PassOn(Request request, ReadOnlyMemory<byte> reply)
+    {
         _context.CloseIf(_context.Client.Queued is null && UnreadErrors.MustClose(request.Arguments, reply.Span));
-        services.Scripts.Note(request, reply.Span, _failover.Link);
         if (reply.Span.StartsWith("-OOM"u8))
         {
             _context.Note(ClientFailure.NoRoom);
@@ -309,14 +345,6 @@ internal sealed class Relay : IDisposable
         {
             RefuseForMemory();
         }
-
-        if (_context.Client.IsSubscribed)
-        {
-            _context.Listen(_failover.Link);
-        }
-
-        Settle(1);
-        Advance(answeredBy: _failover.Link);
     }
 
     private void Lose(Goodbye? goodbye)
@@ -328,6 +356,7 @@ internal sealed class Relay : IDisposable
         _failover.Lose(inDoubt, goodbye);
         if (hadNoRoom && _burst.First.Error is null)
         {
+            _burst.First.Place = null;
             _burst.First.Error = Errors.Of(OperationException.Busy(_context.Services.Limits.BufferedBytes)).Message;
         }
     }

@@ -63,6 +63,12 @@ internal sealed class Request
     /// <summary>The error that it gets in place of another attempt; null while it may be sent.</summary>
     public string? Error { get; set; }
 
+    /// <summary>Null unless its last attempt has asked for a receipt.</summary>
+    public ReceiptPlace? Place { get; set; }
+
+    /// <summary>The reply from the receipt of a lost link; empty for none. It holds over <see cref="Error"/>.</summary>
+    public ReadOnlyMemory<byte> RecordedReply { get; set; }
+
     /// <summary>The keys that it names, without their database. For a script, those that it declares.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> NamedKeys()
     {

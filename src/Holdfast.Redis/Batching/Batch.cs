@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Running;
@@ -42,6 +43,7 @@ internal sealed class Batch : IWork, IDisposable
         {
             Invariant.Check(!command.IsFinished);
             (Bytes, ArrivedAt) = (Bytes + command.Call.Arguments.Size, Math.Min(ArrivedAt, command.Call.ArrivedAt));
+            NeedsReceipts |= command.Call.Client.Dialect.NeedsReceipts;
             isLong |= command.Call.IsLong;
             deletes |= (command.Operation & Operation.Delete) != 0;
         }
@@ -73,6 +75,8 @@ internal sealed class Batch : IWork, IDisposable
     public long Bytes { get; }
 
     public Sharing Sharing { get; }
+
+    public bool NeedsReceipts { get; }
 
     public IEnumerable<SessionKey> WrittenKeys =>
         _commands.Where(command => command.MayWrite && command.Call.MayWrite).SelectMany(command => command.Call.NamedKeys());
@@ -124,6 +128,13 @@ internal sealed class Batch : IWork, IDisposable
                 break;
             case RunResult.Overtaken save:
                 Refuse(save);
+                break;
+            case RunResult.NoReceipt:
+                _commands[0].Call.Client.Dialect.NoteReceiptRefused();
+                Fail(
+                    _commands[0],
+                    new(OperationException.StorageFailed(Outcome.Unavailable), IsInDoubt: false, IsPermanent: false)
+                );
                 break;
             case RunResult.Split when Sharing != Sharing.Shared:
                 SplitAt(_commands.Count / 2);
@@ -180,6 +191,17 @@ internal sealed class Batch : IWork, IDisposable
             throw new AttemptException(new Attempt.MustSplit());
         }
     }
+
+    public Change[] ListReceipts() =>
+        [
+            .. _commands[.._replies]
+                .GroupBy(
+                    command => command.Call.Client,
+                    command => command.Failure is { } error ? Reply.Error(error.Message) : command.Reply
+                )
+                .Select(replies => replies.Key.Dialect.ReceiptOf(replies, replies.Key.IsResp3, _transaction.NowMs))
+                .OfType<Change>(),
+        ];
 
     public void Dispose() => _transaction.Dispose();
 

@@ -93,7 +93,11 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
     }
 
     /// <summary>Writes a reply that belongs to no call. The pipeline must be idle.</summary>
-    public void Write(in Reply reply) => new RespWriter(output, client.IsResp3).Write(reply);
+    public void Write(in Reply reply)
+    {
+        client.Dialect.NoteWritten(reply, client.IsResp3);
+        new RespWriter(output, client.IsResp3).Write(reply);
+    }
 
     /// <summary>The replies have left, or never will.</summary>
     public void ReleaseReplies()
@@ -114,7 +118,7 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
     {
         var unanswered = _commands[_answered.._count];
         var inDoubt = Array.FindLastIndex(unanswered, command => command.MayHaveWritten) + 1;
-        var error = client.Waiting.IsFenced ? default : dispatcher.End(unanswered[0]); // a cancelled write counts as no error
+        var error = client.Dialect.HasCancelled ? default : dispatcher.End(unanswered[0]);
 
         // An instance leaves the pool because another one serves, so the proxy should wait for that one.
         client.Dialect.HandBack(inDoubt, error, unanswered[0].IsPermanentFailure && !dispatcher.Server.Sessions.HasLeftPool());

@@ -1,5 +1,6 @@
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
+using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Redis.Clients;
@@ -20,6 +21,21 @@ internal class Dialect
 
     /// <summary>Whether each command has exactly one reply, and messages are push messages in both versions of the protocol.</summary>
     public virtual bool HasStrictFraming => false;
+
+    /// <summary>Whether each commit must also store the replies so far.</summary>
+    public virtual bool NeedsReceipts => false;
+
+    /// <summary>Whether a demand of the other side has stopped a write. That is no error of this instance.</summary>
+    public virtual bool HasCancelled => false;
+
+    /// <summary>Call this once for each reply, in their order.</summary>
+    public virtual void NoteWritten(in Reply reply, bool isResp3) { }
+
+    /// <summary>The put that must go with the commit of the next commands; null for none.</summary>
+    public virtual Change? ReceiptOf(IEnumerable<Reply> replies, bool isResp3, long nowMs) => null;
+
+    /// <summary>Notes that the store cannot take that put. A <see cref="HandBack"/> follows.</summary>
+    public virtual void NoteReceiptRefused() { }
 
     /// <summary>Call this once for each command, in their order. Returns false if the command must neither run nor get a reply.</summary>
     /// <param name="arrivedAt">The timestamp of its receive. It becomes earlier if the command has reached Holdfast earlier.</param>

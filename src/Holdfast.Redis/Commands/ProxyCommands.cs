@@ -36,6 +36,7 @@ internal static class ProxyCommands
             new("CLIENT", -2, NameClient),
             new("WINDOW", 4, OpenWindow),
             new("FENCE", 3, FenceAsync),
+            new("RECEIPT", 3, ReadReceiptAsync),
             new("AGE", 3, AskForResend),
         ],
         notOffered: ""
@@ -60,10 +61,17 @@ internal static class ProxyCommands
             throw Errors.Syntax();
         }
 
-        ProxyLink link = new(
-            NameAt(call, 2),
-            new(time, report.Started, () => client.Waiting.HasClosed, CommandTable.Find, client.Waiting.Past)
+        var name = NameAt(call, 2);
+        ReceiptLog receipts = new(name);
+        LinkInput input = new(
+            time,
+            report.Started,
+            () => client.Waiting.HasClosed,
+            CommandTable.Find,
+            client.Waiting.Past,
+            receipts
         );
+        ProxyLink link = new(name, input, receipts);
         (client.Dialect, client.Waiting.Fence) = (link, link.Fence);
         return Reply.String(report.Process);
     }
@@ -81,6 +89,7 @@ internal static class ProxyCommands
         var report = await call.Server.Report.ReadAsync() with
         {
             HasFences = sessions.Store.Supports(Need.Fences),
+            HasReceipts = sessions.Tombstones.AreAtomic,
             NeedsLogin = !call.Client.Login.IsComplete,
             MaxValueBytes = sessions.Limits.CommandValueBytes.Most,
             TakesClientAddress = true,
@@ -164,6 +173,20 @@ internal static class ProxyCommands
         return mayWrite && await sessions.CommitOnceAsync(raise) is not Outcome.OutOfSpace and var outcome
             ? outcome
             : await server.FenceQuota.StoreAsync(caller, () => sessions.CommitOnceAsync(raise with { MayUseDiskReserve = true }));
+    }
+
+    /// <summary>The answer is final once that link's fence is raised. The name of the link is the credential for its replies.</summary>
+    private static async ValueTask<Reply> ReadReceiptAsync(Call call)
+    {
+        LinkOf(call);
+        if (!call.Client.Login.IsComplete)
+        {
+            throw Errors.NotLoggedIn();
+        }
+
+        var (key, calls) = (ReceiptLog.KeyOf(NameAt(call, 2)), call.Transaction.Calls);
+        using var stored = calls.EntryOf(await calls.ReadAsync(key), key)?.Value;
+        return Reply.String(stored is null ? Receipt.None.Encode() : stored.Copy());
     }
 
     private static ProxyLink LinkOf(Call call) =>

@@ -14,7 +14,8 @@ internal sealed class LinkInput(
     long started,
     Func<bool> hasClosed,
     CommandLookup findCommand,
-    ConnectionPast past
+    ConnectionPast past,
+    ReceiptLog receipts
 )
 {
     /// <summary>A proxy waits longer than this before it gives up on a command.</summary>
@@ -93,13 +94,19 @@ internal sealed class LinkInput(
 
     private void Amend(AgeHeader header)
     {
+        var amendment = header.Amendment;
         _announced.Age = header.Age;
-        if (header.Facts.HasFlag(AttemptFacts.Repeats))
+        if (amendment.ReceiptNumber != 0 && _state != State.Late)
+        {
+            receipts.Open(amendment.ReceiptNumber, _announced.Count);
+        }
+
+        if (amendment.Facts.HasFlag(AttemptFacts.Repeats))
         {
             past.NoteRepeat(time);
         }
 
-        if (header.Facts.HasFlag(AttemptFacts.FollowsOtherLink))
+        if (amendment.Facts.HasFlag(AttemptFacts.FollowsOtherLink))
         {
             past.NoteUseOfAny(time);
         }

@@ -13,7 +13,7 @@ namespace Holdfast.Redis.Proxies;
 
 /// <summary>This folder: the instance's side of the <see cref="ProxyProtocol"/>. The rest of the server sees it as a <see cref="Dialect"/>.</summary>
 /// <param name="name">The proxy has drawn it.</param>
-internal sealed class ProxyLink(string name, LinkInput input) : Dialect
+internal sealed class ProxyLink(string name, LinkInput input, ReceiptLog receipts) : Dialect
 {
     private Goodbye _goodbye = new(GoodbyeReason.Closing);
 
@@ -32,6 +32,17 @@ internal sealed class ProxyLink(string name, LinkInput input) : Dialect
 
     public override bool HasStrictFraming => true;
 
+    public override bool NeedsReceipts => receipts.IsOpen;
+
+    public override bool HasCancelled => Fence.IsRaised || Fence.Missed is not null || receipts.IsRefused;
+
+    public override void NoteWritten(in Reply reply, bool isResp3) => receipts.NoteWritten(reply, isResp3);
+
+    public override Change? ReceiptOf(IEnumerable<Reply> replies, bool isResp3, long nowMs) =>
+        receipts.IsOpen ? receipts.PutOf(replies, isResp3, nowMs) : null;
+
+    public override void NoteReceiptRefused() => receipts.IsRefused = true;
+
     public override bool Admits(Arguments command, ref long arrivedAt) => input.Admits(command, ref arrivedAt);
 
     public override bool AdmitsSkipped() => input.AdmitsNext();
@@ -47,8 +58,9 @@ internal sealed class ProxyLink(string name, LinkInput input) : Dialect
         };
 
     public override void HandBack(int inDoubt, in Reply error, bool isPermanent) =>
-        _goodbye = Fence.Missed is { } needed
-            ? new(GoodbyeReason.Late, inDoubt, needed)
+        _goodbye =
+            Fence.Missed is { } needed ? new(GoodbyeReason.Late, inDoubt, needed)
+            : receipts.IsRefused ? new(GoodbyeReason.NoReceipt, inDoubt)
             : new(
                 isPermanent ? GoodbyeReason.Failure : GoodbyeReason.Outage,
                 inDoubt,

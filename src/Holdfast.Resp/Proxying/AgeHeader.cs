@@ -21,13 +21,12 @@ internal readonly record struct AgeHeader(int Commands, TimeSpan Age, TimeSpan D
     /// <summary>The size of the whole command.</summary>
     public static int Size => Start.Length + FieldBytes + "\r\n".Length;
 
-    /// <summary>A header without commands has these in place of a deadline. Version 0.5 ignores them.</summary>
-    public AttemptFacts Facts => Commands == 0 ? (AttemptFacts)int.CreateTruncating(Deadline.Ticks) : AttemptFacts.None;
+    public Amendment Amendment => Commands == 0 ? Amendment.FromBits(Deadline.Ticks) : default;
 
     private static ReadOnlySpan<byte> Start => "*3\r\n$5\r\nPROXY\r\n$3\r\nAGE\r\n$20\r\n"u8;
 
     /// <summary>A header for the remaining commands of the last one.</summary>
-    public static AgeHeader Amend(TimeSpan age, AttemptFacts facts) => new(Commands: 0, age, new((long)facts));
+    public static AgeHeader Amend(TimeSpan age, Amendment amendment) => new(Commands: 0, age, new(amendment.ToBits()));
 
     /// <summary>Clients do not know the name of their link, so no script can return this status.</summary>
     public static string ResendStatus(string link) => $"RESEND {link}";

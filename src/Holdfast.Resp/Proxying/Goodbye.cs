@@ -20,6 +20,9 @@ internal enum GoodbyeReason
 
     /// <summary>The client is a subscriber that has missed messages, and must be disconnected.</summary>
     Dropped = 4,
+
+    /// <summary>The store cannot take the <see cref="Receipt"/> that the proxy has asked for, as on a full disk.</summary>
+    NoReceipt = 5,
 }
 
 /// <summary>The last message of an instance to a proxy. It is a push message in both versions of the protocol, so no reply looks like it.</summary>

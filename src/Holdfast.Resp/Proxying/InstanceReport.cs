@@ -35,6 +35,9 @@ internal sealed record InstanceReport(string Process, string Version)
 
     public bool HasFences { get; init; }
 
+    /// <summary>Whether it stores and reads each <see cref="Receipt"/> that a proxy asks for. 0.5.0 does not.</summary>
+    public bool HasReceipts { get; init; }
+
     /// <summary>What a write would get now, in microseconds; null for a storage without write timestamps.</summary>
     public long? Timestamp { get; init; }
 

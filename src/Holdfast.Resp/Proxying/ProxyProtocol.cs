@@ -32,6 +32,8 @@ internal static class ProxyProtocol
 
     public static Arguments Fence(string link) => Arguments.Of("PROXY", "FENCE", link);
 
+    public static Arguments Receipt(string link) => Arguments.Of("PROXY", "RECEIPT", link);
+
     public static Arguments Window(long after, long until) =>
         Arguments.Of(
             "PROXY",

@@ -66,8 +66,8 @@ internal sealed class History(ProxySite site)
                 reply = (await client.Socket.ReadReplyAsync()).TrimEnd().ReplaceLineEndings(" ");
             }
 
-            // The proxy has raised its fence before such an error, so the request cannot take effect after it.
-            exchange.Reply = reply.Split(' ')[0] is "-INDOUBT" or "-LOADING" ? null : reply;
+            Assert.False(reply.Split(' ')[0] is "-INDOUBT" or "-LOADING", $"{exchange.Request} has got {reply}:\n{this}");
+            exchange.Reply = reply;
             (exchange.AnsweredAt, exchange.MayBeRepeated) = (site.Now, client.Proxy.Services.Metrics.Repeats > repeats);
         }
 

@@ -201,7 +201,7 @@ public sealed class ChoiceTests
     [Theory]
     [InlineData("GET a -> $1 1", 2.1)]
     [InlineData("DEL a -> :1", 2.2)]
-    [InlineData("INCR a -> -INDOUBT ", 33.2)]
+    [InlineData("INCR a -> :2", 2.2)]
     public void A_link_that_a_firewall_has_forgotten_is_replaced(string step, double seconds) =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
         {

@@ -3,14 +3,17 @@ using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions.Logouts;
 
-/// <summary>The commit of the embedded store and PostgreSQL: sessions, tombstones and records in one call.</summary>
+/// <summary>The commit of the embedded store and PostgreSQL: sessions, tombstones, records and receipts in one call.</summary>
 /// <remarks>
 /// Each plain write has the condition that its key has no later tombstone, and reads the tombstone only after a conflict.
 /// Checking only writes that have waited would not do: a first attempt can lie unnoticed in the socket of a frozen PostgreSQL.
 /// </remarks>
-internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
+internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed, Change[] receipts)
     : Commit(service, runner, slots, flushed)
 {
+    /// <summary>The receipt of a logout may use the disk's reserve. A larger one could use it up.</summary>
+    private const int MaxReceiptBytesInReserve = 256;
+
     private bool OnlyRemoves => Array.TrueForAll(Slots, static slot => !slot.Stores || slot.OnlyShrinks);
 
     private bool LeavesTombstones => Tombstones.Exists(static slot => slot.Leaves is not null);
@@ -76,7 +79,15 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
     private async ValueTask<WriteResult> SendOnFullDiskAsync(WriteResult refusal)
     {
         var hadTombstones = LeavesTombstones;
-        var result = await SendWithoutAsync(slot => slot.Leaves is not (null or TombstoneKind.Final));
+        var result = Array.Exists(receipts, static receipt => receipt.Value.Length > MaxReceiptBytesInReserve)
+            ? refusal
+            : await SendWithoutAsync(slot => slot.Leaves is not (null or TombstoneKind.Final));
+        if (result.Status == StoreStatus.OutOfSpace && receipts.Length > 0)
+        {
+            refusal = result.Resolve is null ? refusal : result;
+            return refusal.Resolve is null ? throw new AttemptException(new Attempt.NoReceipt()) : refusal;
+        }
+
         if (result is { Status: StoreStatus.OutOfSpace } && LeavesTombstones)
         {
             refusal = result.Resolve is null ? refusal : result;
@@ -108,8 +119,9 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
 
     private Change[] ListChanges(List<Change>? records)
     {
-        var changes = BuildChanges(spare: Tombstones.Count + (records?.Count ?? 0));
-        records?.CopyTo(changes, Flushed.Length + Slots.Length);
+        var changes = BuildChanges(spare: receipts.Length + Tombstones.Count + (records?.Count ?? 0));
+        receipts.AsSpan().CopyTo(changes.AsSpan(Flushed.Length + Slots.Length));
+        records?.CopyTo(changes, Flushed.Length + Slots.Length + receipts.Length);
         for (var index = 1; index <= Tombstones.Count; index++)
         {
             changes[^index] = Tombstones[^index].ToChange(Service.Tombstones.FinalTtl);

@@ -47,6 +47,9 @@ internal abstract record Attempt
     /// <inheritdoc cref="RunResult.Overtaken"/>
     public sealed record Overtaken(SessionKey Key, long ArrivedAt) : Attempt;
 
+    /// <inheritdoc cref="RunResult.NoReceipt"/>
+    public sealed record NoReceipt : Attempt;
+
     public static Attempt Of(StorageError error) =>
         error.Result switch
         {

@@ -30,6 +30,12 @@ internal interface IWork
     /// <summary>The keys that the work may change, as far as its commands name them.</summary>
     IEnumerable<SessionKey> WrittenKeys { get; }
 
+    /// <summary>Whether a proxy must be able to learn from the store that the work has taken effect.</summary>
+    bool NeedsReceipts => false;
+
+    /// <summary>The puts that record the replies of the last attempt, one for each such connection.</summary>
+    Change[] ListReceipts() => [];
+
     /// <summary>Runs once for each attempt, so it must have no lasting effect outside the transaction.</summary>
     ValueTask RunAsync();
 }

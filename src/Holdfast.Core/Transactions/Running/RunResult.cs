@@ -18,6 +18,9 @@ internal abstract record RunResult
     /// <summary>The commands must run in smaller groups. Nothing was applied.</summary>
     public sealed record Split : RunResult;
 
+    /// <summary>The store cannot take the work's receipt, but might take the work without it. Nothing was applied.</summary>
+    public sealed record NoReceipt : RunResult;
+
     /// <summary>A save would undo a later logout, so its request must get an error. Nothing was applied.</summary>
     /// <param name="ArrivedAt">The timestamp at which that save reached Holdfast.</param>
     public sealed record Overtaken(SessionKey Key, long ArrivedAt) : RunResult;

@@ -36,6 +36,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
     public WaitingClient Client => client;
 
+    public IWork Work => work;
+
     public long ArrivedAt => work.ArrivedAt;
 
     public bool IsBatch => work.CommandCount > 1;
@@ -230,7 +232,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 key,
                 arrivedAt
             ),
-            Attempt.MustSplit or Attempt.Overtaken => new RunResult.Split(),
+            Attempt.NoReceipt when work.Sharing != Sharing.Shared => new RunResult.NoReceipt(),
+            Attempt.MustSplit or Attempt.Overtaken or Attempt.NoReceipt => new RunResult.Split(),
             _ => throw new UnreachableException(),
         };
     }

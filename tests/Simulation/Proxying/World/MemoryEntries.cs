@@ -17,6 +17,9 @@ internal sealed class MemoryEntries(TimeProvider time) : IEntryStore
     /// <summary>A full disk takes only deletes and tombstones.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>False makes a full disk refuse every put, as PostgreSQL may.</summary>
+    public bool HasReserve { get; set; } = true;
+
     /// <summary>As a restored backup.</summary>
     public MemoryEntries Copy()
     {
@@ -32,7 +35,7 @@ internal sealed class MemoryEntries(TimeProvider time) : IEntryStore
     {
         foreach (var change in changes.Span)
         {
-            if (IsFull && change is { Kind: ChangeKind.Put or ChangeKind.Renew, MayUseDiskReserve: false })
+            if (IsFull && change.Kind is ChangeKind.Put or ChangeKind.Renew && !(HasReserve && change.MayUseDiskReserve))
             {
                 return new(WriteResult.OutOfSpace("the disk is full"));
             }

@@ -42,6 +42,9 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
     /// <summary>Whether it reports no clock, and refuses the age of a write, as 0.4.0.</summary>
     public bool TakesNoAges { get; set; }
 
+    /// <summary>Whether it reports no receipts, as 0.5.0.</summary>
+    public bool HasNoReceipts { get; set; }
+
     /// <summary>False keeps its next process out of the list of peers, as when writes hang.</summary>
     public bool WritesItsRow { get; set; } = true;
 

@@ -86,6 +86,10 @@ internal sealed class SimulatedProxy : INetwork
         {
             (near.Rewrite, far.Rewrite) = (Replace("AGE", "XXX"), Replace("uptime", "xxxxxx"));
         }
+        else if (instance.HasNoReceipts)
+        {
+            far.Rewrite = Replace("hasReceipts", "xxxxxxxxxxx");
+        }
 
         TaskCompletionSource<bool> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         instance.Network.Send(() =>
