@@ -10,6 +10,7 @@ using Holdfast.Threading;
 using Holdfast.Transactions;
 using Holdfast.Users;
 using Holdfast.Users.History;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace Holdfast.Http;
 
@@ -101,7 +102,9 @@ internal sealed class SessionEndpoint(
                 else
                 {
                     var condition = Preconditions.Of(request.Headers);
-                    var outcome = condition is null ? Outcome.Missing : await sessions.WriteAsync(key, body.Bytes, life, condition.Value);
+                    var outcome = condition is null
+                        ? Outcome.Missing
+                        : await sessions.WriteAsync(key, body.Bytes, life, condition.Value, ArrivalOf(context));
                     if (outcome is not (Outcome.Missing or Outcome.Exists))
                     {
                         sessions.Writers.Count(
@@ -202,6 +205,13 @@ internal sealed class SessionEndpoint(
 
         response.ContentLength = 0;
         return response.StatusCode = StatusCodes.Status201Created;
+    }
+
+    /// <summary>Call this after the body is read. With HTTP/2, the connection's last byte may belong to another request.</summary>
+    private ArrivalTime ArrivalOf(HttpContext context)
+    {
+        var (any, last) = new ArrivalClock(context.Features.Get<IConnectionSocketFeature>()?.Socket, time, PauseWatch.OfProcess).Read();
+        return HttpProtocol.IsHttp2(context.Request.Protocol) ? any : last;
     }
 
     /// <summary>Writes the value into the connection's buffer. A large one is counted in the budget until the client has taken it.</summary>

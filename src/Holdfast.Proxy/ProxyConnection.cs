@@ -6,6 +6,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Telemetry.Writers;
+using Holdfast.Threading;
 
 namespace Holdfast.Proxy;
 
@@ -54,15 +55,22 @@ internal sealed class ProxyConnection : ICommandHandler, IDisposable
         }
     }
 
-    public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
+    public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, ArrivalTime arrival)
     {
         var burst = _relay.Burst;
-        if (burst.IsFull || (!burst.IsEmpty && _services.Time.GetElapsedTime(burst.First.ArrivedAt, arrivedAt) > s_longestBurst))
+        if (
+            burst.IsFull
+            || (!burst.IsEmpty && _services.Time.GetElapsedTime(burst.First.ArrivedAt, arrival.Latest) > s_longestBurst)
+        )
         {
             return false;
         }
 
-        Request request = new(_services.FindCommand(arguments[0].Span), arguments, bytes) { ArrivedAt = arrivedAt };
+        Request request = new(_services.FindCommand(arguments[0].Span), arguments, bytes)
+        {
+            ArrivedAt = arrival.Latest,
+            Uncertainty = arrival.Uncertainty,
+        };
         burst.Add(request);
         CountWrites(request);
         return true;

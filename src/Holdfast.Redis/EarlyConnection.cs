@@ -42,7 +42,7 @@ internal sealed class EarlyConnection(ClientConnection connection, Task<ServeCli
             {
                 // After a refused SELECT the connection must stay open, because phpredis would reconnect into database 0.
                 await WaitForStoreAsync(
-                    _database == RefusedSelect.NoDatabase ? s_longestOpening : limit - time.GetElapsedTime(input.ArrivedAt)
+                    _database == RefusedSelect.NoDatabase ? s_longestOpening : limit - time.GetElapsedTime(input.Arrival.Latest)
                 );
                 if (opened.IsCompleted || !isOne || !RefusedSelect.IsSelect(command))
                 {

@@ -8,6 +8,7 @@ using Holdfast.Redis.Commands;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
+using Holdfast.Threading;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Running;
 
@@ -31,6 +32,7 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
         (_dispatcher, _sessions, _connection) = (dispatcher, dispatcher.Server.Sessions, connection);
         var certificate = AccessList.CredentialOf((connection.Wire.Stream as SslStream)?.RemoteCertificate as X509Certificate2);
         WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, dispatcher.Requests, connection.Wire.HasClosed);
+        waiting.Past.DrawId();
         Client = new Client(dispatcher.Server.Clients, connection, new Login(access, certificate), _sessions, waiting);
         _pipeline = new Pipeline(dispatcher, Client, connection.Output);
     }
@@ -65,16 +67,16 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
         await served.Client.Dialect.EndAsync(connection);
     }
 
-    public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
+    public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, ArrivalTime arrival)
     {
         if (_pipeline.MustRun)
         {
             return false;
         }
 
-        if (_next is null && Client.Dialect.Admits(arguments, ref arrivedAt))
+        if (_next is null && Client.Dialect.Admits(arguments, ref arrival))
         {
-            _next = new(arguments, Client, _dispatcher.Server) { ArrivedAt = arrivedAt };
+            _next = new(arguments, Client, _dispatcher.Server) { ArrivedAt = arrival.Latest, Uncertainty = arrival.Uncertainty };
         }
 
         if (_next is not null && !_pipeline.MustRunBefore(_next))

@@ -18,18 +18,16 @@ internal enum TombstoneKind : byte
 
 /// <summary>The entry that a logout leaves in the store (docs/internals/design/transactions.md).</summary>
 /// <remarks>
-/// It is stored as a byte for its kind, and eight big-endian bytes for each of its times. A final tombstone has a key of its own,
+/// It is stored as a byte for its kind, and eight big-endian bytes for each of its numbers. A final tombstone has a key of its own,
 /// because 0.4.0 takes any entry there for final.
 /// </remarks>
 /// <param name="ArrivedAtMs">When the logout reached Holdfast, by the store's clock. A final tombstone has no time.</param>
 /// <param name="ReplacedAtMs">The arrival of the <see cref="TombstoneKind.Logout"/> that an observed one has replaced; 0 for none.</param>
-internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs = 0, long ReplacedAtMs = 0)
+/// <param name="Connection">The random id of the connection that has sent the logout; 0 for unknown. Version 0.5 ignores it.</param>
+internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs = 0, long ReplacedAtMs = 0, long Connection = 0)
 {
     /// <summary>A tombstone that is not final expires this long after its logout has arrived. No write may wait longer.</summary>
     public const long RetentionMs = 5 * TimeSpan.MillisecondsPerMinute;
-
-    private const int OneTimeBytes = 1 + sizeof(long);
-    private const int TwoTimesBytes = OneTimeBytes + sizeof(long);
 
     /// <summary>The keys of all tombstones that are not final begin with this.</summary>
     public static ReadOnlySpan<byte> KeyPrefix => "\0holdfast-ended/"u8;
@@ -38,20 +36,25 @@ internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs =
 
     /// <summary>Ignores further bytes, which a later release may add.</summary>
     public static Tombstone Decode(ReadOnlySpan<byte> value) =>
-        value.Length switch
-        {
-            < OneTimeBytes => new(TombstoneKind.Final),
-            < TwoTimesBytes => new((TombstoneKind)value[0], ReadInt64BigEndian(value[1..])),
-            _ => new((TombstoneKind)value[0], ReadInt64BigEndian(value[1..]), ReadInt64BigEndian(value[OneTimeBytes..])),
-        };
+        value.Length < OffsetOf(1)
+            ? new(TombstoneKind.Final)
+            : new((TombstoneKind)value[0], NumberAt(value, 0), NumberAt(value, 1), NumberAt(value, 2));
 
     public ReadOnlySequence<byte> Encode()
     {
-        byte[] value = new byte[TwoTimesBytes];
+        ReadOnlySpan<long> numbers = Kind == TombstoneKind.Final ? [] : [ArrivedAtMs, ReplacedAtMs, Connection];
+        byte[] value = new byte[OffsetOf(numbers.Length)];
         value[0] = (byte)Kind;
-        WriteInt64BigEndian(value.AsSpan(1), ArrivedAtMs);
-        WriteInt64BigEndian(value.AsSpan(OneTimeBytes), ReplacedAtMs);
-        int timed = ReplacedAtMs == 0 ? OneTimeBytes : TwoTimesBytes;
-        return new(value, 0, Kind == TombstoneKind.Final ? 1 : timed);
+        for (int index = 0; index < numbers.Length; index++)
+        {
+            WriteInt64BigEndian(value.AsSpan(OffsetOf(index)), numbers[index]);
+        }
+
+        return new(value);
     }
+
+    private static int OffsetOf(int number) => 1 + (number * sizeof(long));
+
+    private static long NumberAt(ReadOnlySpan<byte> value, int number) =>
+        value.Length < OffsetOf(number + 1) ? 0 : ReadInt64BigEndian(value[OffsetOf(number)..]);
 }

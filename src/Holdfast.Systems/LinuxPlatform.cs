@@ -216,7 +216,7 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         return state[0] != TcpEstablished;
     }
 
-    public override TimeSpan ReadInputAge(Socket socket)
+    public override TimeSpan? ReadInputAge(Socket socket)
     {
         // The kernel counts in ticks of up to 10 ms, and a tick can be late.
         const long MarginMs = 30;
@@ -225,7 +225,7 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         var bytes = MemoryMarshal.AsBytes(info);
         var isKnown =
             socket.AddressFamily != AddressFamily.Unix && socket.GetRawSocketOption(TcpLevel, TcpInfo, bytes) == bytes.Length;
-        return TimeSpan.FromMilliseconds(isKnown ? Math.Max(info[^1] - MarginMs, 0) : 0);
+        return isKnown ? TimeSpan.FromMilliseconds(Math.Max(info[^1] - MarginMs, 0)) : null;
     }
 
     public override void SendWithSocket(Socket channel, ReadOnlySpan<byte> datagram, Socket attached) =>

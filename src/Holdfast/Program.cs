@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli;
 using Holdfast.Hosting;
 using Holdfast.Systems;
+using Holdfast.Threading;
 
 Platform.Current.PrepareProcess(); // before any file is created, because files contain sessions
 if (args is ["serve", ..])
@@ -21,9 +22,15 @@ if (parsed.Errors.Count > 0 && RedisServerArguments.Explain(args, parsed.Unmatch
     return terminal.Fail(string.Join(Environment.NewLine, advice), ExitCode.BadConfiguration);
 }
 
+var isServer = parsed.CommandResult.Command.Name is "serve" or "proxy";
+if (isServer)
+{
+    PauseWatch.StartForProcess();
+}
+
 InvocationConfiguration invocation = new()
 {
     // The servers handle signals themselves and have their own drain time. Other commands have ten seconds to clean up.
-    ProcessTerminationTimeout = parsed.CommandResult.Command.Name is "serve" or "proxy" ? null : TimeSpan.FromSeconds(10),
+    ProcessTerminationTimeout = isServer ? null : TimeSpan.FromSeconds(10),
 };
 return await parsed.InvokeAsync(invocation);

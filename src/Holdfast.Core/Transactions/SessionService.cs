@@ -11,6 +11,7 @@ using Holdfast.Pages.Repair;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
+using Holdfast.Threading;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Running;
 using Holdfast.Users;
@@ -147,8 +148,14 @@ internal sealed class SessionService(
 
     /// <inheritdoc cref="SingleRequest.ServeAsync"/>
     /// <param name="ttl">Null for <c>default_ttl</c>.</param>
-    public ValueTask<Outcome> WriteAsync(SessionKey key, in ReadOnlySequence<byte> value, SessionTtl? ttl, Condition condition) =>
-        new SingleRequest.Write(this, key, value, ttl ?? options.Service.DefaultTtl, condition).ServeAsync();
+    /// <param name="arrival">Null for now.</param>
+    public ValueTask<Outcome> WriteAsync(
+        SessionKey key,
+        in ReadOnlySequence<byte> value,
+        SessionTtl? ttl,
+        Condition condition,
+        ArrivalTime? arrival = null
+    ) => new SingleRequest.Write(this, key, value, ttl ?? options.Service.DefaultTtl, condition, arrival).ServeAsync();
 
     /// <inheritdoc cref="SingleRequest.ServeAsync"/>
     /// <param name="origin">As <see cref="IRequester.Origin"/>.</param>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using Holdfast.Operations;
 using Holdfast.Sessions;
+using Holdfast.Threading;
 using Holdfast.Transactions.Running;
 using Holdfast.Users.History;
 
@@ -12,13 +13,14 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
 {
     private readonly Runner _runner;
 
-    private SingleRequest(SessionService service, long bytes = 0)
+    private SingleRequest(SessionService service, long bytes = 0, ArrivalTime? arrival = null)
     {
-        (ArrivedAt, Bytes) = (service.Time.GetTimestamp(), bytes);
+        (ArrivedAt, Bytes) = (arrival?.Latest ?? service.Time.GetTimestamp(), bytes);
         _runner = new(service, service.ClientWithoutWait, this);
         Transaction = new(service, bytes, _runner)
         {
             ArrivedAt = ArrivedAt,
+            Uncertainty = arrival?.Uncertainty ?? default,
             Requester = this,
             Relaxation = Relaxation.ReadThenWrite,
         };
@@ -80,8 +82,9 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
         SessionKey key,
         ReadOnlySequence<byte> value,
         SessionTtl ttl,
-        Condition condition
-    ) : SingleRequest(service, value.Length)
+        Condition condition,
+        ArrivalTime? arrival
+    ) : SingleRequest(service, value.Length, arrival)
     {
         public override async ValueTask RunAsync()
         {

@@ -114,9 +114,23 @@ internal sealed partial class Transaction
     private async ValueTask<Attempt> CheckReadsAndCommitAsync() =>
         await CheckReadsAsync() is Attempt.Conflict conflict ? conflict : await CommitAsync();
 
+    private bool HasTooOldSave(KeySlot[] slots)
+    {
+        var age = runner.Age;
+        foreach (var slot in slots)
+        {
+            if (LogoutRule.IsTooOld(age + slot.Uncertainty) && LogoutRule.IsSave(slot, runner.IsBatch))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private ValueTask<Attempt> SendAsync(KeySlot[] slots)
     {
-        if (LogoutRule.IsTooOld(runner.Age) && slots.Any(slot => LogoutRule.IsSave(slot, runner.IsBatch)))
+        if (HasTooOldSave(slots))
         {
             return new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld)));
         }

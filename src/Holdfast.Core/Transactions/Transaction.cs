@@ -38,6 +38,9 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     /// <summary>The timestamp at which the running command reached Holdfast.</summary>
     public long ArrivedAt { get; set; }
 
+    /// <inheritdoc cref="Threading.ArrivalTime.Uncertainty"/>
+    public TimeSpan Uncertainty { get; set; }
+
     /// <summary>The client of the running command.</summary>
     public IRequester Requester { get; set; } = null!;
 
@@ -215,10 +218,11 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         if (intent == Intent.Save && (slot.Intent & Intent.Save) == 0)
         {
             // Some frameworks delete a session before they save it. That is no logout.
-            (slot.ArrivedAt, slot.Leaves) = (ArrivedAt, null);
+            (slot.ArrivedAt, slot.Uncertainty, slot.Leaves) = (ArrivedAt, TimeSpan.Zero, null);
         }
 
         slot.Intent |= intent;
+        slot.Uncertainty = intent == Intent.Save && Uncertainty > slot.Uncertainty ? Uncertainty : slot.Uncertainty;
         if (intent == Intent.Save || (slot.Intent & Intent.Save) == 0)
         {
             slot.ArrivedAt = Math.Min(slot.ArrivedAt, ArrivedAt);

@@ -214,7 +214,8 @@ internal sealed class Relay : IDisposable
                 AddHeader(link, _ages.BeginAttempt(attempt, clock));
                 Amendment amendment = new(
                     _ages.FactsOf(announced, link.Name),
-                    _failover.Receipts.Ask(attempt, link, _failover.Instance)
+                    _failover.Receipts.Ask(attempt, link, _failover.Instance),
+                    announced.Uncertainty
                 );
                 if (amendment != default)
                 {
@@ -225,10 +226,10 @@ internal sealed class Relay : IDisposable
 
         foreach (var request in attempt)
         {
-            if (request.AgeFrom > announced?.AgeFrom)
+            if (announced is not null && (request.AgeFrom > announced.AgeFrom || request.Uncertainty != announced.Uncertainty))
             {
                 announced = request;
-                AddHeader(link, AgeHeader.Amend(_ages.AgeOf(request), default));
+                AddHeader(link, AgeHeader.Amend(_ages.AgeOf(request), new(Uncertainty: request.Uncertainty)));
             }
 
             if (_context.Services.Scripts.Expand(request, link) is { } expanded)

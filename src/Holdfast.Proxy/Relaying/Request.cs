@@ -25,6 +25,9 @@ internal sealed class Request
     /// <summary>The timestamp at which it reached the proxy.</summary>
     public long ArrivedAt { get; init; }
 
+    /// <inheritdoc cref="Threading.ArrivalTime.Uncertainty"/>
+    public TimeSpan Uncertainty { get; init; }
+
     /// <summary>The timestamp from which its age counts. A write must not look older than a delete before it on its connection.</summary>
     public long AgeFrom { get; set; }
 

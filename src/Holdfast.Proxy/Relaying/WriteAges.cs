@@ -78,6 +78,7 @@ internal sealed class WriteAges(TimeProvider time)
     /// <param name="first">The first command of an attempt.</param>
     public AttemptFacts FactsOf(Request first, string link) =>
         (first.IsInDoubt ? AttemptFacts.Repeats : AttemptFacts.None)
+        | (first.Uncertainty > TimeSpan.Zero && _deletedAt == long.MinValue ? AttemptFacts.HasNoEarlierLogout : AttemptFacts.None)
         | (first.ArrivedAt < LastAnswerBeside(link) ? AttemptFacts.FollowsOtherLink : AttemptFacts.None);
 
     private long LastAnswerBeside(string? link) => link == _lastAnswer.Link ? _lastAnswer.ElsewhereAt : _lastAnswer.At;

@@ -164,7 +164,11 @@ internal sealed class Batch : IWork, IDisposable
         for (; _replies < _commands.Count && _replyBytes < _transaction.HeldBytes + MaxExtraReplyBytes; _replies++)
         {
             var command = _commands[_replies];
-            (_running, _transaction.ArrivedAt) = (_replies, command.Call.ArrivedAt);
+            (_running, _transaction.ArrivedAt, _transaction.Uncertainty) = (
+                _replies,
+                command.Call.ArrivedAt,
+                command.Call.Uncertainty
+            );
             (_transaction.Requester, _transaction.Running) = (command.Call.Client, command.Operation);
             try
             {

@@ -2,6 +2,7 @@ using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
+using Holdfast.Threading;
 
 namespace Holdfast.Redis.Clients;
 
@@ -38,8 +39,8 @@ internal class Dialect
     public virtual void NoteReceiptRefused() { }
 
     /// <summary>Call this once for each command, in their order. Returns false if the command must neither run nor get a reply.</summary>
-    /// <param name="arrivedAt">The timestamp of its receive. It becomes earlier if the command has reached Holdfast earlier.</param>
-    public virtual bool Admits(Arguments command, ref long arrivedAt) => true;
+    /// <param name="arrival">That of its receive. It becomes earlier if the command has reached Holdfast earlier.</param>
+    public virtual bool Admits(Arguments command, ref ArrivalTime arrival) => true;
 
     /// <summary>As <see cref="Admits"/>, for a command that the reader has skipped for its size.</summary>
     public virtual bool AdmitsSkipped() => true;

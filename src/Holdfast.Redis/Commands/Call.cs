@@ -39,6 +39,9 @@ internal sealed class Call
     /// <summary>The timestamp at which it reached this instance or its proxy. It is never earlier than the true arrival.</summary>
     public long ArrivedAt { get; init; }
 
+    /// <inheritdoc cref="Threading.ArrivalTime.Uncertainty"/>
+    public TimeSpan Uncertainty { get; init; }
+
     /// <summary>It is set before the method of the command runs. A command about subscriptions has none outside MULTI.</summary>
     public Transaction Transaction { get; set; } = null!;
 

@@ -186,7 +186,7 @@ internal static class ProxyCommands
 
         var (key, calls) = (ReceiptLog.KeyOf(NameAt(call, 2)), call.Transaction.Calls);
         using var stored = calls.EntryOf(await calls.ReadAsync(key), key)?.Value;
-        return Reply.String(stored is null ? Receipt.None.Encode() : stored.Copy());
+        return Reply.String(stored is null ? Receipt.None.Encode() : stored.ToMemory().ToArray());
     }
 
     private static ProxyLink LinkOf(Call call) =>

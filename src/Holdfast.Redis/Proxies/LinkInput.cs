@@ -2,6 +2,7 @@ using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
+using Holdfast.Threading;
 using Holdfast.Transactions.Running;
 
 namespace Holdfast.Redis.Proxies;
@@ -25,7 +26,7 @@ internal sealed class LinkInput(
     private long _admittedAt = time.GetTimestamp();
 
     /// <summary>The commands of the last <see cref="AgeHeader"/> that are still to come.</summary>
-    private (int Count, long ReceivedAt, TimeSpan Age) _announced;
+    private (int Count, long ReceivedAt, TimeSpan Age, TimeSpan Uncertainty) _announced;
 
     private enum State
     {
@@ -42,7 +43,7 @@ internal sealed class LinkInput(
     }
 
     /// <inheritdoc cref="Clients.Dialect.Admits"/>
-    public bool Admits(Arguments command, ref long arrivedAt)
+    public bool Admits(Arguments command, ref ArrivalTime arrival)
     {
         // The arrivals do not show a freeze, because the kernel goes on receiving.
         var now = time.GetTimestamp();
@@ -60,11 +61,14 @@ internal sealed class LinkInput(
 
         if (_announced.Count > 0)
         {
-            arrivedAt = _announced.ReceivedAt - (long)(_announced.Age.TotalSeconds * time.TimestampFrequency);
+            arrival = new(
+                _announced.ReceivedAt - (long)(_announced.Age.TotalSeconds * time.TimestampFrequency),
+                _announced.Uncertainty
+            );
         }
         else if (AgeHeader.Parse(command) is { Commands: > 0 } header)
         {
-            Announce(header, arrivedAt);
+            Announce(header, arrival.Latest);
             return _state == State.Late; // only a late header runs, and so gets a reply
         }
 
@@ -95,10 +99,15 @@ internal sealed class LinkInput(
     private void Amend(AgeHeader header)
     {
         var amendment = header.Amendment;
-        _announced.Age = header.Age;
+        (_announced.Age, _announced.Uncertainty) = (header.Age, amendment.Uncertainty);
         if (amendment.ReceiptNumber != 0 && _state != State.Late)
         {
             receipts.Open(amendment.ReceiptNumber, _announced.Count);
+        }
+
+        if (amendment.Facts.HasFlag(AttemptFacts.HasNoEarlierLogout))
+        {
+            past.DrawId();
         }
 
         if (amendment.Facts.HasFlag(AttemptFacts.Repeats))
@@ -116,7 +125,7 @@ internal sealed class LinkInput(
     {
         // A delete on an abandoned link runs late. Its tombstone must not be later than the proxy dates the writes behind it.
         var deadline = long.CreateSaturating(started + (header.Deadline.TotalSeconds * time.TimestampFrequency));
-        _announced = (header.Commands, Math.Min(receivedAt, deadline), header.Age);
+        _announced = (header.Commands, Math.Min(receivedAt, deadline), header.Age, TimeSpan.Zero);
         if (_state == State.Open && receivedAt > deadline)
         {
             _state = hasClosed() ? State.Abandoned : State.Late;

@@ -8,6 +8,7 @@ using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
+using Holdfast.Threading;
 
 namespace Holdfast.Redis.Proxies;
 
@@ -43,7 +44,7 @@ internal sealed class ProxyLink(string name, LinkInput input, ReceiptLog receipt
 
     public override void NoteReceiptRefused() => receipts.IsRefused = true;
 
-    public override bool Admits(Arguments command, ref long arrivedAt) => input.Admits(command, ref arrivedAt);
+    public override bool Admits(Arguments command, ref ArrivalTime arrival) => input.Admits(command, ref arrival);
 
     public override bool AdmitsSkipped() => input.AdmitsNext();
 

@@ -4,6 +4,7 @@ using Holdfast.Limiting;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
+using Holdfast.Threading;
 
 namespace Holdfast.Redis.Sentinel;
 
@@ -65,7 +66,7 @@ internal sealed class SentinelPort(RedisOptions options, int redisPort, Func<Val
             }
         }
 
-        public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
+        public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, ArrivalTime arrival)
         {
             dialog.Answer(arguments, connection.Output);
             return true;

@@ -1,14 +1,15 @@
 using System.Buffers;
 using Holdfast.Limiting;
 using Holdfast.Sessions;
+using Holdfast.Threading;
 
 namespace Holdfast.Resp.Connections;
 
 /// <summary>The bytes of one receive, at the start of an array from the shared pool.</summary>
-internal readonly record struct Chunk(byte[] Array, int Count, long ArrivedAt)
+internal readonly record struct Chunk(byte[] Array, int Count, (ArrivalTime Any, ArrivalTime Last) Arrival)
 {
     /// <summary>Its memory, with its place in a queue.</summary>
-    public int Size => Array.Length + 48;
+    public int Size => Array.Length + 72;
 }
 
 /// <summary>The chunks that the <see cref="Receiver"/> has read, and the <see cref="CommandLoop"/> has not taken yet. Thread-safe.</summary>

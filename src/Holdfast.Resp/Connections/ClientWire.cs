@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Holdfast.Threading;
 
 namespace Holdfast.Resp.Connections;
 
@@ -11,6 +12,8 @@ internal sealed record ClientWire(Stream Stream, Func<bool> HasClosed, Action Ab
 {
     /// <summary>Null for a connection in memory.</summary>
     public Socket? Socket { get; init; }
+
+    public PauseWatch? Pauses { get; init; } = PauseWatch.OfProcess;
 
     public EndPoint? Remote { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Sessions;
+using Holdfast.Threading;
 
 namespace Holdfast.Resp.Connections;
 
@@ -11,14 +12,15 @@ internal sealed class CommandBuffer(Backlog backlog)
     private readonly List<byte[]> _retired = [];
     private byte[] _array = [];
     private int _end;
+    private (ArrivalTime Any, ArrivalTime Last) _arrival;
     private long _leftInRound;
     private ReadOnlyMemory<byte> _unread;
 
     /// <summary>The parser cuts off what it has read.</summary>
     public ref ReadOnlyMemory<byte> Unread => ref _unread;
 
-    /// <summary>The arrival of the last chunk.</summary>
-    public long ArrivedAt { get; private set; }
+    /// <summary>The arrival of the last byte that the parser has read.</summary>
+    public ArrivalTime Arrival => _unread.IsEmpty ? _arrival.Last : _arrival.Any;
 
     /// <summary>A round takes only chunks that have arrived by now, so its replies do not wait for later commands.</summary>
     public void BeginRound() => _leftInRound = Math.Min(backlog.Bytes, 2 * Receiver.MaxChunkBytes);
@@ -31,8 +33,8 @@ internal sealed class CommandBuffer(Backlog backlog)
             return false;
         }
 
-        Invariant.Check(chunk.ArrivedAt >= ArrivedAt);
-        (ArrivedAt, _leftInRound) = (chunk.ArrivedAt, _leftInRound - chunk.Size);
+        Invariant.Check(chunk.Arrival.Last.Latest >= _arrival.Last.Latest);
+        (_arrival, _leftInRound) = (chunk.Arrival, _leftInRound - chunk.Size);
         var length = _unread.Length + chunk.Count;
         if (_unread.IsEmpty)
         {

@@ -98,7 +98,7 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
             return result == RespResult.Empty;
         }
 
-        if (!handler.TryAdd(arguments, bytes, _input.ArrivedAt))
+        if (!handler.TryAdd(arguments, bytes, _input.Arrival))
         {
             Invariant.Check(!handler.IsIdle || connection.IsClosing);
             return false;

@@ -1,6 +1,7 @@
 using Holdfast.Limiting;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Threading;
 
 namespace Holdfast.Resp.Connections;
 
@@ -34,8 +35,8 @@ internal interface ICommandHandler
     /// <summary>Takes a command. Its memory is valid until the handler is idle.</summary>
     /// <returns>False if the earlier commands must run first. The loop then offers this one again.</returns>
     /// <param name="bytes">The command as the client has sent it.</param>
-    /// <param name="arrivedAt">The timestamp of its last byte, from the <see cref="ArrivalClock"/>.</param>
-    bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt);
+    /// <param name="arrival">That of its last byte, from the <see cref="ArrivalClock"/>.</param>
+    bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, ArrivalTime arrival);
 
     /// <summary>Runs some of the added commands, and writes their replies to the connection's output.</summary>
     ValueTask RunNextAsync() => default;

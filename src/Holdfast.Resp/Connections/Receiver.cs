@@ -29,7 +29,7 @@ internal sealed class Receiver(ClientConnection connection, Backlog backlog, Tim
     /// <summary>If the backlog is full and a send is blocked for this time, the client and the server wait for each other.</summary>
     private static readonly TimeSpan s_deadlock = TimeSpan.FromSeconds(3);
 
-    private readonly ArrivalClock _clock = new(connection.Wire.Socket, time);
+    private readonly ArrivalClock _clock = new(connection.Wire.Socket, time, connection.Wire.Pauses);
 
     /// <summary>The bytes since the client last paused.</summary>
     private int _burst;
@@ -64,7 +64,7 @@ internal sealed class Receiver(ClientConnection connection, Backlog backlog, Tim
                     return;
                 }
 
-                Add(new(array, count, _clock.Read()));
+                Add(new(array, count, _clock.Read(hasFilledBuffer: count == array.Length)));
                 left -= connection.State == ConnectionState.Stopping ? 1 : 0;
                 if ((backlog.Bytes > 0 || HasDiscarded) && ThreadTurn.IsOver())
                 {

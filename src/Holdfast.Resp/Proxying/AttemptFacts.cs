@@ -11,4 +11,7 @@ internal enum AttemptFacts
 
     /// <summary>Another link has run earlier commands of the client while these waited. Those may have seen a later logout.</summary>
     FollowsOtherLink = 2,
+
+    /// <summary>The logouts that this link has run so far were those of other clients.</summary>
+    HasNoEarlierLogout = 4,
 }

@@ -82,6 +82,30 @@ public sealed class OneOrderTests
         });
 
     [Theory]
+    [InlineData("SET :s 2", "DEL :s", 1)]
+    [InlineData("SET :s 2", "FLUSHDB", 1)]
+    [InlineData("DEL :y; SET :s 2", "DEL :s", 1)]
+    [InlineData("SET :s 2", "DEL :y", 0)]
+    [InlineData("DEL :s; MULTI SET :s 2, INCR :y", "GET :y", 0)]
+    [InlineData("FLUSHDB; SET :s 2", "GET :y", 0)]
+    public void After_a_pause_a_save_is_refused_if_a_logout_may_have_been_later(string held, string quick, int refusals) =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            var (paused, other) = (await site.StartAsync(), await site.UntilAllServeAsync(site.StartProxy()));
+            History history = new(site);
+            await history.SendAsync(history.Connect(paused), "SET :s 1");
+            var pause = PauseAsync(site, paused, TimeSpan.FromSeconds(1));
+            var waiting = history.SendAsync(0, held);
+            await site.PassAsync(0.3);
+            await history.SendAsync(history.Connect(other), quick);
+
+            await Task.WhenAll(history.SendAsync(0, "GET :y"), waiting, pause);
+
+            await history.CheckAsync(other);
+            Assert.Equal(refusals, history.Exchanges.Count(exchange => !exchange.HasRunWhole));
+        });
+
+    [Theory]
     [MemberData(nameof(Runs))]
     public void Random_requests_have_a_serial_order(Fault? fault, int seed) =>
         ProxySite.Run(StorageKind.Shared, seed, async site =>
@@ -93,7 +117,7 @@ public sealed class OneOrderTests
                 await history.SendAsync(history.Connect(proxies[0]), "MULTI SET :a 0, HSET :h f 0");
                 var pause = TimeSpan.FromMilliseconds(fault is null ? 3 : site.Random.Pick([5, 150]));
                 await Task.WhenAll([
-                    SufferAsync(site, fault, pause),
+                    SufferAsync(site, proxies, fault, pause),
                     .. Enumerable.Range(0, Clients).Select(_ => VisitAsync(site, history, site.Random.Pick(proxies), pause)),
                 ]);
                 await Task.WhenAll(proxies.Select(site.UntilAllServeAsync));
@@ -108,14 +132,25 @@ public sealed class OneOrderTests
             }
         });
 
-    private static async Task SufferAsync(ProxySite site, Fault? fault, TimeSpan pause)
+    private static async Task SufferAsync(ProxySite site, SimulatedProxy[] proxies, Fault? fault, TimeSpan pause)
     {
         if (fault is not null)
         {
             await site.PassAsync(site.Random.Exponential(pause) + TimeSpan.FromMilliseconds(5));
             var time = TimeSpan.FromSeconds(site.Random.Pick([0.2, 0.4, 1, 3]));
-            await site.SufferAsync(site.Random.Pick(site.Instances), fault.Value, time);
+            await (
+                fault == Fault.Freeze && site.Random.Chance(0.5)
+                    ? PauseAsync(site, site.Random.Pick(proxies), time)
+                    : site.SufferAsync(site.Random.Pick(site.Instances), fault.Value, time)
+            );
         }
+    }
+
+    private static async Task PauseAsync(ProxySite site, SimulatedProxy proxy, TimeSpan time)
+    {
+        proxy.Process.Freeze();
+        await site.PassAsync(time);
+        proxy.Process.Thaw();
     }
 
     private static async Task VisitAsync(ProxySite site, History history, SimulatedProxy proxy, TimeSpan pause)

@@ -4,6 +4,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Simulation.Tests.Proxying.World;
+using Holdfast.Threading;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Proxying;
@@ -173,9 +174,9 @@ public sealed class ReadingTests
 
         public bool IsIdle => _added.Count == 0;
 
-        public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, long arrivedAt)
+        public bool TryAdd(Arguments arguments, ReadOnlyMemory<byte> bytes, ArrivalTime arrival)
         {
-            _added.Add((arguments, arrivedAt));
+            _added.Add((arguments, arrival.Latest));
             return true;
         }
 

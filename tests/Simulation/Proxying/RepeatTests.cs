@@ -92,7 +92,7 @@ public sealed class RepeatTests
     public void The_writes_of_sessions_are_repeated_after_a_crash(string write, string check) =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
         {
-            site.Instances.ForEach(instance => instance.HasNoReceipts = true);
+            site.HasNoReceipts = true;
             var proxy = await site.StartAsync();
             var redis = proxy.Connect();
             await redis.ExpectAsync("SET a 1 -> +OK");
@@ -112,7 +112,7 @@ public sealed class RepeatTests
     public void Any_other_write_gets_INDOUBT_and_is_applied_once(string write) =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
         {
-            site.Instances.ForEach(instance => instance.HasNoReceipts = true);
+            site.HasNoReceipts = true;
             var proxy = await site.StartAsync();
             var redis = proxy.Connect();
             await redis.ExpectAsync(write == "EXEC" ? ["MULTI -> +OK", "INCR a -> +QUEUED"] : ["GET a -> $-1"]);
@@ -128,7 +128,7 @@ public sealed class RepeatTests
     public void A_counter_that_has_got_INDOUBT_does_not_count_when_its_instance_wakes_up() =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
-            site.Instances.ForEach(instance => instance.HasNoReceipts = true);
+            site.HasNoReceipts = true;
             var redis = (await site.StartAsync()).Connect();
             var suffering = site.SufferAsync(await site.InstanceOfAsync(redis), Fault.Freeze, TimeSpan.FromSeconds(10));
 
@@ -143,7 +143,7 @@ public sealed class RepeatTests
     public void A_counter_waits_for_an_instance_that_only_pauses() =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
-            site.Instances.ForEach(instance => instance.HasNoReceipts = true);
+            site.HasNoReceipts = true;
             var redis = (await site.StartAsync()).Connect();
             var suffering = site.SufferAsync(await site.InstanceOfAsync(redis), Fault.Freeze, TimeSpan.FromSeconds(1.5));
 

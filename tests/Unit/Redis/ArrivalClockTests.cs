@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Resp.Connections;
+using Holdfast.Threading;
 using Xunit;
 
 namespace Holdfast.Tests.Redis;
@@ -16,7 +16,7 @@ public sealed class ArrivalClockTests
         listener.Start();
         await using var client = await RedisSocket.ConnectAsync(new($"redis://{listener.LocalEndpoint}"));
         using var served = await listener.AcceptSocketAsync();
-        ArrivalClock clock = new(served, time);
+        ArrivalClock clock = new(served, time, pauses: null);
 
         for (var round = 0; round < 2; round++)
         {
@@ -32,9 +32,9 @@ public sealed class ArrivalClockTests
             clock.NoteResumed();
             await served.ReceiveAsync(new byte[1]);
 
-            var arrived = clock.Read();
+            var arrived = clock.Read().Last.Latest;
 
-            Assert.InRange(arrived, sent, clock.Read());
+            Assert.InRange(arrived, sent, clock.Read().Last.Latest);
             return arrived < resumed;
         }
     }

@@ -41,11 +41,12 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
                 new(Logouts.Tombstones.KeyOfFlush(database), [], ArrivalOf(arrivedAt))
                 {
                     Leaves = LogoutRule.TombstoneAfter(Slots),
+                    Connection = Runner.Client.Past.Id,
                 }
             );
         }
 
-        if (Tombstones.Count > 0 && IsHeldUp(arrivedAt))
+        if (HasHeldUpSave())
         {
             var byDatabase = Slots.Where(slot => IsSave(slot)).GroupBy(slot => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
             foreach (var writes in byDatabase.Where(writes => !Flushed.Contains(writes.Key)))
@@ -53,6 +54,19 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
                 Tombstones.Add(new(Logouts.Tombstones.KeyOfFlush(writes.Key), [.. writes], ArrivalOf(arrivedAt)));
             }
         }
+    }
+
+    private bool HasHeldUpSave()
+    {
+        foreach (var slot in Slots)
+        {
+            if (IsSave(slot) && IsHeldUp(slot))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private async ValueTask<WriteResult> SendWithCareAsync(bool afterConflict)

@@ -46,21 +46,28 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
 
     protected bool IsSave(KeySlot slot) => LogoutRule.IsSave(slot, runner.IsBatch);
 
-    protected bool IsHeldUp(long arrivedAt) =>
-        runner.HasWaited || runner.Client.Past.IsRepeat(arrivedAt) || LogoutRule.IsLate(service.Time.GetElapsedTime(arrivedAt));
+    protected bool IsHeldUp(KeySlot save) =>
+        runner.HasWaited
+        || runner.Client.Past.IsRepeat(save.ArrivedAt)
+        || LogoutRule.IsLate(service.Time.GetElapsedTime(save.ArrivedAt) + save.Uncertainty);
 
     protected Verdict Judge(KeySlot save, Tombstone tombstone)
     {
         var earliestPlace = Math.Max(save.ArrivedAt, runner.Client.Past.LastUseOf(save.Key));
+
+        // A logout of the same connection has come first, whatever the clocks say.
+        var uncertainty =
+            tombstone.Connection != 0 && tombstone.Connection == runner.Client.Past.Id ? TimeSpan.Zero : save.Uncertainty;
         var verdict = LogoutRule.Judge(
             tombstone,
             Arrival.Of(save.ArrivedAt, service.Time, service.Store),
             save.Dependency == Dependency.None && HasSeparateKeys
                 ? Arrival.Of(earliestPlace, service.Time, service.Store).LatestMs
                 : null,
-            IsHeldUp(save.ArrivedAt)
+            IsHeldUp(save),
+            uncertainty
         );
-        return verdict == Verdict.Refuse && IsKeyByKey ? Verdict.Drop : verdict;
+        return verdict == Verdict.Refuse && IsKeyByKey && uncertainty == TimeSpan.Zero ? Verdict.Drop : verdict;
     }
 
     /// <summary>Adds the tombstones that concern a key.</summary>
@@ -74,6 +81,7 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
                 new(key, checksWrite ? [slot] : [], ArrivalOf(slot.ArrivedAt))
                 {
                     Leaves = slot.Leaves,
+                    Connection = runner.Client.Past.Id,
                     LookBackMs = slot.Leaves is null ? 0 : LogoutRule.LookBackMs(hasFoundKey: !slot.StaysMissing),
                 }
             );

@@ -43,7 +43,8 @@ internal static class LogoutRule
     public static bool IsTooOld(TimeSpan age) => age.TotalMilliseconds > Tombstone.RetentionMs;
 
     /// <param name="fitsFromMs">The whole request, with its replies, fits before a logout that is later than this. Null if it fits nowhere.</param>
-    public static Verdict Judge(Tombstone tombstone, Arrival save, long? fitsFromMs, bool isHeldUp)
+    /// <param name="uncertainty">How much earlier the save may have arrived. A logout within that time cannot drop it, and refuses it.</param>
+    public static Verdict Judge(Tombstone tombstone, Arrival save, long? fitsFromMs, bool isHeldUp, TimeSpan uncertainty)
     {
         var placeMs = tombstone.Kind == TombstoneKind.Observed ? tombstone.ReplacedAtMs : tombstone.ArrivedAtMs;
         if (tombstone.Kind == TombstoneKind.Final || (fitsFromMs is { } fromMs && IsAfter(placeMs, fromMs, save.NowMs)))
@@ -51,7 +52,9 @@ internal static class LogoutRule
             return Verdict.Drop;
         }
 
-        return isHeldUp && IsAfter(tombstone.ArrivedAtMs, save.LatestMs, save.NowMs) ? Verdict.Refuse : Verdict.Store;
+        return isHeldUp && IsAfter(tombstone.ArrivedAtMs, save.LatestMs - (long)uncertainty.TotalMilliseconds, save.NowMs)
+            ? Verdict.Refuse
+            : Verdict.Store;
     }
 
     /// <summary>A logout that finds no key may repeat one that has just deleted it. It must read a tombstone of up to this age.</summary>

@@ -21,7 +21,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
     {
         foreach (var slot in Slots)
         {
-            Plan(slot, checksWrite: afterConflict && IsSave(slot) && IsHeldUp(slot.ArrivedAt));
+            Plan(slot, checksWrite: afterConflict && IsSave(slot) && IsHeldUp(slot));
         }
 
         return Tombstones.Count == 0 ? SendSessionsAsync() : SendInStepsAsync();
@@ -110,7 +110,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         CancellationToken token
     )
     {
-        if (!IsHeldUp(write.ArrivedAt))
+        if (!IsHeldUp(write))
         {
             return null;
         }

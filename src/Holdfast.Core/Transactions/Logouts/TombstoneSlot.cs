@@ -18,6 +18,9 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
     /// <summary>The tombstone that the commit leaves; null for none.</summary>
     public TombstoneKind? Leaves { get; init; }
 
+    /// <inheritdoc cref="Tombstone.Connection"/>
+    public long Connection { get; init; }
+
     /// <inheritdoc cref="LogoutRule.LookBackMs" path="/summary"/>
     public long LookBackMs { get; init; }
 
@@ -38,6 +41,9 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
     /// <summary>The change of the tombstone's entry. Its condition fails if another logout has come in between.</summary>
     public Change ToChange(TimeSpan finalTtl) => IsFinal ? ToFinalChange(finalTtl) : ToTimedChange();
 
+    private long UncertaintyMs() =>
+        (long)(writes is [var only] ? only.Uncertainty : writes.Max(write => write.Uncertainty)).TotalMilliseconds;
+
     private Change ToFinalChange(TimeSpan ttl)
     {
         if (Leaves is not null)
@@ -53,7 +59,7 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
     private Change ToTimedChange()
     {
         // Each side takes the bound that favours the write, so a clock's error never drops a write that came after the logout.
-        var timeMs = Leaves is null ? arrival.LatestMs : arrival.EarliestMs;
+        var timeMs = Leaves is null ? arrival.LatestMs - UncertaintyMs() : arrival.EarliestMs;
         if (Found is { } found && LogoutRule.IsAfter(found.ArrivedAtMs, timeMs, _readAtMs))
         {
             // The later tombstone stays. A write that it has spared must still notice the next logout.
@@ -75,7 +81,7 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
         {
             Basis = _basis,
             IgnoresUpToMs = Found is null ? timeMs - LookBackMs + Tombstone.RetentionMs : 0,
-            Value = Leaves is { } kind ? LogoutRule.Replace(Found, new(kind, timeMs)).Encode() : default,
+            Value = Leaves is { } kind ? LogoutRule.Replace(Found, new(kind, timeMs, Connection: Connection)).Encode() : default,
             EndsAtMs = timeMs + Tombstone.RetentionMs,
         };
     }

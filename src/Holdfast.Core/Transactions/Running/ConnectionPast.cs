@@ -16,6 +16,12 @@ internal sealed class ConnectionPast
     private long _lastUseOfAny = long.MinValue;
     private long _repeatedUpTo = long.MinValue;
 
+    /// <summary>Marks the tombstones of this connection. It is 0 for the HTTP requests, which have no order among them.</summary>
+    public long Id { get; private set; }
+
+    /// <summary>Call this for each new client of the connection.</summary>
+    public void DrawId() => Id = Random.Shared.NextInt64(1, long.MaxValue);
+
     public long LastUseOf(SessionKey key)
     {
         lock (_lock)

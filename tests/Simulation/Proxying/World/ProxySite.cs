@@ -56,6 +56,9 @@ internal sealed class ProxySite : IDisposable
     /// <summary>The instances behind the name <c>store</c>; null while it cannot be resolved.</summary>
     public List<SimulatedInstance>? Name { get; set; }
 
+    /// <summary>Whether the instances report no receipts, as 0.5.0.</summary>
+    public bool HasNoReceipts { get; set; }
+
     public TimeSpan Now => Scheduler.Now;
 
     public string Log => string.Join('\n', _log.Lines);

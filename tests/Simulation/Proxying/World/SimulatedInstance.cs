@@ -9,6 +9,7 @@ using Holdfast.Resp.Connections;
 using Holdfast.Simulation.Tests.Client;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Tests.Health;
+using Holdfast.Threading;
 using Holdfast.Values;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
@@ -41,9 +42,6 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
 
     /// <summary>Whether it reports no clock, and refuses the age of a write, as 0.4.0.</summary>
     public bool TakesNoAges { get; set; }
-
-    /// <summary>Whether it reports no receipts, as 0.5.0.</summary>
-    public bool HasNoReceipts { get; set; }
 
     /// <summary>False keeps its next process out of the list of peers, as when writes hang.</summary>
     public bool WritesItsRow { get; set; } = true;
@@ -120,7 +118,10 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         _connections.Add(stream);
         running.Process.Start(async () =>
         {
-            ClientWire wire = new(stream, () => stream.HasPeerClosed, stream.Dispose, running.Closing.Token);
+            ClientWire wire = new(stream, () => stream.HasPeerClosed, stream.Dispose, running.Closing.Token)
+            {
+                Pauses = running.Pauses,
+            };
             await (
                 RejectsHandshakes
                     ? Task.CompletedTask
@@ -186,6 +187,8 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         MeasuredMeters Meters
     )
     {
+        public PauseWatch Pauses { get; } = Process.WatchPauses();
+
         public CancellationTokenSource Closing { get; } = new();
     }
 }

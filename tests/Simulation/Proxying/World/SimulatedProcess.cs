@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Holdfast.Lab.Simulation;
+using Holdfast.Threading;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
 
@@ -64,6 +65,21 @@ internal sealed class SimulatedProcess : SynchronizationContext
 
     /// <summary>Starts work. Its failure ends the simulation.</summary>
     public void Start(Func<Task> work) => Post(_ => _ = ReportAsync(work), null);
+
+    /// <summary>Starts the heartbeat of a server.</summary>
+    public PauseWatch WatchPauses()
+    {
+        PauseWatch pauses = new(Time);
+        Start(async () =>
+        {
+            while (true)
+            {
+                await Task.Delay(PauseWatch.BeatInterval, Time);
+                pauses.Beat(Time.GetTimestamp());
+            }
+        });
+        return pauses;
+    }
 
     public void Freeze() => IsFrozen = true;
 

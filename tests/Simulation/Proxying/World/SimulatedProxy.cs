@@ -6,6 +6,7 @@ using Holdfast.Proxy;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
 using Holdfast.Resp.Connections;
+using Holdfast.Threading;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
 
@@ -14,11 +15,13 @@ internal sealed class SimulatedProxy : INetwork
 {
     private readonly ProxySite _site;
     private readonly Cable _loopback;
+    private readonly PauseWatch _pauses;
 
     public SimulatedProxy(ProxySite site, HoldfastOptions options)
     {
         (_site, _loopback, Process) = (site, site.CreateCable(), site.CreateProcess());
         Process.ClockOffset = TimeSpan.FromDays(1) + (1000 * site.Now); // no two machines have started together
+        _pauses = Process.WatchPauses();
         Services = new(
             options.Proxy,
             options.Redis,
@@ -59,6 +62,7 @@ internal sealed class SimulatedProxy : INetwork
         {
             ClientWire wire = new(served, () => served.HasPeerClosed, served.Dispose, Stopping: default)
             {
+                Pauses = _pauses,
                 Remote = from is null ? null : new IPEndPoint(from, 0),
             };
             await ClientConnection.RunAsync(wire, Process.Time, connection => ProxyConnection.ServeAsync(Services, connection));
@@ -86,7 +90,7 @@ internal sealed class SimulatedProxy : INetwork
         {
             (near.Rewrite, far.Rewrite) = (Replace("AGE", "XXX"), Replace("uptime", "xxxxxx"));
         }
-        else if (instance.HasNoReceipts)
+        else if (_site.HasNoReceipts)
         {
             far.Rewrite = Replace("hasReceipts", "xxxxxxxxxxx");
         }

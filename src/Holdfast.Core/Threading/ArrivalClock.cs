@@ -1,0 +1,104 @@
+using System.Net.Sockets;
+using Holdfast.Systems;
+
+namespace Holdfast.Threading;
+
+/// <summary>Tells when the bytes of one connection arrived. <see cref="ArrivalTime.Latest"/> never goes backwards.</summary>
+/// <remarks>
+/// Usually that is the time of the receive. After a pause, the bytes may have waited in the kernel, so the clock asks the kernel. A process
+/// that has received nothing from any client for a while was frozen, was starting, or has time for that system call.
+/// <para>
+/// Linux tells only when a TCP connection last got data. So the bytes before the last one may have arrived at any time of the pause.
+/// On Unix sockets, macOS and Windows, that holds for the last byte too.
+/// </para>
+/// </remarks>
+/// <param name="pauses">Null if nothing watches this process.</param>
+internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch? pauses)
+{
+    private static readonly long s_millisecond = TimeProvider.System.TimestampFrequency / 1000;
+    private static readonly long s_shortestSilence = 50 * s_millisecond;
+
+    /// <summary>Within this time after a pause, the process has accepted and read all that waited.</summary>
+    private static readonly TimeSpan s_longestCatchUp = TimeSpan.FromSeconds(1);
+
+    /// <summary>After this time, bytes count as new unless the kernel says that they have waited.</summary>
+    private static readonly TimeSpan s_usualCatchUp = TimeSpan.FromMilliseconds(100);
+
+    private static long s_lastReceive;
+    private static long s_silenceEnded;
+
+    private long _resumed;
+    private long _arrived;
+
+    /// <summary>The last pause that a receive has seen, and whether bytes of that pause may still wait.</summary>
+    private (Pause? Pause, bool HasMore) _seen;
+
+    /// <summary>Notes that this connection is read again, after it had no room.</summary>
+    public void NoteResumed() => _resumed = time.GetTimestamp();
+
+    /// <summary>Call this right after a receive. Returns the arrival of any of its bytes, and that of its last byte.</summary>
+    /// <param name="hasFilledBuffer">Whether the receive may have left bytes behind.</param>
+    public (ArrivalTime Any, ArrivalTime Last) Read(bool hasFilledBuffer = false)
+    {
+        var now = time.GetTimestamp();
+        var pause = FindUnreadPause(now);
+
+        // The kernel's answer fits only the system's clock.
+        var asksKernel = socket is not null && time == TimeProvider.System && (MayHaveWaited(now) || pause is not null);
+        var (age, hasMore) = asksKernel ? AskKernel(socket!) : default;
+        _arrived = Math.Max(
+            _arrived,
+            age is null ? now : time.GetTimestamp() - ((long)age.Value.TotalMilliseconds * s_millisecond)
+        );
+        if (pause is null)
+        {
+            return (new(_arrived), new(_arrived));
+        }
+
+        var hasWaited = _seen.Pause == pause || age > TimeSpan.Zero || time.GetElapsedTime(pause.Ended, now) < s_usualCatchUp;
+        _seen = (pause, hasWaited && (hasMore || hasFilledBuffer));
+        ArrivalTime any = new(
+            _arrived,
+            hasWaited && _arrived > pause.Began ? time.GetElapsedTime(pause.Began, _arrived) : default
+        );
+        var knowsLast = age is not null && !_seen.HasMore;
+        return (any, knowsLast ? new(_arrived, age > TimeSpan.Zero ? Platform.InputAgeError : default) : any);
+    }
+
+    /// <summary>A client may have closed its socket, and its write still runs.</summary>
+    private static (TimeSpan? Age, bool HasMore) AskKernel(Socket socket)
+    {
+        try
+        {
+            return (Platform.Current.ReadInputAge(socket), socket.Available > 0);
+        }
+        catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
+        {
+            return default;
+        }
+    }
+
+    private Pause? FindUnreadPause(long now) =>
+        pauses?.Beat(now) is { } pause
+        && time.GetElapsedTime(pause.Ended, now) < s_longestCatchUp
+        && (_seen.Pause != pause || _seen.HasMore)
+            ? pause
+            : null;
+
+    private bool MayHaveWaited(long now)
+    {
+        var silence = now - Volatile.Read(ref s_lastReceive);
+        if (silence > s_shortestSilence)
+        {
+            Volatile.Write(ref s_silenceEnded, now);
+        }
+
+        if (silence > s_millisecond) // all socket threads share this field, so write it rarely
+        {
+            Volatile.Write(ref s_lastReceive, now);
+        }
+
+        var resumed = Math.Max(_resumed, Volatile.Read(ref s_silenceEnded));
+        return _arrived < resumed && time.GetElapsedTime(resumed, now) < s_longestCatchUp;
+    }
+}

@@ -1,0 +1,53 @@
+namespace Holdfast.Threading;
+
+/// <summary>A time in which a process has stood still. Both ends are timestamps.</summary>
+internal sealed record Pause(long Began, long Ended);
+
+/// <summary>Tells a process that has stood still from one that was idle, by a gap in its heartbeat. Thread-safe.</summary>
+internal sealed class PauseWatch(TimeProvider time)
+{
+    public static readonly TimeSpan BeatInterval = TimeSpan.FromMilliseconds(25);
+
+    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>All socket threads share the last beat, so they write it rarely.</summary>
+    private static readonly TimeSpan s_resolution = TimeSpan.FromMilliseconds(1);
+
+    private readonly Lock _lock = new();
+    private long _lastBeat = time.GetTimestamp();
+    private volatile Pause? _last;
+
+    /// <summary>Null before <see cref="StartForProcess"/>.</summary>
+    public static PauseWatch? OfProcess { get; private set; }
+
+    /// <summary>The heartbeat has a thread of its own, because a busy thread pool does not hold up the sockets.</summary>
+    public static void StartForProcess()
+    {
+        var watch = OfProcess = new(TimeProvider.System);
+        new Thread(watch.BeatForever) { IsBackground = true, Name = "holdfast beat" }.UnsafeStart();
+    }
+
+    /// <summary>Notes that the process runs, and returns its last pause; null for none.</summary>
+    public Pause? Beat(long now)
+    {
+        if (time.GetElapsedTime(Volatile.Read(ref _lastBeat), now) >= s_resolution)
+        {
+            lock (_lock)
+            {
+                _last = time.GetElapsedTime(_lastBeat, now) >= s_shortestPause ? new(_lastBeat, now) : _last;
+                Volatile.Write(ref _lastBeat, Math.Max(_lastBeat, now));
+            }
+        }
+
+        return _last;
+    }
+
+    private void BeatForever()
+    {
+        while (true)
+        {
+            Thread.Sleep(BeatInterval);
+            Beat(time.GetTimestamp());
+        }
+    }
+}
