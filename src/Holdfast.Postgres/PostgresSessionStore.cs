@@ -20,6 +20,11 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private static readonly TimeSpan s_flushPatience = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_chorePatience = TimeSpan.FromSeconds(30);
 
+    /// <summary>A locked database is no outage, so a commit waits for it beyond <c>postgres.timeout</c>.</summary>
+    private static readonly TimeSpan s_blockedTimeout = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan s_blockedPause = TimeSpan.FromMilliseconds(25);
+
     /// <summary>A key that no request can name: it is neither UTF-8 nor of a database.</summary>
     private static readonly SessionKey s_readinessKey = new((byte[])[0xFE]);
 
@@ -316,8 +321,30 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         }
 
         WriteResult result = await commit.Task.ConfigureAwait(false);
+        if (result == SentBatch.Blocked && !commit.WasBlocked)
+        {
+            return await ResendWhileBlockedAsync(commit, cancellationToken).ConfigureAwait(false);
+        }
+
         _recent.NoteCommit(commit.Changes, result, NowMs);
         return result.IsOutage() && commit.Sent is var (batch, place) ? ResultOf(batch, place, result) : result;
+    }
+
+    /// <summary>The commit waits here and not in the server, so the connections stay free for other databases.</summary>
+    private async Task<WriteResult> ResendWhileBlockedAsync(Commit first, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            Commit again = new(first.Changes, WaitingFor(first.Waiting.Patience)) { WasBlocked = true };
+            WriteResult result = await SendAsync(again, cancellationToken).ConfigureAwait(false);
+            TimeSpan waited = Hosts.Now - first.Waiting.Began;
+            if (result != SentBatch.Blocked || waited >= s_blockedTimeout + _options.Timeout)
+            {
+                return result;
+            }
+
+            await Task.Delay(s_blockedPause + (waited / 20), _time, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>The result of a commit that was sent: what its receipt says, or else a doubt.</summary>

@@ -36,6 +36,16 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
             Code = "OOM",
         };
 
+    public static OperationException TooManyKeys(Limit limit) =>
+        new(
+            $"the request has more keys than fit into {limit.Setting} ({limit.Most}): send them in smaller parts",
+            Outcome.Invalid,
+            limit.Refusal
+        )
+        {
+            Code = "OOM",
+        };
+
     /// <summary>For a limit that has no setting.</summary>
     /// <param name="cause">Has nothing that a client sent.</param>
     public static OperationException Beyond(string cause, string remedy) =>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
@@ -203,11 +204,22 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     {
         if (_slots.Find(key) is not { } slot)
         {
+            CheckKeyCount(_slots.Count + 1);
             Hold(_slots.Count == 0 ? 0 : SlotBytes);
             _slots.Add(slot = new KeySlot(key));
         }
 
         return slot;
+    }
+
+    /// <summary>Such a request would find no room on an idle instance either. A batch is split instead.</summary>
+    private void CheckKeyCount(long keys)
+    {
+        var (limit, bytes) = (service.Limits.BufferedBytes, keys * SlotBytes);
+        if (bytes > BufferBudget.ExemptBytes && !runner.IsBatch && limit.Refuses(bytes + borrowedBytes + (limit.Most / 8)))
+        {
+            throw OperationException.TooManyKeys(limit);
+        }
     }
 
     private KeySlot SlotOfWrite(SessionKey key, Intent intent)

@@ -1,3 +1,4 @@
+using Holdfast.Postgres.Tables;
 using Holdfast.Sessions;
 
 namespace Holdfast.Postgres.Requests;
@@ -23,6 +24,16 @@ internal sealed class Commit(RowChange[] changes, Waiting waiting)
 
     /// <summary>Null as long as PostgreSQL cannot have got it. After <see cref="Withdraw"/>, it does not change.</summary>
     public (SentBatch Batch, int Place)? Sent { get; private set; }
+
+    /// <summary>Whether an earlier attempt was <see cref="SentBatch.Blocked"/>, perhaps only for another commit of its batch.</summary>
+    public bool WasBlocked { get; init; }
+
+    /// <summary>Equal for commits that need the locks of the same databases.</summary>
+    public string DatabaseLocks =>
+        string.Join(
+            ' ',
+            changes.Where(change => change.NeedsLock).Select(change => RowKeys.DatabaseLockOf(change.Key)).Distinct()
+        );
 
     public bool Flushes => changes is [{ Kind: ChangeKind.Flush }, ..];
 

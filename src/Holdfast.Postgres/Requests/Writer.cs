@@ -52,7 +52,7 @@ internal sealed class Writer(
     private long _batch;
     private SentBatch? _inDoubt;
 
-    /// <summary>A flush can take minutes, so it comes last and alone.</summary>
+    /// <summary>A flush can take minutes, so it comes last and alone. Blocked commits must not block those of other databases.</summary>
     public async Task SendAsync(List<Commit> batch)
     {
         if (batch.Exists(commit => commit.Resolves is not null))
@@ -64,9 +64,14 @@ internal sealed class Writer(
             batch = batch.FindAll(commit => commit.Resolves is null);
         }
 
-        if (batch.FindAll(commit => !commit.Flushes) is [_, ..] quick)
+        if (batch.FindAll(commit => !commit.Flushes && !commit.WasBlocked) is [_, ..] quick)
         {
             await SendTogetherAsync(quick).ConfigureAwait(false);
+        }
+
+        foreach (var blocked in batch.FindAll(commit => commit.WasBlocked).GroupBy(commit => commit.DatabaseLocks))
+        {
+            await SendTogetherAsync([.. blocked]).ConfigureAwait(false);
         }
 
         foreach (Commit flush in batch.Where(commit => commit.Flushes))
@@ -268,7 +273,9 @@ internal sealed class Writer(
             Value(primary.Answer.Timeline!.Value),
             Value(nowMs()),
             Value(locked.Select(change => RowKeys.DatabaseLockOf(change.Key)).Distinct().Order().ToArray()),
-            Value(locksDatabases),
+            locksDatabases
+                ? Value(true)
+                : new NpgsqlParameter { NpgsqlDbType = NpgsqlTypes.NpgsqlDbType.Boolean, Value = DBNull.Value },
             Value(locksDatabases ? [] : locked.Select(change => RowKeys.LockOf(change.Key)).Order().ToArray()),
             Value(lastChanges),
             Value(deadlinesMs),

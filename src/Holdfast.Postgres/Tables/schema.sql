@@ -53,7 +53,8 @@ END $$;
 -- Applies a batch of commits in order. Each one is applied whole or not at all.
 -- kinds: 0 check, 1 put, 2 delete, 3 renew, 4 flush. conditions: 0 always, 1 absent, 2 present, 3 same value, 4 unchanged.
 -- With a negative basis end, an entry that ends by that time counts as absent. That skips the tombstones of earlier logouts.
--- Returns for each commit: 0 done, 1 a condition failed on a live entry, 2 on a missing one, 3 too late.
+-- Returns for each commit: 0 done, 1 a condition failed on a live entry, 2 on a missing one, 3 too late, 4 blocked.
+-- If locks_databases is null, a batch does not wait for a database that another one has locked. All its commits are then blocked.
 CREATE OR REPLACE FUNCTION holdfast_commit(
   writer_id bigint, batch_number bigint, timeline bigint, now_ms bigint,
   databases integer[], locks_databases boolean, key_locks bigint[],
@@ -68,6 +69,7 @@ DECLARE
   outcome smallint;
   first_change integer := 1;
   live record;
+  is_blocked boolean := false;
   backwards constant boolean := current_setting('holdfast.dead_rows', true) IS NOT DISTINCT FROM 'many';
   own_keys constant bytea := decode('10', 'hex');
   high_keys constant bytea := decode('ff', 'hex');  -- the databases from 16 on
@@ -93,6 +95,10 @@ BEGIN
   -- Rows cannot lock a key that is absent. All writers take these locks in one order, so there is no deadlock.
   IF locks_databases THEN
     PERFORM pg_advisory_xact_lock('holdfast_entries'::regclass::integer, number) FROM unnest(databases) number;
+  ELSIF locks_databases IS NULL THEN
+    PERFORM FROM unnest(databases) number WHERE NOT pg_try_advisory_xact_lock_shared('holdfast_entries'::regclass::integer, number);
+    is_blocked := FOUND;
+    PERFORM pg_advisory_xact_lock(number) FROM unnest(key_locks) number WHERE NOT is_blocked;
   ELSE
     PERFORM pg_advisory_xact_lock_shared('holdfast_entries'::regclass::integer, number) FROM unnest(databases) number;
     PERFORM pg_advisory_xact_lock(number) FROM unnest(key_locks) number;
@@ -107,7 +113,7 @@ BEGIN
 
   FOR c IN 1..cardinality(last_changes) LOOP
     -- Its client has got an error, and may have logged out since.
-    outcome := CASE WHEN date_part('epoch', clock_timestamp()) * 1000 > deadlines_ms[c] THEN 3 ELSE 0 END;
+    outcome := CASE WHEN date_part('epoch', clock_timestamp()) * 1000 > deadlines_ms[c] THEN 3 WHEN is_blocked THEN 4 ELSE 0 END;
 
     FOR i IN first_change..last_changes[c] LOOP
       CONTINUE WHEN outcome <> 0 OR conditions[i] = 0
@@ -167,7 +173,7 @@ BEGIN
   RETURN results;
 END $$;
 
-COMMENT ON FUNCTION holdfast_commit IS 'revision 5';
+COMMENT ON FUNCTION holdfast_commit IS 'revision 6';
 
 -- Default privileges can have given the new tables to other roles, as to "anon" on Supabase.
 DO $$
