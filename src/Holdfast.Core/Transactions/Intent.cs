@@ -26,4 +26,7 @@ internal enum Intent : byte
 
     /// <summary>It has taken items out of a collection, as a logout does with an index.</summary>
     Remove = 64,
+
+    /// <summary>Its script has found the client's own token in the key. A delete then releases a lock, and is no logout.</summary>
+    Unlock = 128,
 }

@@ -74,7 +74,9 @@ internal sealed partial class Transaction
             slot.DeletedBy = null;
         }
 
-        NoteLogout(slot, LogoutRule.TombstoneOfDelete(slot, drains: hasRead && valueRead != EntryKind.Bytes));
+        var unlocks = slot.Intent.HasFlag(Intent.Unlock) && _slots.Count == 1;
+        slot.DeletedBy = unlocks ? null : slot.DeletedBy; // a lock needs no history
+        NoteLogout(slot, unlocks ? null : LogoutRule.TombstoneOfDelete(slot, drains: hasRead && valueRead != EntryKind.Bytes));
         return existed;
     }
 

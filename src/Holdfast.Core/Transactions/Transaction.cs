@@ -105,11 +105,11 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     }
 
     /// <summary>Says that a script or MULTI has read or watched a key. Later changes of the key may depend on that read.</summary>
-    public void NoteSeen(SessionKey key)
+    public void NoteSeen(SessionKey key, bool isOwnLock = false)
     {
         if (_slots.Find(key) is { Change: not ChangeKind.Put } slot)
         {
-            slot.Intent |= Intent.Look;
+            slot.Intent |= isOwnLock ? Intent.Look | Intent.Unlock : Intent.Look;
         }
     }
 

@@ -215,7 +215,7 @@ internal sealed class Call
             var reply = await nested.Command!.RunAsync(nested);
             for (var key = 0; key < nested.KeyCount && operation.HasFlag(Operation.Read); key++)
             {
-                Transaction.NoteSeen(nested.KeyAt(key));
+                Transaction.NoteSeen(nested.KeyAt(key), isOwnLock: nested.Command.Name == "GET" && IsToken(reply));
             }
 
             return reply;
@@ -236,6 +236,14 @@ internal sealed class Call
             Server.Sessions.Refusals.Report(refusal, Client.Address, Client.Login.IsComplete);
         }
     }
+
+    /// <summary>Whether this is a script with one key and one argument, and the reply is that argument.</summary>
+    private bool IsToken(in Reply reply) =>
+        Command!.Has(Traits.RunsScript)
+        && Arguments.Count == 5
+        && Arguments.Is(2, "1"u8)
+        && !reply.Bytes.IsEmpty
+        && reply.Bytes.Span.SequenceEqual(Arguments[4].Span);
 
     /// <summary>A string can be a hash too.</summary>
     private static TCollection? CollectionOf<TCollection>(EntryValue? value)

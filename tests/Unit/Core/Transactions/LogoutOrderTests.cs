@@ -41,6 +41,21 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("token", ":1")]
+    [InlineData("other", ":0")]
+    public async Task A_script_that_deletes_its_own_token_releases_a_lock_and_is_no_logout(string argument, string exists)
+    {
+        await AskAsync("SET s token");
+
+        await RaceAsync(
+            () => AskAsync("SET s late"),
+            () => AskAsync($"EVAL redis.call('GET',KEYS[1])redis.call('DEL',KEYS[1]) 1 s {argument}")
+        );
+
+        Assert.Equal(exists, await AskAsync("EXISTS s"));
+    }
+
+    [Theory]
     [InlineData("MSET other 1 s late", "DEL s", "-")]
     [InlineData("MSET other 1 s late", "GETDEL s", "-")]
     [InlineData("SET s late KEEPTTL", "RENAME s new", "-")]
