@@ -33,7 +33,7 @@ internal sealed class Day(TimeSpan pause) : IDisposable
         foreach (Framework framework in frameworks)
         {
             Application application = await framework.Create(new Uri("redis://127.0.0.1:0")); // each event has its own store
-            application.Setup = "usual";
+            application.Setup = framework.Setup;
             application.HasLowPriority = StoreComesFirst;
             application.Workers = Crowd.ActiveUsers + 8; // also for the latecomers, and for a login
             _applications.Add((framework, application));

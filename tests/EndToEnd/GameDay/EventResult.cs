@@ -49,13 +49,13 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
         where late.Count > 0
         select $"{Event.Name}, {column.Key}: after {Event.MustBeOverAfter?.TotalSeconds} s, {Describe(late)}";
 
-    /// <summary>A page may fail only for a command that could not be repeated, and an orderly stop leaves none.</summary>
+    /// <summary>A page may fail only for a command that has no receipt, and could not be repeated.</summary>
     private IEnumerable<string> NoticedBehindProxy
     {
         get
         {
             var promised = Outcomes.Where(column => Event.BehindProxy?.Spares(column.Key) is true).ToList();
-            var excused = Event.BehindProxy is { IsOrderly: false } ? Proxy!.InDoubt : 0;
+            var excused = Event.BehindProxy is { MayBeInDoubt: true } ? Proxy!.InDoubt : 0;
             var areTooMany = promised.Sum(column => column.Value.Failed.Count) > excused;
             return from column in promised
                 where column.Value.LoggedOut > 0 || (areTooMany && column.Value.Failed.Count > 0)

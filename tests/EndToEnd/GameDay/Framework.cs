@@ -69,10 +69,25 @@ internal sealed partial record Framework(
         },
     ];
 
+    /// <summary>They lock the session in each page, which is not their default.</summary>
+    public static IReadOnlyList<Framework> WithLocks { get; } =
+    [
+        .. from usual in All
+        where usual.Name is "php" or "laravel"
+        select usual with
+        {
+            Name = $"{usual.Name}-locks",
+            Title = $"{usual.Title} with locks",
+            Setup = "locks",
+        },
+    ];
+
+    public string Setup { get; private init; } = "usual";
+
     /// <summary>Whether its Redis client waits for a reply for longer than PostgreSQL is away.</summary>
     public bool WaitsForStore { get; init; } = true;
 
-    public static Framework Named(string name) => Assert.Single(All, framework => framework.Name == name);
+    public static Framework Named(string name) => Assert.Single(All.Concat(WithLocks), framework => framework.Name == name);
 
     private static string Source(string file) => RepositoryRoot.Combine("tests", "EndToEnd", "GameDay", "Applications", file);
 

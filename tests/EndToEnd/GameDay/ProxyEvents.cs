@@ -4,9 +4,9 @@ using static Holdfast.Acceptance.RealNodes.RunClock;
 namespace Holdfast.Acceptance.GameDay;
 
 /// <summary>What holds for the users of an event behind the proxy.</summary>
-/// <param name="IsOrderly">Whether no page may fail at all.</param>
+/// <param name="MayBeInDoubt">Whether a page may fail for an INDOUBT. Otherwise none may fail at all.</param>
 /// <param name="ServesWithinASecond">Otherwise commands wait for longer than Rails does.</param>
-internal sealed record ProxyPromise(bool IsOrderly, bool ServesWithinASecond)
+internal sealed record ProxyPromise(bool MayBeInDoubt, bool ServesWithinASecond)
 {
     public bool Spares(string framework) => ServesWithinASecond || framework != Framework.Named("rails").Title;
 }
@@ -40,7 +40,7 @@ internal static class ProxyEvents
             }
         ) with
         {
-            BehindProxy = new(isOrderly, ServesWithinASecond: false),
+            BehindProxy = new(MayBeInDoubt: false, ServesWithinASecond: false),
         };
 
     private static Event OfPackage(string name, string title, string[] command) =>
@@ -51,7 +51,7 @@ internal static class ProxyEvents
             store => store.EndProcessAsync(command)
         ) with
         {
-            BehindProxy = new(IsOrderly: name == "restart", ServesWithinASecond: true),
+            BehindProxy = new(MayBeInDoubt: false, ServesWithinASecond: true),
         };
 
     private static IEnumerable<Event> OfTwo(string storageName, string storageTitle, Func<ICuttableStorage> create)
@@ -89,7 +89,7 @@ internal static class ProxyEvents
                 }
             ) with
             {
-                BehindProxy = new(IsOrderly: name == "stops", ServesWithinASecond: true),
+                BehindProxy = new(MayBeInDoubt: storageName == "cassandra" && name != "stops", ServesWithinASecond: true),
             };
     }
 

@@ -64,6 +64,20 @@ public sealed class WholeDayTests
         Assert.True(problems.Length == 0, $"{string.Join('\n', problems)}\n\n{ResultTable.Format(results, versions, pause)}");
     }
 
+    [Fact]
+    public async Task No_page_with_a_lock_fails_when_an_instance_dies_or_freezes()
+    {
+        using Day day = new(pause: TimeSpan.FromSeconds(0.1)) { StoreComesFirst = true };
+        await day.AddAsync(Framework.WithLocks);
+        foreach (var name in (string[])["proxy-crash", "proxy-postgres-dies", "proxy-postgres-freezes"])
+        {
+            var result = await day.PlayAsync(Event.Named(name));
+
+            string[] problems = [.. result.Losses, .. result.Disruptions, .. result.FalseAlarms];
+            Assert.True(problems.Length == 0, string.Join('\n', problems));
+        }
+    }
+
     private static void Report(EventResult result)
     {
         var failures =

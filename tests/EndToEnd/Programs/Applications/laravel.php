@@ -1,5 +1,6 @@
 <?php
 // Laravel with sessions in database 0 and its cache in database 1, as in a new Laravel project. With SETUP=usual, logins have no limit.
+// With SETUP=locks, each page also locks its session.
 use Illuminate\Http\Request;
 use Illuminate\Support\Facades\{Cache, Facade, Route};
 
@@ -42,13 +43,16 @@ function page(): string
 }
 
 Route::middleware(Illuminate\Session\Middleware\StartSession::class)->group(function () {
-    Route::get('/', fn () => page());
+    $home = Route::get('/', fn () => page());
+    if (getenv('SETUP') === 'locks') {
+        $home->block(600, 2);
+    }
 
     Route::post('/login', function (Request $request) {
         session()->regenerate(true);
         session(['user' => $request->input('user'), 'items' => 0]);
         return page();
-    })->middleware(getenv('SETUP') === 'usual' ? [] : Illuminate\Routing\Middleware\ThrottleRequests::class . ':5,60'); // five in an hour
+    })->middleware(in_array(getenv('SETUP'), ['usual', 'locks']) ? [] : Illuminate\Routing\Middleware\ThrottleRequests::class . ':5,60'); // five in an hour
 
     Route::post('/add', function () {
         usleep(20_000); // without a lock, parallel requests now overwrite each other
