@@ -1,15 +1,14 @@
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Redis;
+using Holdfast.Acceptance.Released;
 using Xunit;
 
 namespace Holdfast.Acceptance.Proxying;
 
-/// <summary>Instances and proxies of 0.4.0 beside those of this build, as during an upgrade.</summary>
+/// <summary>Instances and proxies of released versions beside those of this build, as during an upgrade.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
-    private const string Variable = "HOLDFAST_TEST_RELEASED_PROGRAM";
-
     private static readonly (string, string)[] s_common =
     [
         ("HOLDFAST__ADMIN__LISTEN_PORT", "0"),
@@ -17,14 +16,16 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
         Waits.Longest,
     ];
 
-    [Fact]
-    public async Task Each_proxy_serves_from_an_instance_of_the_other_release_and_nothing_is_refused()
+    [Theory]
+    [InlineData("0.4.0", 1)]
+    [InlineData("0.5.0", 0)]
+    public async Task Each_proxy_serves_from_an_instance_of_the_other_release_and_nothing_is_refused(string version, int warnings)
     {
-        var released = FindReleased();
+        var released = ReleasedProgram.Find(version);
         using TemporaryFolder folder = new();
         var (url, _) = await postgres.NewSchemaAsync();
 
-        await using var oldInstance = StartReleased(url, folder);
+        await using var oldInstance = StartReleased(released, url, folder);
         var (_, oldAdmin) = await oldInstance.ServingAsync();
         await using var newProxy = await ProxyProcess.StartAsync([oldInstance.Redis!], Waits.Longest);
         await using var newInstance = await HoldfastProcess.StartOnPostgresAsync(url, HoldfastProcess.LongPostgresTimeout);
@@ -45,10 +46,9 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
             Assert.Equal([":0", "+OK", ":1"], await page.PipelineAsync("DBSIZE", "SET s again", "EXISTS s"));
         }
 
-        Assert.Contains(
-            "Upgrade all instances",
-            Assert.Single((await proxyToBoth.ReadStatusAsync()).Warnings),
-            StringComparison.Ordinal
+        Assert.Equal(warnings, (await proxyToBoth.ReadStatusAsync()).Warnings.Count);
+        Assert.All((await proxyToBoth.ReadStatusAsync()).Warnings, warning =>
+            Assert.Contains("Upgrade all instances", warning, StringComparison.Ordinal)
         );
         Assert.DoesNotMatch(
             "(?i)\"level\":\"error\"",
@@ -72,7 +72,7 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
         await using var client = await RedisSocket.ConnectAsync(current.Redis!);
         await Eventually.TrueAsync(() => CreateAsync("paged"), "pages");
 
-        await using var old = StartReleased(url, folder);
+        await using var old = StartReleased(ReleasedProgram.Find("0.4.0"), url, folder);
         await old.ServingAsync();
         await using var oldClient = await RedisSocket.ConnectAsync(old.Redis!);
         await Eventually.TrueAsync(async () => !await CreateAsync("packed"), "one entry");
@@ -101,16 +101,9 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
         }
     }
 
-    private static string FindReleased()
-    {
-        var released = Environment.GetEnvironmentVariable(Variable);
-        Assert.SkipUnless(File.Exists(released), $"{Variable} names no holdfast of version 0.4.0");
-        return released;
-    }
-
-    private static Testing.HoldfastProcess StartReleased(string url, TemporaryFolder folder) =>
+    private static Testing.HoldfastProcess StartReleased(string program, string url, TemporaryFolder folder) =>
         Testing.HoldfastProcess.StartLine(
-            [FindReleased(), "serve"],
+            [program, "serve"],
             folder.Path,
             [
                 .. s_common,

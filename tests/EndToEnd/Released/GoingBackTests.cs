@@ -6,15 +6,12 @@ namespace Holdfast.Acceptance.Released;
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class GoingBackTests
 {
-    private const string Variable = "HOLDFAST_TEST_RELEASED_PROGRAM";
-
     private static readonly (string, string) s_redis = ("HOLDFAST__REDIS__LISTEN_PORT", "0");
 
     [Fact]
     public async Task The_old_program_refuses_pages_and_restores_the_backup_of_packed_collections()
     {
-        var released = Environment.GetEnvironmentVariable(Variable);
-        Assert.SkipUnless(File.Exists(released), $"{Variable} names no holdfast of version 0.4.0");
+        var released = ReleasedProgram.Find("0.4.0");
         using TemporaryFolder folder = new();
         await using (var paging = await HoldfastProcess.StartAsync(folder.Combine("data"), environment: s_redis))
         {
