@@ -214,7 +214,10 @@ public sealed class StorageWaitTests
         var questions = 0;
         ValueTask<WriteResult> Resolve(CancellationToken token) =>
             new(++questions < 3 ? s_away.InDoubt(Resolve) : WriteResult.Ok);
-        server.Store.Intercept = _ => new(questions == 0 ? s_away.InDoubt(Resolve) : WriteResult.Ok);
+        var isRead = false; // a write that a slow machine has held up first looks for a logout
+        server.Store.Asked = _ => isRead = true;
+        server.Store.Intercept = _ =>
+            new(!Interlocked.Exchange(ref isRead, false) && questions == 0 ? s_away.InDoubt(Resolve) : WriteResult.Ok);
 
         Assert.Equal(Ok, await client.AskAsync("SET", "k", "v"));
 
