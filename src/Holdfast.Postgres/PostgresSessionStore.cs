@@ -20,11 +20,6 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private static readonly TimeSpan s_flushPatience = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_chorePatience = TimeSpan.FromSeconds(30);
 
-    /// <summary>A locked database is no outage, so a commit waits for it beyond <c>postgres.timeout</c>.</summary>
-    private static readonly TimeSpan s_blockedTimeout = TimeSpan.FromSeconds(30);
-
-    private static readonly TimeSpan s_blockedPause = TimeSpan.FromMilliseconds(25);
-
     /// <summary>A key that no request can name: it is neither UTF-8 nor of a database.</summary>
     private static readonly SessionKey s_readinessKey = new((byte[])[0xFE]);
 
@@ -42,6 +37,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private readonly Gatherer<Commit, WriteResult> _commits;
     private readonly RecentEntries _recent = new();
     private readonly Task _background;
+    private bool _isLocking;
 
     /// <summary>Begins to connect. Calls wait for a primary within their time.</summary>
     /// <param name="options">The configuration of the store.</param>
@@ -176,7 +172,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             rows[index] = RowChange.Of(changes.Span[index], _ids, nowMs);
         }
 
-        return CommitAsync(rows, cancellationToken);
+        return CommitAsync(rows, callerWaits: changes.Span is [{ CallerWaits: true }, ..], cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -210,7 +206,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             .. changes.Select(change => RowChange.Of(change, _ids, NowMs)),
             .. entries.Select(entry => RowChange.Of(database, entry)),
         ];
-        return CommitAsync(rows, cancellationToken);
+        return CommitAsync(rows, callerWaits: false, cancellationToken);
     }
 
     long? ISealedImport.CollectionOf(SealedEntry entry) => EntrySeal.CollectionOf(entry.Bytes);
@@ -282,11 +278,14 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         return select(snapshot);
     }
 
-    private ValueTask<WriteResult> CommitAsync(RowChange[] rows, CancellationToken cancellationToken)
+    private ValueTask<WriteResult> CommitAsync(RowChange[] rows, bool callerWaits, CancellationToken cancellationToken)
     {
         TimeSpan patience = rows is [{ Kind: ChangeKind.Flush }, ..] ? s_flushPatience : _options.Timeout;
         patience += TimeSpan.FromSeconds(rows.Length / 1000); // a removal of many items rewrites thousands of pages
-        return SendAsync(new Commit(rows, WaitingFor(patience)), cancellationToken);
+        Commit commit = new(rows, WaitingFor(patience)) { CallerWaits = callerWaits };
+        return callerWaits && commit.LocksDatabases
+            ? new(SendLockingAsync(commit, cancellationToken))
+            : SendAsync(commit, cancellationToken);
     }
 
     private Waiting WaitingFor(TimeSpan patience) => new(Hosts.Now, patience, _options.CompletesInline);
@@ -321,7 +320,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         }
 
         WriteResult result = await commit.Task.ConfigureAwait(false);
-        if (result == SentBatch.Blocked && !commit.WasBlocked)
+        if (result == LockedDatabase.Result && !commit.WasBlocked)
         {
             return await ResendWhileBlockedAsync(commit, cancellationToken).ConfigureAwait(false);
         }
@@ -335,15 +334,33 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     {
         while (true)
         {
-            Commit again = new(first.Changes, WaitingFor(first.Waiting.Patience)) { WasBlocked = true };
+            Commit again = new(first.Changes, first.Waiting) { WasBlocked = true };
             WriteResult result = await SendAsync(again, cancellationToken).ConfigureAwait(false);
-            TimeSpan waited = Hosts.Now - first.Waiting.Began;
-            if (result != SentBatch.Blocked || waited >= s_blockedTimeout + _options.Timeout)
+            TimeSpan pause = LockedDatabase.PauseAfter(Hosts.Now - first.Waiting.Began);
+            if (result != LockedDatabase.Result || first.CallerWaits || Hosts.Now + (2 * pause) >= first.Waiting.Deadline)
             {
                 return result;
             }
 
-            await Task.Delay(s_blockedPause + (waited / 20), _time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(pause, _time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Such commits take turns, so that they leave a connection to the other writes.</summary>
+    private async Task<WriteResult> SendLockingAsync(Commit commit, CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _isLocking, true))
+        {
+            return LockedDatabase.Result;
+        }
+
+        try
+        {
+            return await SendAsync(commit, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Volatile.Write(ref _isLocking, false);
         }
     }
 

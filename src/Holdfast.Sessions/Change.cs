@@ -75,6 +75,12 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for a record or a page, which only goes with another key of the same commit. That key's lock covers it.</summary>
     internal bool IsRecord { get; init; }
 
+    /// <summary>True for a proxy's receipt. A store that would apply it apart from the other changes reports a conflict instead.</summary>
+    internal bool IsReceipt { get; init; }
+
+    /// <summary>For the first change of a commit: true if the caller itself waits for a <see cref="LockedDatabase"/>.</summary>
+    internal bool CallerWaits { get; init; }
+
     /// <summary>True for the delete of a key that seemed missing. To its clients, it changes nothing.</summary>
     internal bool IsPrecaution { get; init; }
 

@@ -18,9 +18,6 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
     private static readonly long s_millisecond = TimeProvider.System.TimestampFrequency / 1000;
     private static readonly long s_shortestSilence = 50 * s_millisecond;
 
-    /// <summary>Within this time after a pause, the process has accepted and read all that waited.</summary>
-    private static readonly TimeSpan s_longestCatchUp = TimeSpan.FromSeconds(1);
-
     /// <summary>After this time, bytes count as new unless the kernel says that they have waited.</summary>
     private static readonly TimeSpan s_usualCatchUp = TimeSpan.FromMilliseconds(100);
 
@@ -29,6 +26,7 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
 
     private long _resumed;
     private long _arrived;
+    private long _drained;
 
     /// <summary>The last pause that a receive has seen, and whether bytes of that pause may still wait.</summary>
     private (Pause? Pause, bool HasMore) _seen;
@@ -56,11 +54,10 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
         }
 
         var hasWaited = _seen.Pause == pause || age > TimeSpan.Zero || time.GetElapsedTime(pause.Ended, now) < s_usualCatchUp;
+        var earliest = Math.Max(pause.Began, _drained);
         _seen = (pause, hasWaited && (hasMore || hasFilledBuffer));
-        ArrivalTime any = new(
-            _arrived,
-            hasWaited && _arrived > pause.Began ? time.GetElapsedTime(pause.Began, _arrived) : default
-        );
+        _drained = _seen.HasMore ? _drained : now;
+        ArrivalTime any = new(_arrived, hasWaited && _arrived > earliest ? time.GetElapsedTime(earliest, _arrived) : default);
         var knowsLast = age is not null && !_seen.HasMore;
         return (any, knowsLast ? new(_arrived, age > TimeSpan.Zero ? Platform.InputAgeError : default) : any);
     }
@@ -80,7 +77,7 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
 
     private Pause? FindUnreadPause(long now) =>
         pauses?.Beat(now) is { } pause
-        && time.GetElapsedTime(pause.Ended, now) < s_longestCatchUp
+        && time.GetElapsedTime(pause.Ended, now) < PauseWatch.LongestCatchUp
         && (_seen.Pause != pause || _seen.HasMore)
             ? pause
             : null;
@@ -99,6 +96,6 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
         }
 
         var resumed = Math.Max(_resumed, Volatile.Read(ref s_silenceEnded));
-        return _arrived < resumed && time.GetElapsedTime(resumed, now) < s_longestCatchUp;
+        return _arrived < resumed && time.GetElapsedTime(resumed, now) < PauseWatch.LongestCatchUp;
     }
 }

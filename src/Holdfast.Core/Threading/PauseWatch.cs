@@ -8,6 +8,9 @@ internal sealed class PauseWatch(TimeProvider time)
 {
     public static readonly TimeSpan BeatInterval = TimeSpan.FromMilliseconds(25);
 
+    /// <summary>Within this time after a pause, the process has accepted and read all that waited.</summary>
+    public static readonly TimeSpan LongestCatchUp = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>All socket threads share the last beat, so they write it rarely.</summary>
@@ -15,6 +18,7 @@ internal sealed class PauseWatch(TimeProvider time)
 
     private readonly Lock _lock = new();
     private long _lastBeat = time.GetTimestamp();
+    private long _firstEnded;
     private volatile Pause? _last;
 
     /// <summary>Null before <see cref="StartForProcess"/>.</summary>
@@ -34,12 +38,23 @@ internal sealed class PauseWatch(TimeProvider time)
         {
             lock (_lock)
             {
-                _last = time.GetElapsedTime(_lastBeat, now) >= s_shortestPause ? new(_lastBeat, now) : _last;
+                _last = time.GetElapsedTime(_lastBeat, now) >= s_shortestPause ? PauseUntil(now) : _last;
                 Volatile.Write(ref _lastBeat, Math.Max(_lastBeat, now));
             }
         }
 
         return _last;
+    }
+
+    /// <summary>A pause right after another one prolongs it, because bytes of the first may still wait.</summary>
+    private Pause PauseUntil(long now)
+    {
+        var prolongs =
+            _last is not null
+            && time.GetElapsedTime(_last.Ended, _lastBeat) < s_shortestPause
+            && time.GetElapsedTime(_firstEnded, _lastBeat) < LongestCatchUp;
+        _firstEnded = prolongs ? _firstEnded : now;
+        return new(prolongs ? _last!.Began : _lastBeat, now);
     }
 
     private void BeatForever()

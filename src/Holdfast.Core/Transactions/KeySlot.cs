@@ -73,7 +73,7 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>The timestamp at which the first save since the key's last logout reached Holdfast. Without one, that of the logout or first write.</summary>
     public long ArrivedAt { get; set; } = long.MaxValue;
 
-    /// <summary>How much earlier than <see cref="ArrivedAt"/> a save may have arrived, because it has waited through a pause.</summary>
+    /// <summary>How much earlier than <see cref="ArrivedAt"/> the save or logout may have arrived, because it has waited through a pause.</summary>
     public TimeSpan Uncertainty { get; set; }
 
     /// <summary>The tombstone that its logout leaves; null for none.</summary>

@@ -94,6 +94,12 @@ internal sealed partial class Transaction
             return new(Conflict());
         }
 
+        if (_hasPublished && Changes <= Changes.OptionalRenewals && runner.Work.NeedsReceipts)
+        {
+            OnlyPublishes = true;
+            Require(Changes.Deletes);
+        }
+
         if (HasUncheckedReads && Changes <= Changes.OptionalRenewals) // no commit has to succeed
         {
             return CheckReadsAndCommitAsync();
@@ -148,6 +154,9 @@ internal sealed partial class Transaction
         int[] flushed = _flushes is null ? [] : [.. _flushes.Keys];
         _commit = isAtomic
             ? new AtomicCommit(service, runner, slots, flushed, needsReceipts ? runner.Work.ListReceipts() : [])
+            {
+                RunnerWaits = Changes > Changes.OptionalRenewals,
+            }
             : new StepwiseCommit(service, runner, slots, flushed);
         _commit.UnsentRecords = ListRecords(slots);
         return ConcludeAsync(_commit.SendAsync(_hadConflict));

@@ -144,6 +144,7 @@ internal sealed partial class Transaction
     private void NoteLogout(KeySlot slot, TombstoneKind? tombstone)
     {
         (slot.Intent, slot.ArrivedAt) = ((slot.Intent & ~Intent.Save) | Intent.LogOut, ArrivedAt);
+        slot.Uncertainty = Uncertainty;
         if (service.Tombstones.AreLeft && slot.Leaves != TombstoneKind.Logout)
         {
             slot.Leaves = tombstone ?? slot.Leaves;

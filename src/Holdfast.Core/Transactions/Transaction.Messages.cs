@@ -18,6 +18,9 @@ internal sealed partial class Transaction
     /// <summary>Whether a client has published one of the messages. Nobody waits for key events alone.</summary>
     private bool _hasPublished;
 
+    /// <summary>Whether the commit only keeps a proxy from sending the messages twice. Its receipt must not say that they have left.</summary>
+    public bool OnlyPublishes { get; private set; }
+
     private Broker Broker => service.Broker;
 
     /// <summary>Returns the number of receivers.</summary>
@@ -30,7 +33,6 @@ internal sealed partial class Transaction
 
         Queue(new(channel.Copy(), payload.ToArray()));
         _hasPublished = true;
-        Require(runner.Work.NeedsReceipts ? Changes.Deletes : Changes.None); // without a commit, the proxy could send it twice
         return receivers;
     }
 
@@ -66,7 +68,7 @@ internal sealed partial class Transaction
         var result = sending.IsCompleted ? await sending : StoreCalls.Stopped;
 
         // After a commit, the client needs its replies more than an error. The broker tells the operator of the loss.
-        return result.Status == StoreStatus.Ok || HasSentCommit ? null : new(StoreOperation.Write, result);
+        return result.Status == StoreStatus.Ok || (HasSentCommit && !OnlyPublishes) ? null : new(StoreOperation.Write, result);
     }
 
     private void NoteDelete(SessionKey key)

@@ -273,7 +273,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         (_collections, _pageBytes) = (null, 0);
         (_flushes, _heldBytes, _writtenBytes, _replyBytes, _moments) = (null, 0, 0, 0, 0);
         (_messages, _audience, _commit, Changes) = (null, null, null, Changes.None);
-        _isStale = _hasPublished = HasUncheckedReads = CreatesWithoutCondition = false;
+        _isStale = _hasPublished = OnlyPublishes = HasUncheckedReads = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }
 }

@@ -41,7 +41,11 @@ internal sealed class MirroringRoute(
     public async ValueTask<WriteResult> CommitAsync(Change[] changes, CancellationToken cancellationToken)
     {
         var checksFence =
-            record.MayBeFenced || (store.Supports(Need.MultiKeyCommits) && Array.Exists(changes, PutsLargeCollection));
+            record.MayBeFenced
+            || (
+                store.Supports(Need.MultiKeyCommits)
+                && Array.Exists(changes, change => change.IsReceipt || PutsLargeCollection(change))
+            );
         var isAtomic = checksFence && store.Supports(Need.MultiKeyCommits);
         var result = await store.CommitAsync(checksFence ? [.. changes, record.IsUnfenced] : changes, cancellationToken);
         return await FinishAsync(result, cancellationToken);

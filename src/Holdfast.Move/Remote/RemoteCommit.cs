@@ -10,10 +10,12 @@ internal static class RemoteCommit
     /// <summary>Whether only the store to which a move forwards can take these changes.</summary>
     public static bool NeedsOtherStore(Change[] changes) => Array.Exists(changes, change => change.Basis.Value is RemoteEntry);
 
-    /// <summary>Whether the changes have read or write a root, whose pages only the own store has.</summary>
+    /// <summary>Whether the changes have read or write a root, whose pages only the own store has, or include a receipt.</summary>
     public static bool NeedsOwnStore(Change[] changes) =>
         Array.Exists(changes, change =>
-            change.EntryKind.IsPaged() || (change.Basis.Kind.IsPaged() && change.Basis.Value is not RemoteEntry)
+            change.IsReceipt
+            || change.EntryKind.IsPaged()
+            || (change.Basis.Kind.IsPaged() && change.Basis.Value is not RemoteEntry)
         );
 
     /// <summary>The checks, the edits, and then the renames. The other changes follow those.</summary>

@@ -25,7 +25,7 @@ internal sealed class Commit(RowChange[] changes, Waiting waiting)
     /// <summary>Null as long as PostgreSQL cannot have got it. After <see cref="Withdraw"/>, it does not change.</summary>
     public (SentBatch Batch, int Place)? Sent { get; private set; }
 
-    /// <summary>Whether an earlier attempt was <see cref="SentBatch.Blocked"/>, perhaps only for another commit of its batch.</summary>
+    /// <summary>Whether an earlier attempt has met a <see cref="LockedDatabase"/>, perhaps only for another commit of its batch.</summary>
     public bool WasBlocked { get; init; }
 
     /// <summary>Equal for commits that need the locks of the same databases.</summary>
@@ -34,6 +34,12 @@ internal sealed class Commit(RowChange[] changes, Waiting waiting)
             ' ',
             changes.Where(change => change.NeedsLock).Select(change => RowKeys.DatabaseLockOf(change.Key)).Distinct()
         );
+
+    /// <inheritdoc cref="Change.CallerWaits"/>
+    public bool CallerWaits { get; init; }
+
+    public bool LocksDatabases =>
+        Flushes || (Keys > Writer.KeyLocksMax && changes.Count(change => change.NeedsLock) > Writer.KeyLocksMax);
 
     public bool Flushes => changes is [{ Kind: ChangeKind.Flush }, ..];
 

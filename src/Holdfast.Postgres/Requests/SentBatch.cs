@@ -10,10 +10,6 @@ internal sealed class SentBatch(long writer, long number, int commits)
 
     private short[]? _outcomes;
 
-    /// <summary>The result of a commit that has changed nothing, and should be sent again soon.</summary>
-    public static WriteResult Blocked { get; } =
-        WriteResult.Unavailable("a flush, or a write of many keys, has locked the database");
-
     public long Writer => writer;
 
     public long Number => number;
@@ -36,7 +32,7 @@ internal sealed class SentBatch(long writer, long number, int commits)
             0 => WriteResult.Ok,
             1 => WriteResult.Exists,
             2 => WriteResult.NotFound,
-            4 => Blocked,
+            4 => LockedDatabase.Result,
             _ => WriteResult.Unavailable("the write did not reach PostgreSQL before its deadline"),
         };
 }

@@ -30,7 +30,7 @@ internal sealed class Writer(
 ) : ISender<Commit>
 {
     /// <summary>All sessions of a server share a few thousand locks. A larger batch locks its databases instead.</summary>
-    private const int KeyLocksMax = 256;
+    public const int KeyLocksMax = 256;
 
     /// <summary>Old versions of a receipt stay while a long transaction runs, and each one makes the next update slower.</summary>
     private const int BatchesPerId = 1000;

@@ -28,6 +28,7 @@ internal sealed class Relay : IDisposable
     private readonly Failover _failover;
     private readonly OwnReplies _own;
     private readonly WriteAges _ages;
+    private readonly AttemptWriter _writer;
 
     /// <summary>The commands that the link has got, and not answered.</summary>
     private int _underWay;
@@ -39,6 +40,7 @@ internal sealed class Relay : IDisposable
         _ages = new(services.Time);
         _watch = new(_context);
         _failover = new(_context, _watch);
+        _writer = new(_context, _failover, _ages);
         _own = new(_context, _failover);
     }
 
@@ -186,61 +188,7 @@ internal sealed class Relay : IDisposable
             request.WasSent = true;
         }
 
-        AddToLink(link);
-    }
-
-    private static void AddHeader(Link link, AgeHeader header)
-    {
-        Span<byte> bytes = stackalloc byte[AgeHeader.Size];
-        header.Write(bytes);
-        link.Add(bytes);
-    }
-
-    private void AddToLink(Link link)
-    {
-        var attempt = _burst.Pending[.._underWay];
-        foreach (var request in attempt)
-        {
-            request.Place = null;
-        }
-
-        Request? announced = null;
-        if (_burst.Repeat != Repeat.Freely && !_failover.Fencing.IsDue)
-        {
-            _failover.Fencing.AddWindow(link, _failover.Instance, _burst.Pending.Length);
-            if (_failover.Instance.ClockOf(link) is { } clock)
-            {
-                announced = _burst.First;
-                AddHeader(link, _ages.BeginAttempt(attempt, clock));
-                Amendment amendment = new(
-                    _ages.FactsOf(announced, link.Name),
-                    _failover.Receipts.Ask(attempt, link, _failover.Instance),
-                    announced.Uncertainty
-                );
-                if (amendment != default)
-                {
-                    AddHeader(link, AgeHeader.Amend(_ages.AgeOf(announced), amendment));
-                }
-            }
-        }
-
-        foreach (var request in attempt)
-        {
-            if (announced is not null && (request.AgeFrom > announced.AgeFrom || request.Uncertainty != announced.Uncertainty))
-            {
-                announced = request;
-                AddHeader(link, AgeHeader.Amend(_ages.AgeOf(request), new(Uncertainty: request.Uncertainty)));
-            }
-
-            if (_context.Services.Scripts.Expand(request, link) is { } expanded)
-            {
-                link.Add(expanded);
-            }
-            else
-            {
-                link.Add(request.Bytes.Span);
-            }
-        }
+        _writer.Write(link, _underWay);
     }
 
     /// <summary>
@@ -288,7 +236,7 @@ internal sealed class Relay : IDisposable
             if (AgeHeader.AsksForResend(reply.Span, link.Name))
             {
                 _ages.NoteMissedDeadline();
-                AddToLink(link);
+                _writer.Write(link, _underWay);
             }
             else if (link.Process.Length == 0 && ProxyErrors.IsOldOutage(reply.Span))
             {

@@ -201,7 +201,10 @@ internal sealed class Batch : IWork, IDisposable
             .. _commands[.._replies]
                 .GroupBy(
                     command => command.Call.Client,
-                    command => command.Failure is { } error ? Reply.Error(error.Message) : command.Reply
+                    command =>
+                        _transaction.OnlyPublishes ? Reply.Sequence()
+                        : command.Failure is { } error ? Reply.Error(error.Message)
+                        : command.Reply
                 )
                 .Select(replies => replies.Key.Dialect.ReceiptOf(replies, replies.Key.IsResp3, _transaction.NowMs))
                 .OfType<Change>(),

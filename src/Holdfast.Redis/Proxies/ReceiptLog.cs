@@ -58,6 +58,7 @@ internal sealed class ReceiptLog(string link)
         {
             Value = new(receipt.Encode()),
             EndsAtMs = nowMs + (long)Receipt.Ttl.TotalMilliseconds,
+            IsReceipt = true,
             IsRecord = true, // the lock of the link's fence covers it
         };
     }

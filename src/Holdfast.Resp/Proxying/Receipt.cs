@@ -7,7 +7,7 @@ namespace Holdfast.Resp.Proxying;
 /// <summary>The replies of one attempt, up to its last commit. That commit stores the receipt, so later commands have changed nothing.</summary>
 /// <remarks>It is stored as a RESP array of strings: the number in four little-endian bytes, and then each reply.</remarks>
 /// <param name="Attempt">The number that the proxy has given the attempt on its link.</param>
-/// <param name="Replies">An empty one stands for a reply that was too large.</param>
+/// <param name="Replies">An empty one stands for a reply that was too large, or not yet certain.</param>
 internal sealed record Receipt(uint Attempt, IReadOnlyList<ReadOnlyMemory<byte>> Replies)
 {
     /// <summary>An attempt has at most this many commands.</summary>

@@ -87,6 +87,7 @@ public sealed class OneOrderTests
     [InlineData("DEL :y; SET :s 2", "DEL :s", 1)]
     [InlineData("SET :s 2", "DEL :y", 0)]
     [InlineData("DEL :s; MULTI SET :s 2, INCR :y", "GET :y", 0)]
+    [InlineData("DEL :s; MULTI SET :s 2, INCR :y", "DEL :s", 1)]
     [InlineData("FLUSHDB; SET :s 2", "GET :y", 0)]
     public void After_a_pause_a_save_is_refused_if_a_logout_may_have_been_later(string held, string quick, int refusals) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>

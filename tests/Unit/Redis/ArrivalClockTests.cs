@@ -1,12 +1,30 @@
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Threading;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Holdfast.Tests.Redis;
 
 public sealed class ArrivalClockTests
 {
+    [Fact]
+    public void Two_pauses_in_a_row_count_as_one_for_a_connection_that_was_not_read_between_them()
+    {
+        FakeTimeProvider time = new();
+        PauseWatch pauses = new(time);
+        var (read, unread) = (new ArrivalClock(null, time, pauses), new ArrivalClock(null, time, pauses));
+
+        time.Advance(TimeSpan.FromSeconds(5));
+        Assert.Equal(5, read.Read().Any.Uncertainty.TotalSeconds);
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(
+            [1, 6, 0],
+            new[] { read, unread, unread }.Select(clock => clock.Read().Any.Uncertainty.TotalSeconds).ToList()
+        );
+    }
+
     [Fact]
     public async Task Bytes_that_have_waited_in_the_kernel_get_an_earlier_time_but_none_before_their_send()
     {

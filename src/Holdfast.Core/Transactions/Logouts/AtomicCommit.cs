@@ -14,6 +14,9 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
     /// <summary>The receipt of a logout may use the disk's reserve. A larger one could use it up.</summary>
     private const int MaxReceiptBytesInReserve = 256;
 
+    /// <inheritdoc cref="Change.CallerWaits"/>
+    public bool RunnerWaits { get; init; }
+
     private bool OnlyRemoves => Array.TrueForAll(Slots, static slot => !slot.Stores || slot.OnlyShrinks);
 
     private bool LeavesTombstones => Tombstones.Exists(static slot => slot.Leaves is not null);
@@ -93,7 +96,8 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
     private async ValueTask<WriteResult> SendOnFullDiskAsync(WriteResult refusal)
     {
         var hadTombstones = LeavesTombstones;
-        var result = Array.Exists(receipts, static receipt => receipt.Value.Length > MaxReceiptBytesInReserve)
+        var freesSpace = Flushed.Length > 0 || Array.Exists(Slots, static slot => slot.Change != ChangeKind.Check);
+        var result = Array.Exists(receipts, receipt => !freesSpace || receipt.Value.Length > MaxReceiptBytesInReserve)
             ? refusal
             : await SendWithoutAsync(slot => slot.Leaves is not (null or TombstoneKind.Final));
         if (result.Status == StoreStatus.OutOfSpace && receipts.Length > 0)
@@ -149,6 +153,11 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
                 .. Slots.Where(slot => slot.Stores).SelectMany(slot => slot.Paged?.Changes ?? []),
                 .. Slots.Select(slot => slot.ChangedCollection).OfType<long>().Select(Runner.Lease.ChangeFor),
             ];
+        }
+
+        if (changes.Length > 0)
+        {
+            changes[0] = changes[0] with { CallerWaits = RunnerWaits };
         }
 
         return changes;

@@ -82,7 +82,9 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
                 {
                     Leaves = slot.Leaves,
                     Connection = runner.Client.Past.Id,
-                    LookBackMs = slot.Leaves is null ? 0 : LogoutRule.LookBackMs(hasFoundKey: !slot.StaysMissing),
+                    LookBackMs = slot.Leaves is null
+                        ? 0
+                        : LogoutRule.LookBackMs(hasFoundKey: !slot.StaysMissing) + (long)slot.Uncertainty.TotalMilliseconds,
                 }
             );
         }

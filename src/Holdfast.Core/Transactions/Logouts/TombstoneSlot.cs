@@ -73,6 +73,8 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
             };
         }
 
+        // The logout of another connection may in truth be the later one. It must still stop this connection's saves.
+        var hidesOther = Found is { } other && other.Connection != Connection && other.ArrivedAtMs > timeMs - LookBackMs;
         return new(
             Leaves is null ? ChangeKind.Check : ChangeKind.Put,
             key,
@@ -81,7 +83,9 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
         {
             Basis = _basis,
             IgnoresUpToMs = Found is null ? timeMs - LookBackMs + Tombstone.RetentionMs : 0,
-            Value = Leaves is { } kind ? LogoutRule.Replace(Found, new(kind, timeMs, Connection: Connection)).Encode() : default,
+            Value = Leaves is { } kind
+                ? LogoutRule.Replace(Found, new(kind, timeMs, Connection: hidesOther ? 0 : Connection)).Encode()
+                : default,
             EndsAtMs = timeMs + Tombstone.RetentionMs,
         };
     }

@@ -4,7 +4,6 @@ using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Threading;
-using Holdfast.Values;
 
 namespace Holdfast.Transactions.Running;
 
@@ -26,6 +25,9 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     private static readonly TimeSpan s_lockTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan s_lockCheckInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A locked database is no outage until a request has waited this long.</summary>
+    private static readonly TimeSpan s_blockedTimeout = TimeSpan.FromSeconds(30);
 
     private KeyLocks.Ticket? _ticket;
     private OutageWait? _outage;
@@ -64,6 +66,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
     public TimeSpan Age => service.Time.GetElapsedTime(work.ArrivedAt);
 
+    private RunFailures Failures => new(service, this);
+
     /// <summary>Repeats the work until it has a result. It throws nothing.</summary>
     /// <remarks>The usual request waits only in this method, because each further async method costs processor time.</remarks>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -89,11 +93,11 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             }
             catch (OperationException limit) when (transaction is { HasUncheckedReads: true, HasSentCommit: false })
             {
-                attempt = await ConfirmAsync(limit, transaction);
+                attempt = await Failures.ConfirmAsync(limit, transaction);
             }
             catch (Exception exception)
             {
-                attempt = AttemptOf(exception, transaction);
+                attempt = Failures.AttemptOf(exception, transaction);
             }
 
             result = attempt is Attempt.Done ? RunResult.Done.Instance : await RecoverAsync(attempt, transaction);
@@ -106,7 +110,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             // The messages join their queue under the lock, so that they have the order of the commits.
             var sending = transaction.SendMessagesAsync();
             Unlock();
-            result = await sending is { } unsent ? Fail(unsent, isInDoubt: true) : result;
+            result = await sending is { } unsent ? Failures.Fail(unsent, isInDoubt: true) : result;
         }
 
         _outage?.IsServed = result is not RunResult.Failed;
@@ -182,14 +186,15 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     /// <summary>Decides what follows an attempt that has not succeeded. Returns null when the next one may begin.</summary>
     private async Task<RunResult?> RecoverAsync(Attempt attempt, Transaction transaction)
     {
-        var (hasSentCommit, mustQueue) = (transaction.HasSentCommit, KeysToQueueFor(transaction).Length > 0);
+        var written = KeysToQueueFor(transaction);
+        var (hasSentCommit, mustQueue) = (transaction.HasSentCommit, written.Length > 0);
         var skipsOutage = transaction.Changes == Changes.OptionalRenewals || (attempt is Attempt.Conflict && !mustQueue);
         Invariant.Check(hasSentCommit || attempt is not Attempt.InDoubt);
         if (hasSentCommit && transaction.Changes == Changes.OptionalRenewals)
         {
             if (attempt is Attempt.StorageFailed renewal)
             {
-                Report(renewal.Error);
+                Failures.Report(renewal.Error);
             }
 
             return RunResult.Done.Instance; // the client still gets the value that it has read
@@ -211,6 +216,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 ?? (mustQueue || _conflicts >= FewConflicts ? await QueueUpAsync(keys, skipsOutage) : null),
             Attempt.Locked when work is { Sharing: Sharing.Never, CommandCount: > 1 } => new RunResult.Split(), // its logouts go on
             Attempt.Locked(var keys) => await QueueUpAsync(keys, skipsOutage),
+            Attempt.Outage(var error) when error.Result == LockedDatabase.Result && Age < s_blockedTimeout =>
+                await WaitForDatabaseAsync(error, written),
             Attempt.Outage(var error) => await WaitForStorageAsync(
                 error,
                 transaction.Done,
@@ -221,7 +228,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 transaction.Done & ~Operation.Read,
                 isInDoubt: true
             ),
-            Attempt.Refused(var error) => Fail(error, isInDoubt: hasSentCommit && !IsRefusedWhole(error)),
+            Attempt.Refused(var error) => Failures.Fail(error, isInDoubt: hasSentCommit && !IsRefusedWhole(error)),
             Attempt.Threw(var error) => new RunResult.Failed(
                 error,
                 hasSentCommit,
@@ -251,36 +258,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
         }
         catch (Exception exception)
         {
-            return await RecoverAsync(AttemptOf(exception, transaction), transaction);
+            return await RecoverAsync(Failures.AttemptOf(exception, transaction), transaction);
         }
-    }
-
-    /// <summary>A refusal counts only if the values that have caused it are current.</summary>
-    private async Task<Attempt> ConfirmAsync(OperationException limit, Transaction transaction)
-    {
-        try
-        {
-            return await transaction.CheckReadsAsync() as Attempt.Conflict ?? AttemptOf(limit, transaction);
-        }
-        catch (Exception exception)
-        {
-            return AttemptOf(exception, transaction);
-        }
-    }
-
-    private Attempt AttemptOf(Exception exception, Transaction transaction)
-    {
-        var lastCall = transaction.ErrorOf(StoreCalls.Stopped);
-        return exception switch
-        {
-            AttemptException ended => ended.Attempt,
-            OperationCanceledException when Token.IsCancellationRequested => new Attempt.Outage(lastCall),
-            DamagedValueException damage => new Attempt.Refused(lastCall with { Result = WriteResult.Damaged(damage.Message) }),
-            OperationException limit => new Attempt.Threw(limit),
-            var bug => new Attempt.Threw(
-                OperationException.StorageFailed(service.Failures.Faulted(lastCall.Operation, bug, lastCall.Key.RequestId))
-            ),
-        };
     }
 
     /// <summary>The keys whose locks an attempt respects. A logout needs none, because its tombstone keeps the order.</summary>
@@ -319,7 +298,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
         }
 
         return _conflicts >= ManyConflicts && service.Time.GetElapsedTime(_firstConflictAt) > s_conflictTimeout
-            ? Fail(WriteError("other writers keep changing the keys of a transaction"), isInDoubt: false)
+            ? Failures.Fail(WriteError("other writers keep changing the keys of a transaction"), isInDoubt: false)
             : null;
     }
 
@@ -342,7 +321,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
         _ticket ??= work.WrittenKeys.Any() ? new(service.Locks, work.WrittenKeys) : null;
         _ticket?.IsInOutage = true;
         _conflicts = 0;
-        Report(error);
+        Failures.Report(error);
         if (BeginWaiting(operation, isInDoubt) is { } end)
         {
             return end;
@@ -355,6 +334,24 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
         }
 
         return IsStopped ? GiveUp(error, isInDoubt) : null;
+    }
+
+    /// <summary>Later writes of these keys queue up behind the work, as in an outage. But no request counts as failed.</summary>
+    private async Task<RunResult?> WaitForDatabaseAsync(StorageError error, SessionKey[] written)
+    {
+        if (work.Sharing == Sharing.Shared)
+        {
+            return new RunResult.Split();
+        }
+
+        _ticket ??= written.Length > 0 ? new(service.Locks, written) : null;
+        await Task.Delay(LockedDatabase.PauseAfter(Age), service.Time, Token).ConfigureAwait(Continuations.Quietly);
+        if (written.Length > 0 && Age >= s_lockTimeout && client.HasClosed)
+        {
+            client.Stop();
+        }
+
+        return IsStopped ? GiveUp(error, isInDoubt: false) : null;
     }
 
     /// <summary>Returns null if the work waits now. The clients of a shared work stay together only to resolve a doubt.</summary>
@@ -378,21 +375,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             client.NoteTimeout(work.ArrivedAt);
         }
 
-        return work.Sharing == Sharing.Shared && !isInDoubt ? new RunResult.Split() : Fail(error, isInDoubt);
+        return work.Sharing == Sharing.Shared && !isInDoubt ? new RunResult.Split() : Failures.Fail(error, isInDoubt);
     }
-
-    private RunResult.Failed Fail(StorageError error, bool isInDoubt) =>
-        new(
-            OperationException.StorageFailed(Report(error), isPermanent: error.Result.IsPermanent && !service.HasLeftPool()),
-            isInDoubt,
-            IsPermanent: !error.Result.IsOutage()
-        );
-
-    /// <summary>Logs and counts a failure. An outage counts once, and a write that its proxy has cancelled is no storage error.</summary>
-    private Outcome Report(StorageError error) =>
-        (HasWaited && error.Result.IsOutage()) || client.IsFenced
-            ? Outcome.Unavailable
-            : service.Failures.Judge(error.Operation, error.Result, error.Key);
 
     private void Unlock()
     {
