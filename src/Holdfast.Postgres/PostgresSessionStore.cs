@@ -37,7 +37,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private readonly Gatherer<Commit, WriteResult> _commits;
     private readonly RecentEntries _recent = new();
     private readonly Task _background;
-    private bool _isLocking;
+    private readonly LockWaits _lockWaits;
 
     /// <summary>Begins to connect. Calls wait for a primary within their time.</summary>
     /// <param name="options">The configuration of the store.</param>
@@ -100,6 +100,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             Replicas = _standbys,
             ExpiredEntries = _ids is null ? null : new ExpiredEntries(this, _chores, _ids, removals, Sweeper),
         };
+        _lockWaits = new LockWaits(SendAsync, Hosts, time);
         _writeHealth = new WriteHealth(Hosts);
         _links =
         [
@@ -284,7 +285,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         patience += TimeSpan.FromSeconds(rows.Length / 1000); // a removal of many items rewrites thousands of pages
         Commit commit = new(rows, WaitingFor(patience)) { CallerWaits = callerWaits };
         return callerWaits && commit.LocksDatabases
-            ? new(SendLockingAsync(commit, cancellationToken))
+            ? new(_lockWaits.SendLockingAsync(commit, cancellationToken))
             : SendAsync(commit, cancellationToken);
     }
 
@@ -322,46 +323,11 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         WriteResult result = await commit.Task.ConfigureAwait(false);
         if (result == LockedDatabase.Result && !commit.WasBlocked)
         {
-            return await ResendWhileBlockedAsync(commit, cancellationToken).ConfigureAwait(false);
+            return await _lockWaits.ResendWhileBlockedAsync(commit, cancellationToken).ConfigureAwait(false);
         }
 
         _recent.NoteCommit(commit.Changes, result, NowMs);
         return result.IsOutage() && commit.Sent is var (batch, place) ? ResultOf(batch, place, result) : result;
-    }
-
-    /// <summary>The commit waits here and not in the server, so the connections stay free for other databases.</summary>
-    private async Task<WriteResult> ResendWhileBlockedAsync(Commit first, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            Commit again = new(first.Changes, first.Waiting) { WasBlocked = true };
-            WriteResult result = await SendAsync(again, cancellationToken).ConfigureAwait(false);
-            TimeSpan pause = LockedDatabase.PauseAfter(Hosts.Now - first.Waiting.Began);
-            if (result != LockedDatabase.Result || first.CallerWaits || Hosts.Now + (2 * pause) >= first.Waiting.Deadline)
-            {
-                return result;
-            }
-
-            await Task.Delay(pause, _time, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Such commits take turns, so that they leave a connection to the other writes.</summary>
-    private async Task<WriteResult> SendLockingAsync(Commit commit, CancellationToken cancellationToken)
-    {
-        if (Interlocked.Exchange(ref _isLocking, true))
-        {
-            return LockedDatabase.Result;
-        }
-
-        try
-        {
-            return await SendAsync(commit, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            Volatile.Write(ref _isLocking, false);
-        }
     }
 
     /// <summary>The result of a commit that was sent: what its receipt says, or else a doubt.</summary>

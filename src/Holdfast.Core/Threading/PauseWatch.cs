@@ -61,7 +61,9 @@ internal sealed class PauseWatch(TimeProvider time)
     {
         while (true)
         {
+#pragma warning disable RS0030 // This thread is the source of the beats. A simulation calls Beat itself.
             Thread.Sleep(BeatInterval);
+#pragma warning restore RS0030
             Beat(time.GetTimestamp());
         }
     }

@@ -1,5 +1,4 @@
 using System.Net;
-using Holdfast.Acceptance.Redis;
 using Xunit;
 
 namespace Holdfast.Acceptance.Postgres;

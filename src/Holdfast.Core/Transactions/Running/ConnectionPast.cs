@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Holdfast.Sessions;
 
 namespace Holdfast.Transactions.Running;
@@ -20,7 +21,7 @@ internal sealed class ConnectionPast
     public long Id { get; private set; }
 
     /// <summary>Call this for each new client of the connection.</summary>
-    public void DrawId() => Id = Random.Shared.NextInt64(1, long.MaxValue);
+    public void DrawId() => Id = RandomNumberGenerator.GetInt32(1, int.MaxValue);
 
     public long LastUseOf(SessionKey key)
     {
