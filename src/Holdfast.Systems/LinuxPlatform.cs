@@ -216,16 +216,19 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         return state[0] != TcpEstablished;
     }
 
-    public override TimeSpan? ReadInputAge(Socket socket)
+    public override TcpInput? ReadTcpInput(Socket socket)
     {
         // The kernel counts in ticks of up to 10 ms, and a tick can be late.
         const long MarginMs = 30;
+        const int LastDataRecv = 13;
 
-        Span<int> info = stackalloc int[14]; // struct tcp_info, up to tcpi_last_data_recv
+        Span<int> info = stackalloc int[39]; // struct tcp_info, up to tcpi_data_segs_in
         var bytes = MemoryMarshal.AsBytes(info);
         var isKnown =
             socket.AddressFamily != AddressFamily.Unix && socket.GetRawSocketOption(TcpLevel, TcpInfo, bytes) == bytes.Length;
-        return isKnown ? TimeSpan.FromMilliseconds(Math.Max(info[^1] - MarginMs, 0)) : null;
+        return isKnown
+            ? new(TimeSpan.FromMilliseconds(Math.Max(info[LastDataRecv] - MarginMs, 0)), unchecked((uint)info[^1]))
+            : null;
     }
 
     public override void SendWithSocket(Socket channel, ReadOnlySpan<byte> datagram, Socket attached) =>

@@ -155,12 +155,9 @@ internal abstract class Platform
     /// <exception cref="SocketException">The connection is broken.</exception>
     public virtual bool HasPeerClosed(Socket socket) => socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0;
 
-    /// <summary><see cref="ReadInputAge"/> can be too small by this much.</summary>
-    public static TimeSpan InputAgeError => TimeSpan.FromMilliseconds(40);
-
-    /// <summary>A time that has surely passed since a socket last got data. Null if the system does not tell.</summary>
+    /// <summary>Returns null if the system does not tell.</summary>
     /// <exception cref="SocketException">The connection is broken.</exception>
-    public virtual TimeSpan? ReadInputAge(Socket socket) => null;
+    public virtual TcpInput? ReadTcpInput(Socket socket) => null;
 
     /// <summary>The id of the user who has connected to a Unix socket; null if it is unknown.</summary>
     /// <exception cref="SocketException">The connection is broken.</exception>

@@ -8,8 +8,8 @@ namespace Holdfast.Threading;
 /// Usually that is the time of the receive. After a pause, the bytes may have waited in the kernel, so the clock asks the kernel. A process
 /// that has received nothing from any client for a while was frozen, was starting, or has time for that system call.
 /// <para>
-/// Linux tells only when a TCP connection last got data. So the bytes before the last one may have arrived at any time of the pause.
-/// On Unix sockets, macOS and Windows, that holds for the last byte too.
+/// Linux tells only when a TCP connection last got data. So earlier segments may have arrived at any time of the pause.
+/// On Unix sockets, macOS and Windows, that holds for all bytes.
 /// </para>
 /// </remarks>
 /// <param name="pauses">Null if nothing watches this process.</param>
@@ -31,6 +31,12 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
     /// <summary>The last pause that a receive has seen, and whether bytes of that pause may still wait.</summary>
     private (Pause? Pause, bool HasMore) _seen;
 
+    /// <summary>The receives so far have taken at least this many segments.</summary>
+    private uint _segments;
+
+    /// <summary>True if each call of <see cref="Read"/> follows one receive of the socket itself, without TLS between.</summary>
+    public bool SeesEachReceive { get; init; }
+
     /// <summary>Notes that this connection is read again, after it had no room.</summary>
     public void NoteResumed() => _resumed = time.GetTimestamp();
 
@@ -43,7 +49,12 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
 
         // The kernel's answer fits only the system's clock.
         var asksKernel = socket is not null && time == TimeProvider.System && (MayHaveWaited(now) || pause is not null);
-        var (age, hasMore) = asksKernel ? AskKernel(socket!) : default;
+        var (input, hasMore) = asksKernel ? AskKernel(socket!) : default;
+        var (age, isOneSegment) = (input?.Age, SeesEachReceive && input?.Segments == _segments + 1);
+        _segments =
+            hasFilledBuffer ? _segments
+            : input is { } known && !hasMore ? known.Segments
+            : _segments + 1;
         _arrived = Math.Max(
             _arrived,
             age is null ? now : time.GetTimestamp() - ((long)age.Value.TotalMilliseconds * s_millisecond)
@@ -57,17 +68,20 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
         var earliest = Math.Max(pause.Began, _drained);
         _seen = (pause, hasWaited && (hasMore || hasFilledBuffer));
         _drained = _seen.HasMore ? _drained : now;
-        ArrivalTime any = new(_arrived, hasWaited && _arrived > earliest ? time.GetElapsedTime(earliest, _arrived) : default);
+        ArrivalTime any = new(
+            _arrived,
+            hasWaited && !isOneSegment && _arrived > earliest ? time.GetElapsedTime(earliest, _arrived) : default
+        );
         var knowsLast = age is not null && !_seen.HasMore;
-        return (any, knowsLast ? new(_arrived, age > TimeSpan.Zero ? Platform.InputAgeError : default) : any);
+        return (any, knowsLast ? new(_arrived) : any);
     }
 
     /// <summary>A client may have closed its socket, and its write still runs.</summary>
-    private static (TimeSpan? Age, bool HasMore) AskKernel(Socket socket)
+    private static (TcpInput? Input, bool HasMore) AskKernel(Socket socket)
     {
         try
         {
-            return (Platform.Current.ReadInputAge(socket), socket.Available > 0);
+            return (Platform.Current.ReadTcpInput(socket), socket.Available > 0);
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {

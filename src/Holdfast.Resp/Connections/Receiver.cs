@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
 using Holdfast.Limiting;
 using Holdfast.Threading;
@@ -29,7 +30,10 @@ internal sealed class Receiver(ClientConnection connection, Backlog backlog, Tim
     /// <summary>If the backlog is full and a send is blocked for this time, the client and the server wait for each other.</summary>
     private static readonly TimeSpan s_deadlock = TimeSpan.FromSeconds(3);
 
-    private readonly ArrivalClock _clock = new(connection.Wire.Socket, time, connection.Wire.Pauses);
+    private readonly ArrivalClock _clock = new(connection.Wire.Socket, time, connection.Wire.Pauses)
+    {
+        SeesEachReceive = connection.Wire.Stream is NetworkStream,
+    };
 
     /// <summary>The bytes since the client last paused.</summary>
     private int _burst;

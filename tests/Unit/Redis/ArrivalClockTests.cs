@@ -9,6 +9,31 @@ namespace Holdfast.Tests.Redis;
 public sealed class ArrivalClockTests
 {
     [Fact]
+    public async Task After_a_pause_only_bytes_of_several_segments_have_an_uncertain_time()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux counts segments.");
+        var time = TimeProvider.System;
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+        await using var client = await RedisSocket.ConnectAsync(new($"redis://{listener.LocalEndpoint}"));
+        using var served = await listener.AcceptSocketAsync();
+        ArrivalClock clock = new(served, time, new PauseWatch(time)) { SeesEachReceive = true };
+
+        foreach (var segments in (int[])[1, 2, 1])
+        {
+            for (var sent = 1; sent <= segments; sent++)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(150), time); // the watch has no heartbeat, so this is a pause
+                await client.SendAsync("x");
+                await Eventually.TrueAsync(() => served.Available == sent, "the segment");
+            }
+
+            await served.ReceiveAsync(new byte[8]);
+            Assert.Equal(segments > 1, clock.Read().Any.Uncertainty > TimeSpan.Zero);
+        }
+    }
+
+    [Fact]
     public void Two_pauses_in_a_row_count_as_one_for_a_connection_that_was_not_read_between_them()
     {
         FakeTimeProvider time = new();
