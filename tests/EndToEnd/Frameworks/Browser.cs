@@ -18,6 +18,9 @@ internal sealed partial class Browser : IDisposable
     /// <summary>The server of the next page. Cookies go to every port.</summary>
     public Uri Application { get; set; }
 
+    /// <summary>Gives each further request a connection of its own.</summary>
+    public void DisableKeepAlive() => _http.DefaultRequestHeaders.ConnectionClose = true;
+
     public CookieCollection Cookies => _cookies.GetAllCookies();
 
     /// <summary>Another browser with the cookies that this one has now.</summary>

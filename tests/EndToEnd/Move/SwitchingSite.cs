@@ -79,7 +79,9 @@ internal sealed class SwitchingSite(Func<Uri, Task<ExampleApplication>> start) :
         Random random = new(TestRun.Seed + user);
         while (!_isStopping)
         {
+            // After a failed renewal, Express drops the connection, but still runs the next request on it when the store is back.
             using Browser browser = new(_servers[0]);
+            browser.DisableKeepAlive();
             await PressAsync(browser, "login", before: "nobody", after: "ada 0");
             var items = 0;
             for (; random.Next(20) > 0 && !_isStopping; items++)
