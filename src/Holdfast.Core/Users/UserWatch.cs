@@ -14,6 +14,9 @@ internal sealed class UserWatch
     private const int MaxKeysOfTrouble = 16;
     private const int TicksOfProxy = 60;
 
+    /// <summary>An instance leaves the pool within this time after it has lost the storage.</summary>
+    private const long LeavingMs = 10_000;
+
     private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(1);
 
     /// <summary>That of Rails.</summary>
@@ -62,8 +65,13 @@ internal sealed class UserWatch
     /// <summary>Whether another instance has run since a time of the store's clock.</summary>
     public Func<long, bool> HadPeerSince { get; set; } = static _ => false;
 
+    /// <summary>Whether this instance has left its clients to another one.</summary>
+    public Func<bool> HasLeftPool { get; set; } = static () => false;
+
     /// <summary>Whether an instance that writes no records shares the storage.</summary>
     public Func<bool> HasOlderPeer { get; set; } = static () => false;
+
+    private bool IsBehindProxy => _ticks < _proxiedUntilTick;
 
     /// <summary>Some frameworks drop the cookie after an error or a timeout.</summary>
     public static bool MayCostCookie(bool hasFailed, TimeSpan took) => hasFailed || took >= s_shortestClientTimeout;
@@ -110,9 +118,9 @@ internal sealed class UserWatch
     {
         var (nowMs, spanMs) = (_store.NowMs, (long)(stall + (2 * s_tick)).TotalMilliseconds);
         var active = Sample.Sessions.Where(one => nowMs - one.LastHitMs <= 2 * spanMs).ToList();
-        if (_ticks < _proxiedUntilTick && HadPeerSince(nowMs - spanMs))
+        if (IsBehindProxy && HadPeerSince(nowMs - spanMs))
         {
-            Sample.Sessions.ToList().ForEach(session => session.ForgetFailureSince(nowMs - spanMs));
+            ForgetFailuresSince(nowMs - spanMs);
         }
         else
         {
@@ -132,6 +140,11 @@ internal sealed class UserWatch
     public async Task TickAsync(CancellationToken cancellationToken)
     {
         var judges = _ticks++ % TicksPerJudgement == 0;
+        if (IsBehindProxy && HasLeftPool())
+        {
+            ForgetFailuresSince(_store.NowMs - LeavingMs);
+        }
+
         if (_store.Capabilities.HasOtherWriters || HasOlderPeer())
         {
             _inquiry.NoteOtherWriter();
@@ -166,6 +179,10 @@ internal sealed class UserWatch
             _alarm.Update(FindLoss(nowMs), nowMs);
         }
     }
+
+    /// <summary>For failures that a proxy has repeated on another instance. Their users stay there, and only seem silent here.</summary>
+    private void ForgetFailuresSince(long sinceMs) =>
+        Sample.Sessions.ToList().ForEach(session => session.ForgetFailureSince(sinceMs));
 
     private MassLoss? FindLoss(long nowMs) =>
         (

@@ -145,6 +145,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background);
         pages = doors.Sessions.Pages;
         doors.Sessions.Users.HadPeerSince = sinceMs => _peers?.HadPeerSince(sinceMs) is true;
+        doors.Sessions.Users.HasLeftPool = doors.Sessions.HasLeftPool;
         doors.Sessions.Users.HasOlderPeer = () => _peers?.Read().Any(peer => !peer.Row.KeepsHistory) is true;
         doors.Sessions.Pages.AllPeersReadPages = () => _peers is null || _peers.ReadRows()?.All(row => row.ReadsPages) is true;
         var hosts = _engine.Capabilities.Hosts;

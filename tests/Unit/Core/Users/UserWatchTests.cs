@@ -219,6 +219,34 @@ public sealed class UserWatchTests : IDisposable
         Assert.Equal(cause, _watch.Read().Loss?.Cause);
     }
 
+    [Theory]
+    [InlineData(true, true, null)]
+    [InlineData(true, false, "dropped_cookies")]
+    [InlineData(false, true, "dropped_cookies")]
+    public async Task A_lost_storage_costs_no_cookie_if_a_proxy_has_left_for_another_instance(
+        bool hasProxy,
+        bool leavesPool,
+        string? cause
+    )
+    {
+        LogIn(Enumerable.Range(0, 100));
+        await PassAsync(20);
+        if (hasProxy)
+        {
+            _watch.NoteProxied();
+        }
+
+        Enumerable.Range(0, 40).ToList().ForEach(user => _watch.NoteTrouble([KeyOf(user)], hasFailed: true, TimeSpan.Zero));
+        await PassAsync(2);
+        _watch.HasLeftPool = () => leavesPool;
+        await PassAsync(20);
+        _watch.HasLeftPool = () => false;
+        LogIn(Enumerable.Range(100, 20));
+        await PassAsync(30);
+
+        Assert.Equal(cause, _watch.Read().Loss?.Cause);
+    }
+
     private static SessionKey KeyOf(int user) => SimulatedStorage.KeyOf(0, $"sess:{user:x32}");
 
     private void LogIn(IEnumerable<int> users)
