@@ -5,7 +5,7 @@ internal enum Form
     Command,
     Transaction,
 
-    /// <summary>A script that runs its other commands only if the first one returns no nil. It replies 1 if it has run them.</summary>
+    /// <summary>A script that replies 0 if the first command returns nil. Otherwise the script runs all commands, and replies 1.</summary>
     Script,
 }
 
