@@ -18,7 +18,7 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
     private static readonly long s_millisecond = TimeProvider.System.TimestampFrequency / 1000;
     private static readonly long s_shortestSilence = 50 * s_millisecond;
 
-    /// <summary>After this time, bytes count as new unless the kernel says that they have waited.</summary>
+    /// <summary>This long after a pause, a receive counts as new input unless the kernel reports a wait.</summary>
     private static readonly TimeSpan s_usualCatchUp = TimeSpan.FromMilliseconds(100);
 
     private static long s_lastReceive;
@@ -40,7 +40,7 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
     /// <summary>Notes that this connection is read again, after it had no room.</summary>
     public void NoteResumed() => _resumed = time.GetTimestamp();
 
-    /// <summary>Call this right after a receive. Returns the arrival of any of its bytes, and that of its last byte.</summary>
+    /// <summary>Call this right after a receive. Returns two arrivals: for all received bytes, and for the last byte.</summary>
     /// <param name="hasFilledBuffer">Whether the receive may have left bytes behind.</param>
     public (ArrivalTime Any, ArrivalTime Last) Read(bool hasFilledBuffer = false)
     {

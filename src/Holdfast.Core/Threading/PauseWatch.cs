@@ -13,7 +13,7 @@ internal sealed class PauseWatch(TimeProvider time)
 
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>All socket threads share the last beat, so they write it rarely.</summary>
+    /// <summary>The least time between two updates of the last beat. All socket threads share that field.</summary>
     private static readonly TimeSpan s_resolution = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock _lock = new();
