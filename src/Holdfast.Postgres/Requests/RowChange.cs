@@ -17,7 +17,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
     /// <summary>A negative value stands for <see cref="Change.IgnoresUpToMs"/>. Functions before revision 3 ignore it.</summary>
     public long BasisEndsAtMs { get; init; }
 
-    /// <summary>The lock of a session covers its tombstone and its record.</summary>
+    /// <summary>The lock of a session covers its tombstone and its record. That of its database covers the tombstone of a flush.</summary>
     public bool NeedsLock { get; init; } = true;
 
     /// <inheritdoc cref="Change.AddsData"/>
@@ -76,7 +76,9 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
 
         return new RowChange(change.Kind, RowKeys.Of(change.Key, seal), change.Condition)
         {
-            NeedsLock = change is { IgnoresUpToMs: <= 0, IsRecord: false },
+            NeedsLock =
+                change is { IgnoresUpToMs: <= 0, IsRecord: false }
+                && !(change.Kind == ChangeKind.Check && Tombstone.IsKey(change.Key)),
             AddsData = change.AddsData,
             BasisVersion = change.Basis.Version,
             BasisEndsAtMs = change.IgnoresUpToMs > 0 ? -change.IgnoresUpToMs : change.Basis.EndsAtMs,

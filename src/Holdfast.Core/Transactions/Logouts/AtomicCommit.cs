@@ -5,7 +5,7 @@ namespace Holdfast.Transactions.Logouts;
 
 /// <summary>The commit of the embedded store and PostgreSQL: sessions, tombstones, records and receipts in one call.</summary>
 /// <remarks>
-/// Each plain write has the condition that its key has no later tombstone, and reads the tombstone only after a conflict.
+/// Each save has the condition that its key and its database have no later tombstone, and reads them only after a conflict.
 /// Checking only writes that have waited would not do: a first attempt can lie unnoticed in the socket of a frozen PostgreSQL.
 /// </remarks>
 internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed, Change[] receipts)
@@ -34,43 +34,46 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
             : Runner.Calls.CommitAsync(ListChanges(records: null));
     }
 
-    /// <summary>Flushes are rare, so only late writes look for the tombstone of their database.</summary>
+    private static int DatabaseOf(KeySlot slot) => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value;
+
+    /// <summary>A flush leaves one tombstone for its database, and each save of that database checks it.</summary>
     private void PlanFlushes()
     {
-        var arrivedAt = Runner.ArrivedAt;
-        foreach (var database in Flushed)
+        if (Flushed.Length == 0 && AreSavesOfOneDatabase())
         {
-            Tombstones.Add(
-                new(Logouts.Tombstones.KeyOfFlush(database), [], ArrivalOf(arrivedAt))
-                {
-                    Leaves = LogoutRule.TombstoneAfter(Slots),
-                    Connection = Runner.Client.Past.Id,
-                }
-            );
+            PlanFlush(DatabaseOf(Slots[0]), Slots); // the usual commit needs no lookup
         }
-
-        if (HasHeldUpSave())
+        else if (Flushed.Length > 0 || Tombstones.Count > 0)
         {
-            var byDatabase = Slots.Where(slot => IsSave(slot)).GroupBy(slot => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
-            foreach (var writes in byDatabase.Where(writes => !Flushed.Contains(writes.Key)))
+            var saves = Slots.Where(IsSave).ToLookup(DatabaseOf);
+            foreach (var database in Flushed.Union(saves.Select(group => group.Key)))
             {
-                Tombstones.Add(new(Logouts.Tombstones.KeyOfFlush(writes.Key), [.. writes], ArrivalOf(arrivedAt)));
+                PlanFlush(database, [.. saves[database]]);
             }
         }
     }
 
-    private bool HasHeldUpSave()
+    private bool AreSavesOfOneDatabase()
     {
         foreach (var slot in Slots)
         {
-            if (IsSave(slot) && IsHeldUp(slot))
+            if (!IsSave(slot) || DatabaseOf(slot) != DatabaseOf(Slots[0]))
             {
-                return true;
+                return false;
             }
         }
 
-        return false;
+        return Slots.Length > 0;
     }
+
+    private void PlanFlush(int database, KeySlot[] saves) =>
+        Tombstones.Add(
+            new(Logouts.Tombstones.KeyOfFlush(database), saves, ArrivalOf(Runner.ArrivedAt))
+            {
+                Leaves = Flushed.Contains(database) ? LogoutRule.TombstoneAfter(Slots) : null,
+                Connection = Runner.Client.Past.Id,
+            }
+        );
 
     private async ValueTask<WriteResult> SendWithCareAsync(bool afterConflict)
     {

@@ -21,7 +21,7 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
 
     protected Runner Runner => runner;
 
-    protected List<TombstoneSlot> Tombstones { get; } = new(slots.Length);
+    protected List<TombstoneSlot> Tombstones { get; } = new(slots.Length + 1);
 
     /// <summary>Whether each request uses one key. A batch may assume so, because it is split before anything is dropped.</summary>
     private bool HasSeparateKeys => runner.IsBatch || slots.Length + flushed.Length == 1;

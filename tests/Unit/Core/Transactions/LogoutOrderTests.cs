@@ -28,7 +28,8 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [InlineData("SET other 1; SET s late; EXPIRE s 60", "MULTI; DEL s; EXEC")]
     [InlineData("MULTI; SET s late; EXPIRE s 60; EXEC", "DEL s; DEL s")]
     [InlineData("EVAL redis.call('SET',KEYS[1],'late') 1 s", "DEL s")]
-    [InlineData("SET other 1; PING; SET s late", "FLUSHDB")]
+    [InlineData("SET s late", "FLUSHDB")]
+    [InlineData("DEL other; PING; SET s late", "FLUSHDB")]
     public async Task A_write_that_arrived_before_a_logout_does_not_undo_it(string page, string logout)
     {
         await AskAsync("SET s in");
@@ -58,6 +59,8 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [Theory]
     [InlineData("MSET other 1 s late", "DEL s", "-")]
     [InlineData("MSET other 1 s late", "GETDEL s", "-")]
+    [InlineData("MSET other 1 s late", "FLUSHDB", "-")]
+    [InlineData("MULTI; FLUSHDB; SET s late; EXEC", "FLUSHDB", "+++-")]
     [InlineData("SET s late KEEPTTL", "RENAME s new", "-")]
     [InlineData("SET x 1; GET s; SET s late", "MULTI; DEL s; EXEC", "+$-")]
     [InlineData("DEL s; HSET s f v; EXPIRE s 60; INCR x", "DEL s; DEL s", "--::")]
