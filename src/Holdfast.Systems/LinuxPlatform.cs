@@ -220,6 +220,7 @@ internal sealed partial class LinuxPlatform : UnixPlatform
     {
         // The kernel counts in ticks of up to 10 ms, and a tick can be late.
         const long MarginMs = 30;
+        const int LastDataSent = 11;
         const int LastDataRecv = 13;
 
         Span<int> info = stackalloc int[39]; // struct tcp_info, up to tcpi_data_segs_in
@@ -227,7 +228,11 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         var isKnown =
             socket.AddressFamily != AddressFamily.Unix && socket.GetRawSocketOption(TcpLevel, TcpInfo, bytes) == bytes.Length;
         return isKnown
-            ? new(TimeSpan.FromMilliseconds(Math.Max(info[LastDataRecv] - MarginMs, 0)), unchecked((uint)info[^1]))
+            ? new(
+                TimeSpan.FromMilliseconds(Math.Max(info[LastDataRecv] - MarginMs, 0)),
+                unchecked((uint)info[^1]),
+                TimeSpan.FromMilliseconds(info[LastDataSent])
+            )
             : null;
     }
 

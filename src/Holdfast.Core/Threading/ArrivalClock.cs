@@ -21,15 +21,25 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
     /// <summary>This long after a pause, a receive counts as new input unless the kernel reports a wait.</summary>
     private static readonly TimeSpan s_usualCatchUp = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A client that always sends faster than its commands run must not make its saves look ever older.</summary>
+    private static readonly TimeSpan s_longestRowOfPauses = TimeSpan.FromSeconds(30);
+
     private static long s_lastReceive;
     private static long s_silenceEnded;
+
+    private readonly long _accepted = time.GetTimestamp();
 
     private long _resumed;
     private long _arrived;
     private long _drained;
 
-    /// <summary>The last pause that a receive has seen, and whether bytes of that pause may still wait.</summary>
-    private (Pause? Pause, bool HasMore) _seen;
+    /// <summary>Spans all pauses whose bytes may still wait; null for none.</summary>
+    private Pause? _unread;
+    private long _firstUnreadEnded;
+    private Pause? _lastOfProcess;
+
+    /// <summary>Whether the last receive has left bytes of a pause behind.</summary>
+    private bool _hasLeftBytes;
 
     /// <summary>The receives so far have taken at least this many segments.</summary>
     private uint _segments;
@@ -37,8 +47,16 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
     /// <summary>True if each call of <see cref="Read"/> follows one receive of the socket itself, without TLS between.</summary>
     public bool SeesEachReceive { get; init; }
 
-    /// <summary>Notes that this connection is read again, after it had no room.</summary>
-    public void NoteResumed() => _resumed = time.GetTimestamp();
+    /// <summary>Notes that this connection was not read between two timestamps, for example because it had no room.</summary>
+    public void NoteUnread(long began, long ended)
+    {
+        _resumed = ended;
+        if (time.GetElapsedTime(began, ended) >= PauseWatch.ShortestPause)
+        {
+            AddPauseOfProcess(ended);
+            Add(new(began, ended));
+        }
+    }
 
     /// <summary>Call this right after a receive. Returns two arrivals: for all received bytes, and for the last byte.</summary>
     /// <param name="hasFilledBuffer">Whether the receive may have left bytes behind.</param>
@@ -50,6 +68,13 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
         // The kernel's answer fits only the system's clock.
         var asksKernel = socket is not null && time == TimeProvider.System && (MayHaveWaited(now) || pause is not null);
         var (input, hasMore) = asksKernel ? AskKernel(socket!) : default;
+        if (SeesEachReceive && _arrived == 0 && input is { } first)
+        {
+            // In a restart, systemd keeps the port open, and the connection waits there.
+            NoteUnread(now - ((long)first.SinceSend.TotalMilliseconds * s_millisecond), _accepted);
+            pause = FindUnreadPause(now);
+        }
+
         var (age, isOneSegment) = (input?.Age, SeesEachReceive && input?.Segments == _segments + 1);
         _segments =
             hasFilledBuffer ? _segments
@@ -64,15 +89,15 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
             return (new(_arrived), new(_arrived));
         }
 
-        var hasWaited = _seen.Pause == pause || age > TimeSpan.Zero || time.GetElapsedTime(pause.Ended, now) < s_usualCatchUp;
+        var hasWaited = _hasLeftBytes || age > TimeSpan.Zero || time.GetElapsedTime(pause.Ended, now) < s_usualCatchUp;
         var earliest = Math.Max(pause.Began, _drained);
-        _seen = (pause, hasWaited && (hasMore || hasFilledBuffer));
-        _drained = _seen.HasMore ? _drained : now;
+        _hasLeftBytes = hasWaited && (hasMore || hasFilledBuffer);
+        (_unread, _drained) = _hasLeftBytes ? (pause, _drained) : (null, now);
         ArrivalTime any = new(
             _arrived,
             hasWaited && !isOneSegment && _arrived > earliest ? time.GetElapsedTime(earliest, _arrived) : default
         );
-        var knowsLast = age is not null && !_seen.HasMore;
+        var knowsLast = age is not null && !_hasLeftBytes;
         return (any, knowsLast ? new(_arrived) : any);
     }
 
@@ -89,12 +114,32 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
         }
     }
 
-    private Pause? FindUnreadPause(long now) =>
-        pauses?.Beat(now) is { } pause
-        && time.GetElapsedTime(pause.Ended, now) < PauseWatch.LongestCatchUp
-        && (_seen.Pause != pause || _seen.HasMore)
-            ? pause
-            : null;
+    private Pause? FindUnreadPause(long now)
+    {
+        AddPauseOfProcess(now);
+        if (_unread is not null && time.GetElapsedTime(_unread.Ended, now) >= PauseWatch.LongestCatchUp)
+        {
+            (_unread, _hasLeftBytes) = (null, false);
+        }
+
+        return _unread;
+    }
+
+    private void AddPauseOfProcess(long now)
+    {
+        if (pauses?.Beat(now) is { } pause && pause != _lastOfProcess)
+        {
+            Add(_lastOfProcess = pause);
+        }
+    }
+
+    private void Add(Pause next) =>
+        (_unread, _firstUnreadEnded) =
+            _unread is not null
+            && time.GetElapsedTime(_unread.Ended, next.Began) < PauseWatch.LongestCatchUp
+            && time.GetElapsedTime(_firstUnreadEnded, next.Began) < s_longestRowOfPauses
+                ? (new(Math.Min(_unread.Began, next.Began), Math.Max(_unread.Ended, next.Ended)), _firstUnreadEnded)
+                : (next, next.Ended);
 
     private bool MayHaveWaited(long now)
     {

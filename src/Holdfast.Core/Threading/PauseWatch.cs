@@ -1,6 +1,6 @@
 namespace Holdfast.Threading;
 
-/// <summary>A time in which a process has stood still. Both ends are timestamps.</summary>
+/// <summary>A time in which a process has stood still, or has not read a connection. Both ends are timestamps.</summary>
 internal sealed record Pause(long Began, long Ended);
 
 /// <summary>Tells a process that has stood still from one that was idle, by a gap in its heartbeat. Thread-safe.</summary>
@@ -11,7 +11,7 @@ internal sealed class PauseWatch(TimeProvider time)
     /// <summary>Within this time after a pause, the process has accepted and read all that waited.</summary>
     public static readonly TimeSpan LongestCatchUp = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The least time between two updates of the last beat. All socket threads share that field.</summary>
     private static readonly TimeSpan s_resolution = TimeSpan.FromMilliseconds(1);
@@ -38,7 +38,7 @@ internal sealed class PauseWatch(TimeProvider time)
         {
             lock (_lock)
             {
-                _last = time.GetElapsedTime(_lastBeat, now) >= s_shortestPause ? PauseUntil(now) : _last;
+                _last = time.GetElapsedTime(_lastBeat, now) >= ShortestPause ? PauseUntil(now) : _last;
                 Volatile.Write(ref _lastBeat, Math.Max(_lastBeat, now));
             }
         }
@@ -51,7 +51,7 @@ internal sealed class PauseWatch(TimeProvider time)
     {
         var prolongs =
             _last is not null
-            && time.GetElapsedTime(_last.Ended, _lastBeat) < s_shortestPause
+            && time.GetElapsedTime(_last.Ended, _lastBeat) < ShortestPause
             && time.GetElapsedTime(_firstEnded, _lastBeat) < LongestCatchUp;
         _firstEnded = prolongs ? _firstEnded : now;
         return new(prolongs ? _last!.Began : _lastBeat, now);

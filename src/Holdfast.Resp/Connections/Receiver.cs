@@ -113,6 +113,7 @@ internal sealed class Receiver(ClientConnection connection, Backlog backlog, Tim
 
     private async Task WaitForRoomAsync()
     {
+        var began = time.GetTimestamp();
         do
         {
             if (backlog.IsStalled && connection.BlockedFor >= s_deadlock && connection.Handler is { IsLoggedIn: true })
@@ -124,6 +125,6 @@ internal sealed class Receiver(ClientConnection connection, Backlog backlog, Tim
             await backlog.WaitForChangeAsync();
         } while (!HasRoom());
 
-        _clock.NoteResumed();
+        _clock.NoteUnread(began, time.GetTimestamp());
     }
 }

@@ -34,6 +34,64 @@ public sealed class ArrivalClockTests
     }
 
     [Fact]
+    public async Task Segments_that_have_waited_for_the_accept_have_an_uncertain_time()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux tells the age of a connection.");
+        var time = TimeProvider.System;
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+
+        await Eventually.TrueAsync(CoversFirstSegmentAsync, "an interval from before the accept");
+
+        async Task<bool> CoversFirstSegmentAsync()
+        {
+            await using var client = await RedisSocket.ConnectAsync(new($"redis://{listener.LocalEndpoint}"));
+            await client.SendAsync("x");
+            await Task.Delay(TimeSpan.FromMilliseconds(300), time);
+            await client.SendAsync("x");
+            using var served = await listener.AcceptSocketAsync();
+            ArrivalClock clock = new(served, time, pauses: null) { SeesEachReceive = true };
+            clock.NoteUnread(time.GetTimestamp(), time.GetTimestamp()); // asks the kernel, as in a process that has just started
+            await served.ReceiveAsync(new byte[8]);
+            return clock.Read().Any.Uncertainty > TimeSpan.FromMilliseconds(250);
+        }
+    }
+
+    [Theory]
+    [InlineData(99, 0)]
+    [InlineData(3000, 3000)]
+    public void A_long_wait_for_room_is_a_pause_of_its_connection(int waitMs, int uncertaintyMs)
+    {
+        FakeTimeProvider time = new();
+        ArrivalClock clock = new(null, time, pauses: null);
+        var began = time.GetTimestamp();
+        time.Advance(TimeSpan.FromMilliseconds(waitMs));
+
+        clock.NoteUnread(began, time.GetTimestamp());
+
+        Assert.Equal(uncertaintyMs, clock.Read().Any.Uncertainty.TotalMilliseconds);
+        Assert.Equal(TimeSpan.Zero, clock.Read().Any.Uncertainty);
+    }
+
+    [Theory]
+    [InlineData(2, 6)]
+    [InlineData(12, 3)]
+    public void Waits_for_room_add_up_while_bytes_are_left_but_not_for_ever(int waits, int uncertainSeconds)
+    {
+        FakeTimeProvider time = new();
+        ArrivalClock clock = new(null, time, pauses: null);
+
+        for (var wait = 0; wait < waits; wait++)
+        {
+            var began = clock.Read(hasFilledBuffer: true).Last.Latest;
+            time.Advance(TimeSpan.FromSeconds(3));
+            clock.NoteUnread(began, time.GetTimestamp());
+        }
+
+        Assert.Equal(uncertainSeconds, clock.Read().Any.Uncertainty.TotalSeconds);
+    }
+
+    [Fact]
     public void Two_pauses_in_a_row_count_as_one_for_a_connection_that_was_not_read_between_them()
     {
         FakeTimeProvider time = new();
@@ -72,7 +130,7 @@ public sealed class ArrivalClockTests
             await client.SendAsync("x");
             await Task.Delay(TimeSpan.FromMilliseconds(150), time);
             var resumed = time.GetTimestamp();
-            clock.NoteResumed();
+            clock.NoteUnread(sent, resumed);
             await served.ReceiveAsync(new byte[1]);
 
             var arrived = clock.Read().Last.Latest;
