@@ -36,9 +36,9 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
             Code = "OOM",
         };
 
-    public static OperationException TooManyKeys(Limit limit) =>
+    public static OperationException NeverFits(Limit limit) =>
         new(
-            $"the request has more keys than fit into {limit.Setting} ({limit.Most}): send them in smaller parts",
+            $"the request has more keys or bytes than fit into {limit.Setting} ({limit.Most}): send them in smaller parts",
             Outcome.Invalid,
             limit.Refusal
         )

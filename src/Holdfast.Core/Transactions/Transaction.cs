@@ -218,7 +218,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         var (limit, bytes) = (service.Limits.BufferedBytes, keys * SlotBytes);
         if (bytes > BufferBudget.ExemptBytes && !runner.IsBatch && limit.Refuses(bytes + borrowedBytes + (limit.Most / 8)))
         {
-            throw OperationException.TooManyKeys(limit);
+            throw OperationException.NeverFits(limit);
         }
     }
 

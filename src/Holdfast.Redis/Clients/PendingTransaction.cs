@@ -1,3 +1,4 @@
+using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
@@ -77,6 +78,11 @@ internal sealed class PendingTransaction(SessionService sessions)
                 $"a transaction may queue and watch at most {MaxBytes / 1024 / 1024} MiB",
                 "Split it into several in the application."
             );
+        }
+
+        if (_bytes + bytes > BufferBudget.ExemptBytes && sessions.Limits.BufferedBytes.Refuses(_bytes + bytes))
+        {
+            throw OperationException.NeverFits(sessions.Limits.BufferedBytes);
         }
 
         _bytes += sessions.Limits.Buffers.TryCover(ref _reserved, _bytes + bytes)

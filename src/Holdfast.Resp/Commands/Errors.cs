@@ -54,6 +54,11 @@ internal static class Errors
             return Of(OperationException.Busy(limits.BufferedBytes));
         }
 
+        if (reason == RespResult.NeverFits)
+        {
+            return Of(OperationException.NeverFits(limits.BufferedBytes));
+        }
+
         limits.CommandValueBytes.CountRefusal();
         return Of(OperationException.TooLong("value", limits.CommandValueBytes, Outcome.ValueTooLarge));
     }

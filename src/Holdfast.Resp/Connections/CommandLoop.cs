@@ -143,6 +143,9 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
             case RespResult.Incomplete when !_input.Unread.IsEmpty:
                 handler.NoteIncomplete(_input.Unread.Length);
                 break;
+            case RespResult.Dropped when _reader.SkippedBytes > Math.Min(handler.Budget.MaxBytes, MaxCommandBytes):
+                handler.RefuseSkipped(RespResult.NeverFits);
+                break;
             case RespResult.TooLarge or RespResult.Dropped:
                 handler.RefuseSkipped(result);
                 break;

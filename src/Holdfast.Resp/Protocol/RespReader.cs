@@ -37,6 +37,9 @@ internal sealed class RespReader(long maxArgumentBytes)
     /// <summary>The memory that the incomplete command takes besides its bytes.</summary>
     public long OverheadBytes => (long)_arguments.Count * Arguments.OverheadBytes;
 
+    /// <summary>The memory that the last skipped command would have taken.</summary>
+    public long SkippedBytes { get; private set; }
+
     /// <summary>Reads one command.</summary>
     /// <param name="input">Afterwards it starts with the first byte that is still needed. Pass these bytes again with those that follow.</param>
     /// <param name="arguments">Slices of the input.</param>
@@ -180,6 +183,7 @@ internal sealed class RespReader(long maxArgumentBytes)
 
     private RespResult BeginSkipping(ref ReadOnlyMemory<byte> input, RespResult result)
     {
+        SkippedBytes = _position + OverheadBytes;
         ForgetCommand(ref input);
         _skipping = result;
         return Skip(ref input);
@@ -213,6 +217,7 @@ internal sealed class RespReader(long maxArgumentBytes)
 
             _argumentsLeft--;
             _bytesToSkip = header + length + 2L;
+            SkippedBytes += _bytesToSkip + Arguments.OverheadBytes;
         }
     }
 }

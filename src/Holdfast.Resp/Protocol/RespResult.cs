@@ -17,6 +17,9 @@ internal enum RespResult
     /// <summary>A command was skipped, because the connection had no memory for it. The next command can be read.</summary>
     Dropped,
 
+    /// <summary>As <see cref="Dropped"/>, for a command that would find no room on an idle server either.</summary>
+    NeverFits,
+
     /// <summary>The rest of the connection cannot be understood.</summary>
     Malformed,
 }
