@@ -63,6 +63,35 @@ public abstract partial class EntryStoreContract
     }
 
     [Fact]
+    public async Task A_commit_of_hundreds_of_keys_judges_each_condition_as_a_small_one_does()
+    {
+        if (await RefusesMultiKeyCommitsAsync())
+        {
+            return;
+        }
+
+        Change[] deletes = [.. Enumerable.Range(0, 300).Select(key => new Change(ChangeKind.Delete, Key($"bulk{key}")))];
+        await Store.Commit(Put(A, "v"));
+        var live = (await Store.Read(A))!.Value;
+        foreach (
+            var check in from key in new[] { A, Key("missing") }
+            from condition in Enum.GetValues<Condition>()
+            from basis in new[] { live, live with { Version = live.Version + 1 }, live with { EndsAtMs = 1 } }
+            select new Change(ChangeKind.Check, key, condition) { Basis = basis }
+        )
+        {
+            await Store.Commit(Put(B, "old"), Put(deletes[0].Key, "old"));
+            var expected = check.Judge(check.Key == A ? live : null).Status;
+
+            Assert.Equal(expected, await Store.Commit([.. deletes, Put(B, "new"), check]));
+            Assert.Equal(
+                expected == StoreStatus.Ok ? ("new", null) : ("old", "old"),
+                (await Store.Text(B), await Store.Text(deletes[0].Key))
+            );
+        }
+    }
+
+    [Fact]
     public async Task A_fence_that_has_let_commits_pass_stops_them_once_it_is_raised()
     {
         if (await RefusesMultiKeyCommitsAsync())

@@ -11,7 +11,7 @@ internal static partial class Schema
     public const int Format = 1;
 
     /// <summary>The revision of the functions in schema.sql.</summary>
-    public const int Revision = 6;
+    public const int Revision = 7;
 
     /// <summary>Older functions delete nothing when they flush a database above 15.</summary>
     public const int RevisionWithHighDatabases = 4;

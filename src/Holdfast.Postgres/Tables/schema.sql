@@ -71,6 +71,7 @@ DECLARE
   live record;
   is_blocked boolean := false;
   backwards constant boolean := current_setting('holdfast.dead_rows', true) IS NOT DISTINCT FROM 'many';
+  is_bulk constant boolean := locks_databases IS TRUE AND cardinality(last_changes) = 1 AND 2 >= ALL (kinds);
   own_keys constant bytea := decode('10', 'hex');
   high_keys constant bytea := decode('ff', 'hex');  -- the databases from 16 on
   own_end_ms bigint;  -- no fence or tombstone of this batch ends later; null if that is unknown
@@ -105,7 +106,7 @@ BEGIN
   END IF;
 
   -- Nearly every write checks that a fence or a tombstone is absent. One query usually answers that for the whole batch.
-  IF 1 = ANY (conditions) THEN
+  IF 1 = ANY (conditions) AND NOT is_bulk THEN
       SELECT CASE WHEN min(ends_at_ms) = 0 THEN NULL ELSE coalesce(max(ends_at_ms), 0) END INTO own_end_ms
       FROM holdfast_entries WHERE key = ANY (ARRAY(
         SELECT asked FROM unnest(keys, conditions) AS changes (asked, needs) WHERE needs = 1 AND asked > own_keys AND asked < high_keys));
@@ -114,6 +115,29 @@ BEGIN
   FOR c IN 1..cardinality(last_changes) LOOP
     -- Its client has got an error, and may have logged out since.
     outcome := CASE WHEN date_part('epoch', clock_timestamp()) * 1000 > deadlines_ms[c] THEN 3 WHEN is_blocked THEN 4 ELSE 0 END;
+
+    -- Other writes wait for a bulk commit. So it runs three statements, instead of one or two for each row.
+    -- None is a plain join, because a plan from the time when the table was small would read all of it.
+    IF is_bulk AND outcome = 0 THEN
+      PERFORM set_config('work_mem', '128MB', true);  -- a full disk has no room for temporary files
+      outcome := coalesce((
+        SELECT CASE WHEN e.key IS NULL THEN 2 ELSE 1 END
+        FROM unnest(keys, conditions, basis_versions, basis_ends) AS asked (key, needs, version, ends_at_ms)
+          LEFT JOIN LATERAL (SELECT * FROM holdfast_entries WHERE key = asked.key LIMIT 1) e
+            ON e.ends_at_ms = 0 OR e.ends_at_ms > greatest(now_ms, -asked.ends_at_ms)
+        WHERE needs <> 0 AND CASE WHEN e.key IS NULL THEN needs <> 1
+          ELSE needs = 1 OR (needs >= 3 AND e.version <> asked.version) OR (needs = 4 AND e.ends_at_ms <> asked.ends_at_ms) END
+        LIMIT 1), 0);
+      DELETE FROM holdfast_entries
+        WHERE outcome = 0 AND key = ANY (ARRAY(SELECT asked FROM unnest(keys, kinds) AS changes (asked, kind) WHERE kind = 2));
+      INSERT INTO holdfast_entries AS e
+        SELECT DISTINCT ON (key) key, ends_at_ms, nullif(ends_at_ms, 0), version, entry  -- two keys can share a record
+        FROM unnest(keys, kinds, ends, versions, entries) AS asked (key, kind, ends_at_ms, version, entry) WHERE outcome = 0 AND kind = 1
+        ON CONFLICT (key) DO UPDATE SET ends_at_ms = excluded.ends_at_ms, version = excluded.version,
+          entry = excluded.entry, due_at_ms = least(e.due_at_ms, excluded.due_at_ms);
+      results[c] := outcome;
+      EXIT;
+    END IF;
 
     FOR i IN first_change..last_changes[c] LOOP
       CONTINUE WHEN outcome <> 0 OR conditions[i] = 0
@@ -173,7 +197,7 @@ BEGIN
   RETURN results;
 END $$;
 
-COMMENT ON FUNCTION holdfast_commit IS 'revision 6';
+COMMENT ON FUNCTION holdfast_commit IS 'revision 7';
 
 -- Default privileges can have given the new tables to other roles, as to "anon" on Supabase.
 DO $$
