@@ -18,25 +18,41 @@ internal sealed class ScriptThreads(TimeProvider time) : IScriptThreads
     private readonly object _longGate = new();
     private int _threads;
     private int _idle;
+    private bool _isWaking;
     private int _long;
     private int _longRunning;
 
+    /// <summary>The caller continues on the script's thread, which saves a change of threads.</summary>
     public Task<T> RunAsync<T>(Func<ScriptMeter, T> work)
     {
-        TaskCompletionSource<T> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<T> done = new();
         lock (_queue)
         {
-            if (_queue.Count >= _idle && _threads < MostThreads)
-            {
-                new Thread(Serve, StackBytes) { IsBackground = true, Name = "Lua" }.UnsafeStart();
-                _threads++;
-            }
-
-            _queue.Enqueue(() => Run(work, done));
-            Monitor.Pulse(_queue);
+            StartThreadIfNeeded();
+            _queue.Enqueue(() => Complete(done, work));
+            WakeOne();
         }
 
         return done.Task;
+    }
+
+    private void StartThreadIfNeeded()
+    {
+        if (_queue.Count >= _idle && _threads < MostThreads)
+        {
+            new Thread(Serve, StackBytes) { IsBackground = true, Name = "Lua" }.UnsafeStart();
+            _threads++;
+        }
+    }
+
+    /// <summary>Each thread wakes the next one. A few threads then run a burst of short scripts before all have woken.</summary>
+    private void WakeOne()
+    {
+        if (_queue.Count > 0 && _idle > 0 && !_isWaking)
+        {
+            _isWaking = true;
+            Monitor.Pulse(_queue);
+        }
     }
 
     private void Serve()
@@ -56,7 +72,7 @@ internal sealed class ScriptThreads(TimeProvider time) : IScriptThreads
             {
                 _idle++;
                 isWoken = Monitor.Wait(_queue, s_idleTime);
-                _idle--;
+                (_idle, _isWaking) = (_idle - 1, false);
             }
 
             if (!_queue.TryDequeue(out var work))
@@ -64,20 +80,33 @@ internal sealed class ScriptThreads(TimeProvider time) : IScriptThreads
                 _threads--;
             }
 
+            WakeOne();
             return work;
         }
     }
 
-    private void Run<T>(Func<ScriptMeter, T> work, TaskCompletionSource<T> done)
+    private void Complete<T>(TaskCompletionSource<T> done, Func<ScriptMeter, T> work)
+    {
+        Exception failure;
+        try
+        {
+            done.SetResult(Run(work));
+            return;
+        }
+        catch (Exception caught)
+        {
+            failure = caught; // within this block, the caller would continue on top of the script's deep stack
+        }
+
+        done.SetException(failure);
+    }
+
+    private T Run<T>(Func<ScriptMeter, T> work)
     {
         var isLong = false;
         try
         {
-            done.SetResult(work(new ScriptMeter(time, BecomeLong)));
-        }
-        catch (Exception failure)
-        {
-            done.SetException(failure);
+            return work(new ScriptMeter(time, BecomeLong));
         }
         finally
         {
