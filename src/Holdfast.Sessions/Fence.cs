@@ -34,6 +34,8 @@ internal sealed class Fence(SessionKey key)
     /// <summary>The latest timestamp that a write has needed beyond the window; null if none has.</summary>
     public long? Missed => Volatile.Read(ref _missed) is > 0 and var missed ? missed : null;
 
+    public bool HasStoppedWrite => IsRaised || Missed is not null;
+
     private static ReadOnlySpan<byte> KeyPrefix => "\0holdfast-fence/"u8;
 
     /// <summary>The key of the fence of the link with this name.</summary>

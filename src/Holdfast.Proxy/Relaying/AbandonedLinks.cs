@@ -25,12 +25,14 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
     public async Task RunAsync(CancellationToken stopping)
     {
         List<Instance> failed = [];
+        var links = LinksPerRound;
         while (true)
         {
-            if (pool.Choose(one => CanRaise(one) && !failed.Contains(one)) is { } instance && TakeRound() is [_, ..] round)
+            if (pool.Choose(one => CanRaise(one) && !failed.Contains(one)) is { } instance && TakeRound(links) is [_, ..] round)
             {
                 var results = await Task.WhenAll(round.Select(link => TryRaiseAsync(link, instance, stopping)));
                 failed.AddRange(results.Contains(false) ? [instance] : []);
+                links = results.Contains(true) ? LinksPerRound : 1; // a disk can stay full for hours
             }
             else
             {
@@ -59,11 +61,11 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         }
     }
 
-    private List<Abandoned> TakeRound()
+    private List<Abandoned> TakeRound(int links)
     {
         lock (_links)
         {
-            return [.. Enumerable.Range(0, Math.Min(_links.Count, LinksPerRound)).Select(_ => _links.Dequeue())];
+            return [.. Enumerable.Range(0, Math.Min(_links.Count, links)).Select(_ => _links.Dequeue())];
         }
     }
 
@@ -76,10 +78,15 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         try
         {
             link = await instance.TakeAsync(either.Token);
-            _ =
+            var mustRetry =
                 await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, subscribed: null, either.Token)
-                && await Fencing.TryRaiseAsync(link, lost.Name, either.Token);
-            return true;
+                && (await Fencing.RaiseAsync(link, lost.Name, either.Token)).HadNoRoom;
+            if (mustRetry)
+            {
+                Add(lost);
+            }
+
+            return !mustRetry;
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {

@@ -160,12 +160,16 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
     /// <summary>Call this when all commands have their replies, or the client has left.</summary>
     public void EndBurst()
     {
+        AbandonDueFence();
+        Fencing.EndBurst();
+    }
+
+    private void AbandonDueFence()
+    {
         if (Fencing.Abandon() is { } name)
         {
             _services.Abandoned.Add(name, context.Client.Handshake);
         }
-
-        Fencing.EndBurst();
     }
 
     private void NameClient()
@@ -234,12 +238,13 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
 
             if (isLoggedIn && MustFenceBefore(context.Burst.First))
             {
-                if (!instance.CanFence && Fencing.Abandon() is { } name)
+                if (!instance.CanFence)
                 {
-                    _services.Abandoned.Add(name, context.Client.Handshake);
+                    AbandonDueFence();
                 }
 
                 (mayRepeat, wait) = await Fencing.RaiseLostAsync(Link, instance, Receipts, abandoned.Token);
+                AbandonDueFence(); // if it had no room
             }
         }
         catch (Exception failed) when (failed is IOException or OperationCanceledException)

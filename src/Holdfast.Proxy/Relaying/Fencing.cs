@@ -28,6 +28,9 @@ internal sealed class Fencing
     private const long LongestWaitForClock = 250 * TimeSpan.MicrosecondsPerMillisecond;
 
     private LostLink? _lost;
+
+    /// <summary>A full disk has refused the fence. Logouts must go on without it, so each burst tries it only once.</summary>
+    private bool _hadNoRoom;
     private long _window = FirstWindow;
     private long _needed;
     private long _after;
@@ -37,15 +40,22 @@ internal sealed class Fencing
     private long _seen;
 
     /// <summary>Whether <see cref="RaiseLostAsync"/> must come before the next write.</summary>
-    public bool IsDue => _lost is not null;
+    public bool IsDue => _lost is not null && !_hadNoRoom;
 
     /// <summary>Whether a link has been told to write ahead of its clock. It would do so for its next client too.</summary>
     public bool HasLeftTraces { get; private set; }
 
-    /// <summary>Raises the fence with this name. Returns false if the instance refuses that.</summary>
+    /// <summary>Raises the fence with this name, unless the instance refuses that.</summary>
     /// <exception cref="IOException">The link has ended.</exception>
-    public static async Task<bool> TryRaiseAsync(Link link, string name, CancellationToken cancellationToken) =>
-        (await link.AskAsync(ProxyProtocol.Fence(name), cancellationToken)).Span[0] == '+';
+    public static async Task<(bool IsRaised, bool HadNoRoom)> RaiseAsync(
+        Link link,
+        string name,
+        CancellationToken cancellationToken
+    )
+    {
+        var reply = await link.AskAsync(ProxyProtocol.Fence(name), cancellationToken);
+        return (reply.Span[0] == '+', reply.Span.StartsWith("-OOM"u8));
+    }
 
     /// <summary>Call this before commands that may write are added to a link.</summary>
     public void AddWindow(Link link, Instance instance, int commands)
@@ -73,6 +83,7 @@ internal sealed class Fencing
     {
         // After a goodbye, the instance still runs, and its commit may still arrive.
         _lost = hasFence ? new(link.Name, _until, _window, HasDied: link.WasClosed && link.Goodbye is null) : null;
+        _hadNoRoom = false;
         return hasFence || link.WasClosed;
     }
 
@@ -93,13 +104,13 @@ internal sealed class Fencing
             return (lost.HasDied, TimeSpan.Zero);
         }
 
-        var isRaised = await TryRaiseAsync(link, lost.Name, cancellationToken);
+        (var isRaised, _hadNoRoom) = await RaiseAsync(link, lost.Name, cancellationToken);
         if (isRaised && instance.HasReceipts)
         {
             await receipts.ReadAsync(lost.Name, link, cancellationToken);
         }
 
-        (_lost, _after) = (null, Math.Max(_after, lost.Until));
+        (_lost, _after) = (_hadNoRoom ? lost : null, Math.Max(_after, lost.Until));
 
         // A timestamp in the future would hide the next writes of other instances.
         var ahead = lost.Until - instance.Timestamp ?? 0;
@@ -115,7 +126,7 @@ internal sealed class Fencing
     }
 
     /// <summary>Call this when all commands have their replies.</summary>
-    public void EndBurst() => (_window, _needed, _after) = (FirstWindow, 0, 0);
+    public void EndBurst() => (_window, _needed, _after, _hadNoRoom) = (FirstWindow, 0, 0, false);
 
     /// <param name="Until">The last timestamp that the link may use; 0 if the storage has no timestamps.</param>
     /// <param name="Window">The length of that window.</param>

@@ -35,7 +35,7 @@ internal sealed class ProxyLink(string name, LinkInput input, ReceiptLog receipt
 
     public override bool NeedsReceipts => receipts.IsOpen;
 
-    public override bool HasCancelled => Fence.IsRaised || Fence.Missed is not null || receipts.IsRefused;
+    public override bool HasCancelled => Fence.HasStoppedWrite || receipts.IsRefused;
 
     public override void NoteWritten(in Reply reply, bool isResp3) => receipts.NoteWritten(reply, isResp3);
 

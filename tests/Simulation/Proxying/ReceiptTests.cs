@@ -18,6 +18,7 @@ public sealed class ReceiptTests
         "MULTI -> +OK; INCR a -> +QUEUED; EXEC -> *1 :2; INCR a -> :3 | GET a -> $1 3",
         "WATCH a -> +OK; MULTI -> +OK; INCR a -> +QUEUED; EXEC -> *1 :2 | GET a -> $1 2",
         "MULTI -> +OK; SELECT 1 -> +QUEUED; INCRBY a 7 -> +QUEUED; EXEC -> *2 +OK :7 | GET a -> $1 7",
+        "MULTI -> +OK; INCR a -> +QUEUED; PUBLISH news x -> +QUEUED; EXEC -> *2 :2 :0 | GET a -> $1 2",
         "HELLO 3 -> %; SET b 1 GET -> _ | GET c -> _",
         "EVAL return(redis.call('INCR','a')) 0 -> :2; INCR a -> :3 | GET a -> $1 3",
     ];
@@ -57,7 +58,8 @@ public sealed class ReceiptTests
     [Theory]
     [InlineData("GETDEL large -> -INDOUBT", "EXISTS large -> :0")]
     [InlineData("GET large -> $40000; INCR a -> :1", "GET a -> $1 1")]
-    public void Only_the_write_with_a_large_reply_stays_in_doubt(string pipeline, string check) =>
+    [InlineData("MULTI -> +OK; PUBLISH news x -> +QUEUED; EXEC -> -INDOUBT", "PUBLISH news y -> :0")]
+    public void Only_a_message_or_the_write_with_a_large_reply_stays_in_doubt(string pipeline, string check) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
             var redis = (await site.StartAsync()).Connect();
@@ -94,6 +96,29 @@ public sealed class ReceiptTests
 
             await proxy.Connect().ExpectAsync("EXISTS a b -> :0", "INCR a -> -OOM");
             Assert.Equal("serving serving", proxy.States);
+        });
+
+    [Theory]
+    [InlineData("SET a 3 -> +OK", 0, "3")]
+    [InlineData("PING -> +PONG", 2, "1")]
+    public void A_fence_that_had_no_room_is_raised_later(string next, int idleSeconds, string value) =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            var redis = (await site.StartAsync()).Connect();
+            await redis.ExpectAsync("MSET a 1 b 2 -> +OK");
+            var cutOff = await site.InstanceOfAsync(redis);
+            (site.Entries.IsFull, site.Entries.HasReserve) = (true, false);
+            cutOff.Storage.Cut();
+            await redis.ExpectAsync("SET a late -> -INDOUBT");
+            await redis.ExpectAsync("DEL b -> :1");
+
+            site.Entries.IsFull = false;
+            await redis.ExpectAsync(next);
+            await site.PassAsync(idleSeconds);
+            cutOff.Storage.Mend();
+
+            await site.PassAsync(1);
+            Assert.Equal($"$1\r\n{value}\r\n", await redis.AskAsync("GET", "a"));
         });
 
     [Fact]

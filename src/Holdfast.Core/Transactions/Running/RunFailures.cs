@@ -44,7 +44,7 @@ internal readonly struct RunFailures(SessionService service, Runner runner)
 
     /// <summary>Logs and counts a failure. An outage counts once, and a write that its proxy has cancelled is no storage error.</summary>
     public Outcome Report(StorageError error) =>
-        (runner.HasWaited && error.Result.IsOutage()) || runner.Client.IsFenced
+        (runner.HasWaited && error.Result.IsOutage()) || runner.Client.Fence is { HasStoppedWrite: true }
             ? Outcome.Unavailable
             : service.Failures.Judge(error.Operation, error.Result, error.Key);
 }

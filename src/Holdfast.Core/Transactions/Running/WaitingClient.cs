@@ -43,9 +43,6 @@ internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestC
         init;
     }
 
-    /// <summary>Whether its fence has stopped a write.</summary>
-    public bool IsFenced => Fence is { IsRaised: true } or { Missed: not null };
-
     /// <summary>Whether a command with this arrival must not reach the storage any more.</summary>
     public bool HasGivenUp(long arrivedAt) =>
         Stopped.IsCancellationRequested || Fence is { IsRaised: true } || arrivedAt <= Volatile.Read(ref _timedOutUpTo);
