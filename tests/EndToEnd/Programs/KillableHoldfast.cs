@@ -13,6 +13,8 @@ internal sealed class KillableHoldfast(Func<string, (string Name, string Value),
 
     public Uri Address { get; } = new($"redis://127.0.0.1:{Ports.Free()}");
 
+    public HoldfastProcess Process => _process!;
+
     public static KillableHoldfast OnEmbeddedStore(params (string, string)[] settings) =>
         new((folder, port) => HoldfastProcess.StartAsync(folder, environment: [port, HoldfastProcess.LongDeadline, .. settings]));
 
@@ -34,6 +36,14 @@ internal sealed class KillableHoldfast(Func<string, (string Name, string Value),
         await _process.WaitForExitAsync();
         await _process.DisposeAsync();
         _process = null;
+    }
+
+    /// <summary>For a process that a signal has ended.</summary>
+    public async Task RestartAsync()
+    {
+        await Process.WaitForExitAsync();
+        await Process.DisposeAsync();
+        await StartAsync();
     }
 
     public void Freeze() => _process!.Signal(HoldfastProcess.SigStop);

@@ -1,4 +1,5 @@
 using Holdfast.Simulation.Tests.Proxying.World;
+using Holdfast.Testing.Ordering;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Ordering;
@@ -29,18 +30,8 @@ internal sealed class History(ProxySite site)
     /// <summary>Reads all values, and fails unless a serial order explains all replies. It leaves the database empty.</summary>
     public async Task CheckAsync(SimulatedProxy proxy)
     {
-        var reads = Exchanges
-            .SelectMany(exchange => exchange.Request.Commands)
-            .SelectMany(command =>
-                command switch
-                {
-                    ["HSET", var key, var field, _] => [$"HGET {key} {field}"],
-                    ["SET" or "MSET" or "INCR", ..] => command.Where(word => word[0] == ':').Select(key => $"GET {key}"),
-                    _ => [],
-                }
-            );
         await site.PassAsync(0.001);
-        await SendAsync(Connect(proxy), $"MULTI {string.Join(", ", reads.Distinct().Append("FLUSHDB"))}");
+        await SendAsync(Connect(proxy), $"{Workload.ReadAll(Exchanges)}, FLUSHDB");
         foreach (var client in _clients)
         {
             await client.Socket.DisposeAsync();
@@ -54,18 +45,11 @@ internal sealed class History(ProxySite site)
     private async Task ExchangeAsync(Client client, List<Exchange> exchanges)
     {
         var (turn, repeats) = (client.Sent++, client.Proxy.Services.Metrics.Repeats);
-        await client.Socket.SendAsync(
-            string.Concat(exchanges.SelectMany(exchange => exchange.Request.OnWire).Select(RedisSocket.Encode))
-        );
+        await client.Socket.SendAsync(Workload.Encode(exchanges));
         await site.UntilAsync(() => client.Answered == turn);
         foreach (var exchange in exchanges)
         {
-            var reply = "";
-            foreach (var _ in exchange.Request.OnWire)
-            {
-                reply = (await client.Socket.ReadReplyAsync()).TrimEnd().ReplaceLineEndings(" ");
-            }
-
+            var reply = await Workload.ReadReplyAsync(client.Socket, exchange.Request);
             Assert.False(reply.Split(' ')[0] is "-INDOUBT" or "-LOADING", $"{exchange.Request} has got {reply}:\n{this}");
             exchange.Reply = reply;
             (exchange.AnsweredAt, exchange.MayBeRepeated) = (site.Now, client.Proxy.Services.Metrics.Repeats > repeats);

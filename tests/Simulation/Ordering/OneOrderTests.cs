@@ -1,5 +1,6 @@
 using Holdfast.Simulation.Tests.Proxying;
 using Holdfast.Simulation.Tests.Proxying.World;
+using Holdfast.Testing.Ordering;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Ordering;
@@ -10,38 +11,6 @@ public sealed class OneOrderTests
     private const int Clients = 3;
     private const int PipelinesPerClient = 3;
     private const int Rounds = 12;
-
-    /// <summary>Each # becomes a number that no other pipeline writes.</summary>
-    private static readonly string[] s_pipelines =
-    [
-        "GET :a",
-        "SET :a #",
-        "SET :a #; EXPIRE :a 9999",
-        "GET :a; SET :a #",
-        "SET :b #; SET :a #; GET :a",
-        "SET :b # NX",
-        "MSET :a # :b #",
-        "INCR :b; SET :a #",
-        "INCR :b; SET :b #",
-        "HSET :h f #",
-        "HSET :h g #; HGET :h f",
-        "DEL :h; HSET :h f #; EXPIRE :h 9999",
-        "DEL :a",
-        "DEL :h",
-        "DEL :a :b",
-        "DEL :a; DEL :h",
-        "GETDEL :a",
-        "FLUSHDB",
-        "MULTI SET :a #, EXPIRE :a 9999",
-        "MULTI SET :a #, INCR :b",
-        "MULTI SET :a # NX, HSET :h a #",
-        "MULTI DEL :h, HSET :h f #",
-        "MULTI GET :a, GET :b",
-        "MULTI GET :a, DEL :a",
-        "MULTI GET :a, FLUSHDB",
-        "IF SET :b # NX, SET :a #",
-        "IF GET :b, DEL :b :a",
-    ];
 
     public static TheoryData<Fault?, int> Runs { get; } =
         new(
@@ -55,6 +24,7 @@ public sealed class OneOrderTests
     [InlineData("GET :lock", "IF SET :lock 1 NX, SET :owner 1", "DEL :lock :owner", 1)]
     [InlineData("GET :s", "MULTI SET :s 1 NX, HSET :index s 1", "FLUSHDB", 1)]
     [InlineData("SET :s 1", "SET :s 2", "DEL :s", 0)]
+    [InlineData("SET :s 1", "SET :s 2", "FLUSHDB", 0)]
     [InlineData("SET :s 1", "GET :other; SET :s 2", "DEL :s", 0)]
     [InlineData("SET :s 1", "GET :s; SET :s 2", "DEL :s", 1)]
     [InlineData("SET :s 1", "SET :s 2", "GETDEL :s", 1)]
@@ -92,18 +62,20 @@ public sealed class OneOrderTests
     public void After_a_pause_a_save_is_refused_if_a_logout_may_have_been_later(string held, string quick, int refusals) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
-            var (paused, other) = (await site.StartAsync(), await site.UntilAllServeAsync(site.StartProxy()));
-            History history = new(site);
-            await history.SendAsync(history.Connect(paused), "SET :s 1");
-            var pause = PauseAsync(site, paused, TimeSpan.FromSeconds(1));
-            var waiting = history.SendAsync(0, held);
-            await site.PassAsync(0.3);
-            await history.SendAsync(history.Connect(other), quick);
+            var history = await CheckPauseAsync(site, held, quick);
 
-            await Task.WhenAll(history.SendAsync(0, "GET :y"), waiting, pause);
-
-            await history.CheckAsync(other);
             Assert.Equal(refusals, history.Exchanges.Count(exchange => !exchange.HasRunWhole));
+        });
+
+    [Fact]
+    public void The_checker_finds_the_undone_logout_if_a_proxy_misses_its_pause() =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            site.ProxiesMissPauses = true;
+
+            var failure = await Record.ExceptionAsync(() => CheckPauseAsync(site, "SET :s 2", "DEL :s"));
+
+            Assert.StartsWith("No serial order", failure?.Message, StringComparison.Ordinal);
         });
 
     [Theory]
@@ -133,6 +105,20 @@ public sealed class OneOrderTests
             }
         });
 
+    private static async Task<History> CheckPauseAsync(ProxySite site, string held, string quick)
+    {
+        var (paused, other) = (await site.StartAsync(), await site.UntilAllServeAsync(site.StartProxy()));
+        History history = new(site);
+        await history.SendAsync(history.Connect(paused), "SET :s 1");
+        var pause = PauseAsync(site, paused, TimeSpan.FromSeconds(1));
+        var waiting = history.SendAsync(0, held);
+        await site.PassAsync(0.3);
+        await history.SendAsync(history.Connect(other), quick);
+        await Task.WhenAll(history.SendAsync(0, "GET :y"), waiting, pause);
+        await history.CheckAsync(other);
+        return history;
+    }
+
     private static async Task SufferAsync(ProxySite site, SimulatedProxy[] proxies, Fault? fault, TimeSpan pause)
     {
         if (fault is not null)
@@ -161,7 +147,9 @@ public sealed class OneOrderTests
         for (var count = 0; count < PipelinesPerClient; count++)
         {
             await site.PassAsync(site.Random.Exponential(pause));
-            var pipeline = site.Random.Pick(s_pipelines).Replace("#", $"{history.Exchanges.Count}00", StringComparison.Ordinal);
+            var pipeline = site
+                .Random.Pick(Workload.Pipelines)
+                .Replace("#", $"{history.Exchanges.Count}00", StringComparison.Ordinal);
             underWay.Add(history.SendAsync(client, pipeline));
             if (site.Random.Chance(0.7))
             {

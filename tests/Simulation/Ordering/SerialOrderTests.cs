@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Testing.Ordering;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Ordering;

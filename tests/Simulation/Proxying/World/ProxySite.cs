@@ -59,6 +59,9 @@ internal sealed class ProxySite : IDisposable
     /// <summary>Whether the instances report no receipts, as 0.5.0.</summary>
     public bool HasNoReceipts { get; set; }
 
+    /// <summary>Whether the proxies give all bytes that have waited the time of the last one, as 0.5.0.</summary>
+    public bool ProxiesMissPauses { get; set; }
+
     public TimeSpan Now => Scheduler.Now;
 
     public string Log => string.Join('\n', _log.Lines);

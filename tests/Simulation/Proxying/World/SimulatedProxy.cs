@@ -62,7 +62,7 @@ internal sealed class SimulatedProxy : INetwork
         {
             ClientWire wire = new(served, () => served.HasPeerClosed, served.Dispose, Stopping: default)
             {
-                Pauses = _pauses,
+                Pauses = _site.ProxiesMissPauses ? null : _pauses,
                 Remote = from is null ? null : new IPEndPoint(from, 0),
             };
             await ClientConnection.RunAsync(wire, Process.Time, connection => ProxyConnection.ServeAsync(Services, connection));

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Holdfast.Simulation.Tests.Ordering;
+namespace Holdfast.Testing.Ordering;
 
 /// <summary>A Redis that runs one request at a time. No key expires or changes its type. Replies have spaces in place of line ends.</summary>
 internal sealed class PlainRedis

@@ -1,4 +1,4 @@
-namespace Holdfast.Simulation.Tests.Ordering;
+namespace Holdfast.Testing.Ordering;
 
 /// <summary>Searches for an order in which an empty <see cref="PlainRedis"/> gives the replies of a history.</summary>
 /// <remarks>
@@ -8,8 +8,7 @@ namespace Holdfast.Simulation.Tests.Ordering;
 internal sealed class SerialOrder
 {
     /// <summary>A save that a logout overtakes by this much was held up.</summary>
-    private static readonly TimeSpan s_clearlyLater = TimeSpan.FromMilliseconds(100);
-
+    private readonly TimeSpan _clearlyLater;
     private readonly List<Exchange> _history;
     private readonly List<Exchange> _steps;
 
@@ -17,8 +16,9 @@ internal sealed class SerialOrder
     private readonly UInt128[] _predecessors;
     private readonly HashSet<(UInt128 Placed, string State)> _tried = [];
 
-    private SerialOrder(List<Exchange> history)
+    private SerialOrder(List<Exchange> history, TimeSpan clearlyLater)
     {
+        _clearlyLater = clearlyLater;
         var lostAttempts = history
             .Where(exchange => exchange.MayBeRepeated && exchange.Request.IsRepeatable)
             .Select((exchange, index) => exchange with { Client = ~index, Reply = null });
@@ -35,7 +35,12 @@ internal sealed class SerialOrder
     }
 
     /// <param name="history">In the order of sending.</param>
-    public static bool Explains(List<Exchange> history) => new SerialOrder(history).CanComplete(placed: 0, new());
+    /// <param name="checksLogouts">False where a logout may leave no tombstone, or the machine decides how long a request travels.</param>
+    public static bool Explains(List<Exchange> history, bool checksLogouts = true) =>
+        new SerialOrder(history, checksLogouts ? TimeSpan.FromMilliseconds(100) : TimeSpan.MaxValue).CanComplete(
+            placed: 0,
+            new()
+        );
 
     private bool MustPrecede(int earlier, int later)
     {
@@ -50,7 +55,7 @@ internal sealed class SerialOrder
             step.Request.Saves(key)
             && _steps
                 .Where((_, index) => (placed & (UInt128.One << index)) != 0)
-                .Any(other => step.SentAt + s_clearlyLater < other.SentAt && LogsOut(other, key))
+                .Any(other => other.SentAt - step.SentAt > _clearlyLater && LogsOut(other, key))
         );
 
     /// <summary>A delete is no logout if its own pipeline saves the key again, or if its transaction has read that the key is missing.</summary>
@@ -58,7 +63,7 @@ internal sealed class SerialOrder
         exchange.HasRunWhole
         && exchange.Request.Deletes(key)
         && exchange.Reply != "*2 $-1 :0"
-        && !PipelinedBehind(exchange).Any(later => later.Saves(key));
+        && (exchange.Request.Flushes || !PipelinedBehind(exchange).Any(later => later.Saves(key)));
 
     private IEnumerable<Request> PipelinedBehind(Exchange exchange) =>
         from later in _history.SkipWhile(other => !ReferenceEquals(other, exchange)).Skip(1)

@@ -1,4 +1,4 @@
-namespace Holdfast.Simulation.Tests.Ordering;
+namespace Holdfast.Testing.Ordering;
 
 /// <summary>A request and its reply, as their client has seen them.</summary>
 internal sealed record Exchange(int Client, Request Request, TimeSpan SentAt)

@@ -1,4 +1,4 @@
-namespace Holdfast.Simulation.Tests.Ordering;
+namespace Holdfast.Testing.Ordering;
 
 internal enum Form
 {
@@ -67,7 +67,7 @@ internal sealed class Request
         CommandsOf(key).SkipWhile(command => command[0] == "DEL").FirstOrDefault() is ["SET" or "MSET" or "HSET", .., not "NX"]
         && !Deletes(key);
 
-    public bool Deletes(string key) => CommandsOf(key).LastOrDefault() is ["DEL" or "GETDEL", ..];
+    public bool Deletes(string key) => Commands[^1] is ["FLUSHDB"] || CommandsOf(key).LastOrDefault() is ["DEL" or "GETDEL", ..];
 
     public override string ToString() => _text;
 
