@@ -161,7 +161,12 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         IReadOnlyList<SessionKey> keys,
         WantsValue wantsValue,
         CancellationToken cancellationToken
-    ) => SendAsync(new Read(keys, wantsValue, WaitingFor(_options.Timeout), _ids), static read => read, cancellationToken);
+    ) =>
+        SendAsync(
+            new Read(keys, wantsValue, WaitingFor(_options.Timeout, keys.Count), _ids),
+            static read => read,
+            cancellationToken
+        );
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
@@ -282,14 +287,15 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     private ValueTask<WriteResult> CommitAsync(RowChange[] rows, bool callerWaits, CancellationToken cancellationToken)
     {
         TimeSpan patience = rows is [{ Kind: ChangeKind.Flush }, ..] ? s_flushPatience : _options.Timeout;
-        patience += TimeSpan.FromSeconds(rows.Length / 1000); // a removal of many items rewrites thousands of pages
-        Commit commit = new(rows, WaitingFor(patience)) { CallerWaits = callerWaits };
+        Commit commit = new(rows, WaitingFor(patience, rows.Length)) { CallerWaits = callerWaits };
         return callerWaits && commit.LocksDatabases
             ? new(_lockWaits.SendLockingAsync(commit, cancellationToken))
             : SendAsync(commit, cancellationToken);
     }
 
-    private Waiting WaitingFor(TimeSpan patience) => new(Hosts.Now, patience, _options.CompletesInline);
+    /// <summary>A bulk delete or a removal of many items has thousands of rows, and gets more time.</summary>
+    private Waiting WaitingFor(TimeSpan patience, int rows = 1) =>
+        new(Hosts.Now, patience + TimeSpan.FromSeconds(rows / 1000), _options.CompletesInline);
 
     private async Task OpenAndSweepAsync()
     {

@@ -59,7 +59,7 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
     /// <summary>Whether this is not their first attempt.</summary>
     public bool HasFailed { get; init; }
 
-    /// <summary>Whether one of them works on a whole database. Its first attempt on a serving instance may take any time.</summary>
+    /// <summary>Whether one of them works on a whole database or very many keys. Its first attempt on a serving instance may take any time.</summary>
     public bool MayTakeLong { get; init; }
 
     /// <summary>Whether the client has closed its connection, and no instance can serve.</summary>

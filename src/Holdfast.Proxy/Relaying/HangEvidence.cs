@@ -14,6 +14,9 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     /// <summary>A command reads, commits, and may queue for both.</summary>
     private const int RoundTripsPerCommand = 4;
 
+    /// <summary>A command with more arguments, or a transaction with more commands, can take seconds.</summary>
+    private const int MaxQuickItems = 1000;
+
     private readonly Request[] _commands = [.. underWay, .. context.Client.Queued ?? []];
 
     private readonly Repeat _repeat =
@@ -49,25 +52,34 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
             CanHedge = link is not null && _repeat == Repeat.Freely && context.Client is { Queued: null, IsSubscribed: false },
             IsOverdue = context.IsOverdue,
             HasFailed = context.Attempts.HasFailed,
-            MayTakeLong = link is not null && Array.Exists(_commands, IsAboutAllKeys),
+            MayTakeLong = link is not null && MayTakeLong(context, underWay),
             ClientLeftInOutage = !pool.Best.CanServe() && context.HasClosed(),
         };
         var target = untried ?? instance;
         return (hang with { ExpectedWait = hang.MayTryNewLink ? ExpectedWaitOn(target, waited) : null }, target);
     }
 
-    /// <summary>With a receipt, any write can move. A flush stays, because it is slow on every instance.</summary>
+    /// <summary>With a receipt, any write can move. A flush or a bulk write stays, because it is slow on every instance.</summary>
     private static Repeat IfLost(RelayContext context, Request[] underWay, bool hasFence)
     {
         var repeat = RepeatRule.IfLost(underWay, context.Client.Queued, hasFence);
+        if (repeat != Repeat.Freely && MayTakeLong(context, underWay))
+        {
+            return Repeat.Never;
+        }
+
         var hasReceipt =
             hasFence
             && underWay is [{ Place: not null }, ..]
             && context.Services.Pool.Choose(one => one.State.CanServe() && !one.HasReceipts) is null;
-        return repeat == Repeat.Never && hasReceipt && !underWay.Concat(context.Client.Queued ?? []).Any(IsAboutAllKeys)
-            ? Repeat.BehindFence
-            : repeat;
+        return repeat == Repeat.Never && hasReceipt ? Repeat.BehindFence : repeat;
     }
+
+    private static bool MayTakeLong(RelayContext context, Request[] underWay) =>
+        (context.Client.Queued?.Count > MaxQuickItems && Array.Exists(underWay, request => request.Name == "EXEC"))
+        || underWay
+            .Concat(context.Client.Queued ?? [])
+            .Any(request => IsAboutAllKeys(request) || request.Arguments.Count > MaxQuickItems);
 
     private static bool IsAboutAllKeys(Request request) =>
         request.Command?.Has(Traits.WholeDatabase) is true || request.Name == "FLUSHALL";

@@ -121,6 +121,26 @@ public sealed class ReceiptTests
             Assert.Equal($"$1\r\n{value}\r\n", await redis.AskAsync("GET", "a"));
         });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_slow_bulk_delete_moves_only_if_its_instance_fails(bool freezes) =>
+        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+        {
+            var proxy = await site.StartAsync();
+            var redis = proxy.Connect();
+            await redis.ExpectAsync("SET 0 in -> +OK");
+            var instance = await site.InstanceOfAsync(redis);
+            instance.Route.CommitDelay = TimeSpan.FromSeconds(5);
+
+            var deleting = redis.ExpectAsync($"DEL {string.Join(' ', Enumerable.Range(0, 2000))} -> :1");
+            await site.PassAsync(1);
+            await (freezes ? site.SufferAsync(instance, Fault.Freeze, TimeSpan.FromSeconds(5)) : Task.CompletedTask);
+            await deleting;
+
+            Assert.Equal(freezes ? 1 : 0, proxy.Services.Metrics.Repeats);
+        });
+
     [Fact]
     public void Clients_that_share_commits_count_each_number_once() =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
