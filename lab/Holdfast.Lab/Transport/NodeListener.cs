@@ -47,6 +47,12 @@ internal sealed class NodeListener(Node node, TransportOptions options, ILogger 
 
     public void Dispose()
     {
+        // A child process that is just starting has a copy of the socket. After a mere close, that copy would keep the port.
+        if (OperatingSystem.IsLinux())
+        {
+            socket?.Shutdown(SocketShutdown.Receive);
+        }
+
         socket?.Dispose();
         socket = null;
         foreach (var filler in queued)
