@@ -75,6 +75,7 @@ DECLARE
   own_keys constant bytea := decode('10', 'hex');
   high_keys constant bytea := decode('ff', 'hex');  -- the databases from 16 on
   own_end_ms bigint;  -- no fence or tombstone of this batch ends later; null if that is unknown
+  checks_only_own boolean;  -- whether the batch has no other conditions
 BEGIN
   IF timeline <> 0 THEN
     IF ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint <> timeline THEN
@@ -107,9 +108,11 @@ BEGIN
 
   -- Nearly every write checks that a fence or a tombstone is absent. One query usually answers that for the whole batch.
   IF 1 = ANY (conditions) AND NOT is_bulk THEN
-      SELECT CASE WHEN min(ends_at_ms) = 0 THEN NULL ELSE coalesce(max(ends_at_ms), 0) END INTO own_end_ms
-      FROM holdfast_entries WHERE key = ANY (ARRAY(
-        SELECT asked FROM unnest(keys, conditions) AS changes (asked, needs) WHERE needs = 1 AND asked > own_keys AND asked < high_keys));
+    SELECT (SELECT CASE WHEN min(ends_at_ms) = 0 THEN NULL ELSE coalesce(max(ends_at_ms), 0) END FROM holdfast_entries WHERE key = ANY (own)),
+        cardinality(own) = cardinality(array_remove(conditions, 0::smallint))
+      INTO own_end_ms, checks_only_own
+      FROM (SELECT array_agg(asked) FROM (SELECT unnest(keys), unnest(conditions)) AS changes (asked, needs)
+        WHERE needs = 1 AND asked > own_keys AND asked < high_keys) AS checked (own);
   END IF;
 
   FOR c IN 1..cardinality(last_changes) LOOP
@@ -140,7 +143,8 @@ BEGIN
     END IF;
 
     FOR i IN first_change..last_changes[c] LOOP
-      CONTINUE WHEN outcome <> 0 OR conditions[i] = 0
+      EXIT WHEN outcome <> 0 OR (checks_only_own AND own_end_ms <= now_ms);
+      CONTINUE WHEN conditions[i] = 0
           OR (conditions[i] = 1 AND keys[i] BETWEEN own_keys AND high_keys AND own_end_ms <= greatest(now_ms, -basis_ends[i]));
       IF backwards THEN
         SELECT version, ends_at_ms INTO live

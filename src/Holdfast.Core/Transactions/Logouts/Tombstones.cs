@@ -10,6 +10,9 @@ namespace Holdfast.Transactions.Logouts;
 /// <summary>Knows which tombstones this instance keeps and under which keys, and reports their effects. Thread-safe.</summary>
 internal sealed class Tombstones
 {
+    /// <summary>Each save needs one, so those of the usual databases are built once.</summary>
+    private static readonly SessionKey[] s_keysOfFlushes = [.. Enumerable.Range(0, 16).Select(BuildKeyOfFlush)];
+
     private readonly byte[][] _finalPrefixes;
     private readonly bool _hasRedisClients;
     private readonly IEntryStore _store;
@@ -66,9 +69,8 @@ internal sealed class Tombstones
     public static Change FinalPutOf(SessionKey tombstone, long expiresAtMs) =>
         new(ChangeKind.Put, tombstone) { Value = new Tombstone(TombstoneKind.Final).Encode(), EndsAtMs = expiresAtMs };
 
-    /// <summary>Without the first byte of a high database's code, because Kask's table takes only UTF-8.</summary>
     public static SessionKey KeyOfFlush(int database) =>
-        new((byte[])[.. Tombstone.KeyPrefix, 0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
+        database < s_keysOfFlushes.Length ? s_keysOfFlushes[database] : BuildKeyOfFlush(database);
 
     /// <summary>Kask's table stores keys as text, so it gets a hash. The other stores hash every key themselves.</summary>
     public SessionKey KeyOf(in SessionKey key) =>
@@ -124,6 +126,10 @@ internal sealed class Tombstones
             _logger.LogoutWithoutTombstone(failure.Reason);
         }
     }
+
+    /// <summary>Without the first byte of a high database's code, because Kask's table takes only UTF-8.</summary>
+    private static SessionKey BuildKeyOfFlush(int database) =>
+        new((byte[])[.. Tombstone.KeyPrefix, 0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
 
     private static byte[] HashOf(in SessionKey key) =>
         Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-logout\0"u8, .. key.Utf8.Span])));
