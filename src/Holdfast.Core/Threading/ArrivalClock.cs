@@ -33,7 +33,7 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
     private long _arrived;
     private long _drained;
 
-    /// <summary>Spans all pauses whose bytes may still wait; null for none.</summary>
+    /// <summary>Unread bytes may have arrived in this pause. Null if no such bytes are left.</summary>
     private Pause? _unread;
     private long _firstUnreadEnded;
     private Pause? _lastOfProcess;

@@ -29,7 +29,7 @@ internal sealed class Fencing
 
     private LostLink? _lost;
 
-    /// <summary>A full disk has refused the fence. Logouts must go on without it, so each burst tries it only once.</summary>
+    /// <summary>A full disk has refused the fence. Each burst tries the fence only once, so logouts do not wait for room.</summary>
     private bool _hadNoRoom;
     private long _window = FirstWindow;
     private long _needed;

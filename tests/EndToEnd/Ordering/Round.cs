@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Ordering;
 
-/// <summary>One history on real processes. It has a database of its own, because a request in doubt may take effect after it.</summary>
+/// <summary>One history on real processes. Each round uses a new database, so late requests cannot disturb the next round.</summary>
 internal sealed class Round(int database, ProxyProcess[] proxies)
 {
     private const int PipelinesPerClient = 4;

@@ -10,7 +10,7 @@ internal sealed class PlainRedis
     /// <summary>A string is a hash with one field that has no name.</summary>
     private Dictionary<(string Key, string Field), string> _values = [];
 
-    /// <summary>The keys that hold an undone logout, each with the one client that may see it.</summary>
+    /// <summary>Maps a key to the client whose save has undone its logout. Only that client may read the key.</summary>
     private Dictionary<string, int> _undone = [];
 
     public PlainRedis Copy() => new() { _values = new(_values), _undone = new(_undone) };

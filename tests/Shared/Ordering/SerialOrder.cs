@@ -3,7 +3,7 @@ namespace Holdfast.Testing.Ordering;
 /// <summary>Searches for an order in which an empty <see cref="PlainRedis"/> gives the replies of a history.</summary>
 /// <remarks>
 /// The search is that of Wing and Gong (1993), with Lowe's cache (2017). The order keeps real time, and each connection's order for
-/// each key. A refused request has no effect. If a save follows a logout that was sent clearly later, no other client may see it.
+/// each key. A refused request has no effect. Other clients must never read a save that has undone a later logout.
 /// </remarks>
 internal sealed class SerialOrder
 {
@@ -49,7 +49,7 @@ internal sealed class SerialOrder
             || (earlier < later && first.Client == second.Client && first.Request.SharesKeyWith(second.Request));
     }
 
-    /// <summary>The keys whose logouts a step would undo, if it came after the placed ones.</summary>
+    /// <summary>Returns the logged-out keys that this step would save again as the next step.</summary>
     private IEnumerable<string> KeysUndoneBy(Exchange step, UInt128 placed) =>
         step.Request.Keys.Where(key =>
             step.Request.Saves(key)
