@@ -76,6 +76,7 @@ DECLARE
   high_keys constant bytea := decode('ff', 'hex');  -- the databases from 16 on
   own_end_ms bigint;  -- no fence or tombstone of this batch ends later; null if that is unknown
   checks_only_own boolean;  -- whether the batch has no other conditions
+  changes_own boolean;
 BEGIN
   IF timeline <> 0 THEN
     IF ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint <> timeline THEN
@@ -109,10 +110,23 @@ BEGIN
   -- Nearly every write checks that a fence or a tombstone is absent. One query usually answers that for the whole batch.
   IF 1 = ANY (conditions) AND NOT is_bulk THEN
     SELECT (SELECT CASE WHEN min(ends_at_ms) = 0 THEN NULL ELSE coalesce(max(ends_at_ms), 0) END FROM holdfast_entries WHERE key = ANY (own)),
-        cardinality(own) = cardinality(array_remove(conditions, 0::smallint))
-      INTO own_end_ms, checks_only_own
-      FROM (SELECT array_agg(asked) FROM (SELECT unnest(keys), unnest(conditions)) AS changes (asked, needs)
-        WHERE needs = 1 AND asked > own_keys AND asked < high_keys) AS checked (own);
+        cardinality(own) = cardinality(array_remove(conditions, 0::smallint)), are_changed
+      INTO own_end_ms, checks_only_own, changes_own
+      FROM (SELECT array_agg(asked) FILTER (WHERE needs = 1), bool_or(kind <> 0)
+        FROM (SELECT unnest(keys), unnest(conditions), unnest(kinds)) AS changes (asked, needs, kind)
+        WHERE asked > own_keys AND asked < high_keys) AS checked (own, are_changed);
+  END IF;
+
+  -- Plain saves cannot fail each other's conditions. So if none is stopped, one statement stores them all.
+  IF cardinality(last_changes) > 2 AND checks_only_own AND own_end_ms <= now_ms AND 1 >= ALL (kinds)
+    AND NOT (changes_own OR is_blocked OR backwards) AND date_part('epoch', clock_timestamp()) * 1000 <= ALL (deadlines_ms) THEN
+    INSERT INTO holdfast_entries AS e
+      SELECT keys[i], ends[i], nullif(ends[i], 0), versions[i], entries[i]
+      FROM (SELECT max(put) FROM unnest(array_positions(kinds, 1::smallint)) put GROUP BY keys[put]) AS last_puts (i)
+      ON CONFLICT (key) DO UPDATE SET ends_at_ms = excluded.ends_at_ms, version = excluded.version,
+        entry = excluded.entry, due_at_ms = least(e.due_at_ms, excluded.due_at_ms);
+    results := array_fill(0::smallint, ARRAY[cardinality(last_changes)]);
+    last_changes := '{}';  -- leaves nothing for the loop
   END IF;
 
   FOR c IN 1..cardinality(last_changes) LOOP

@@ -23,12 +23,15 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
 
     public override ValueTask<WriteResult> SendAsync(bool afterConflict)
     {
+        var saves = 0;
         foreach (var slot in Slots)
         {
-            Plan(slot, checksWrite: IsSave(slot));
+            var isSave = IsSave(slot);
+            Plan(slot, checksWrite: isSave);
+            saves += isSave ? 1 : 0;
         }
 
-        PlanFlushes();
+        PlanFlushes(saves == Slots.Length ? Slots : Array.FindAll(Slots, IsSave));
         return afterConflict || OnlyRemoves || UnsentRecords is not null || LeavesTombstones
             ? SendWithCareAsync(afterConflict)
             : Runner.Calls.CommitAsync(ListChanges(records: null));
@@ -37,33 +40,33 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
     private static int DatabaseOf(KeySlot slot) => Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value;
 
     /// <summary>A flush leaves one tombstone for its database, and each save of that database checks it.</summary>
-    private void PlanFlushes()
+    private void PlanFlushes(KeySlot[] saves)
     {
-        if (Flushed.Length == 0 && AreSavesOfOneDatabase())
+        if (Flushed.Length > 0 || !AreOfOneDatabase(saves))
         {
-            PlanFlush(DatabaseOf(Slots[0]), Slots); // the usual commit needs no lookup
-        }
-        else if (Flushed.Length > 0 || Tombstones.Count > 0)
-        {
-            var saves = Slots.Where(IsSave).ToLookup(DatabaseOf);
-            foreach (var database in Flushed.Union(saves.Select(group => group.Key)))
+            var byDatabase = saves.ToLookup(DatabaseOf);
+            foreach (var database in Flushed.Union(byDatabase.Select(group => group.Key)))
             {
-                PlanFlush(database, [.. saves[database]]);
+                PlanFlush(database, [.. byDatabase[database]]);
             }
+        }
+        else if (saves.Length > 0)
+        {
+            PlanFlush(DatabaseOf(saves[0]), saves); // the usual commit needs no lookup
         }
     }
 
-    private bool AreSavesOfOneDatabase()
+    private static bool AreOfOneDatabase(KeySlot[] saves)
     {
-        foreach (var slot in Slots)
+        for (var index = 1; index < saves.Length; index++)
         {
-            if (!IsSave(slot) || DatabaseOf(slot) != DatabaseOf(Slots[0]))
+            if (DatabaseOf(saves[index]) != DatabaseOf(saves[0]))
             {
                 return false;
             }
         }
 
-        return Slots.Length > 0;
+        return true;
     }
 
     private void PlanFlush(int database, KeySlot[] saves) =>
