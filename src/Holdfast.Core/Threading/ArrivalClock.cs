@@ -47,6 +47,9 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
     /// <summary>True if each call of <see cref="Read"/> follows one receive of the socket itself, without TLS between.</summary>
     public bool SeesEachReceive { get; init; }
 
+    /// <summary>True if the first bytes were there before this process began to accept connections.</summary>
+    public bool HasWaitedForStart { get; init; }
+
     /// <summary>Notes that this connection was not read between two timestamps, for example because it had no room.</summary>
     public void NoteUnread(long began, long ended)
     {
@@ -68,10 +71,9 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
         // The kernel's answer fits only the system's clock.
         var asksKernel = socket is not null && time == TimeProvider.System && (MayHaveWaited(now) || pause is not null);
         var (input, hasMore) = asksKernel ? AskKernel(socket!) : default;
-        if (SeesEachReceive && _arrived == 0 && input is { } first)
+        if (SeesEachReceive && _arrived == 0)
         {
-            // In a restart, systemd keeps the port open, and the connection waits there.
-            NoteUnread(now - ((long)first.SinceSend.TotalMilliseconds * s_millisecond), _accepted);
+            NoteWaitForAccept(input, now);
             pause = FindUnreadPause(now);
         }
 
@@ -111,6 +113,19 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
             return default;
+        }
+    }
+
+    /// <summary>In a restart, systemd keeps the listening socket open, and the connection waits there.</summary>
+    private void NoteWaitForAccept(TcpInput? input, long now)
+    {
+        if (input is { } known)
+        {
+            NoteUnread(now - ((long)known.SinceSend.TotalMilliseconds * s_millisecond), _accepted);
+        }
+        else if (HasWaitedForStart && pauses is not null)
+        {
+            Add(new(pauses.StartedAt, now));
         }
     }
 

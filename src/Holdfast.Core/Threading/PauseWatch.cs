@@ -24,6 +24,8 @@ internal sealed class PauseWatch(TimeProvider time)
     /// <summary>Null before <see cref="StartForProcess"/>.</summary>
     public static PauseWatch? OfProcess { get; private set; }
 
+    public long StartedAt { get; } = time.GetTimestamp();
+
     /// <summary>The heartbeat has a thread of its own, because a busy thread pool does not hold up the sockets.</summary>
     public static void StartForProcess()
     {

@@ -15,6 +15,9 @@ internal sealed record ClientWire(Stream Stream, Func<bool> HasClosed, Action Ab
 
     public PauseWatch? Pauses { get; init; } = PauseWatch.OfProcess;
 
+    /// <inheritdoc cref="ArrivalClock.HasWaitedForStart"/>
+    public bool HasWaitedForStart { get; init; }
+
     public EndPoint? Remote { get; init; }
 
     public EndPoint? Local { get; init; }

@@ -33,6 +33,7 @@ internal sealed class Receiver(ClientConnection connection, Backlog backlog, Tim
     private readonly ArrivalClock _clock = new(connection.Wire.Socket, time, connection.Wire.Pauses)
     {
         SeesEachReceive = connection.Wire.Stream is NetworkStream,
+        HasWaitedForStart = connection.Wire.HasWaitedForStart,
     };
 
     /// <summary>The bytes since the client last paused.</summary>

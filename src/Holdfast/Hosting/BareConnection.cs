@@ -28,6 +28,9 @@ internal sealed class BareConnection : DefaultConnectionContext
 
     public Socket Socket { get; }
 
+    /// <inheritdoc cref="ClientWire.HasWaitedForStart"/>
+    public bool HasWaitedForStart { get; init; }
+
     /// <summary>Opens the stream, with TLS if there is a certificate, and serves the client.</summary>
     public static ConnectionDelegate OpenStream(
         Func<ClientConnection, Task> serve,
@@ -68,6 +71,7 @@ internal sealed class BareConnection : DefaultConnectionContext
         return new(stream, () => ClientSockets.HasClosed(Socket), Abort, stopping)
         {
             Socket = Socket,
+            HasWaitedForStart = HasWaitedForStart,
             Remote = RemoteEndPoint,
             Local = LocalEndPoint,
         };

@@ -33,6 +33,9 @@ internal sealed class BareSockets(IConnectionListenerFactory kestrel, SocketTran
 
     private sealed class Listener(Socket listening) : IConnectionListener
     {
+        /// <summary>True until the queue of connections is empty for the first time. systemd keeps that queue through a restart.</summary>
+        private bool _isCatchingUp = true;
+
         public EndPoint EndPoint { get; } = listening.LocalEndPoint!;
 
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
@@ -42,13 +45,14 @@ internal sealed class BareSockets(IConnectionListenerFactory kestrel, SocketTran
                 Socket? socket = null;
                 try
                 {
+                    _isCatchingUp = _isCatchingUp && listening.Poll(TimeSpan.Zero, SelectMode.SelectRead);
                     socket = await listening.AcceptAsync(cancellationToken);
                     if (socket.AddressFamily != AddressFamily.Unix)
                     {
                         socket.NoDelay = true;
                     }
 
-                    return new BareConnection(socket);
+                    return new BareConnection(socket) { HasWaitedForStart = _isCatchingUp && socket.Available > 0 };
                 }
                 catch (Exception unbound)
                     when (unbound is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })

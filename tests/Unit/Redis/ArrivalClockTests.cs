@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Holdfast.Hosting;
 using Holdfast.Threading;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -55,6 +56,41 @@ public sealed class ArrivalClockTests
             await served.ReceiveAsync(new byte[8]);
             return clock.Read().Any.Uncertainty > TimeSpan.FromMilliseconds(250);
         }
+    }
+
+    [Fact]
+    public async Task A_listener_knows_which_clients_have_waited_for_its_start()
+    {
+        using TcpListener inherited = new(IPAddress.Loopback, 0);
+        inherited.Start();
+        Uri address = new($"redis://{inherited.LocalEndpoint}");
+        await using var early = await RedisSocket.ConnectAsync(address);
+        await early.SendAsync("x");
+        BareSockets sockets = new(null!, new() { CreateBoundListenSocket = _ => inherited.Server }, _ => true);
+        await using var listener = await sockets.BindAsync(inherited.LocalEndpoint);
+
+        await using var first = (BareConnection?)await listener.AcceptAsync();
+        var accepting = listener.AcceptAsync();
+        await using var idle = await RedisSocket.ConnectAsync(address);
+        await using var second = await accepting;
+        await using var late = await RedisSocket.ConnectAsync(address);
+        await late.SendAsync("x");
+        await using var third = (BareConnection?)await listener.AcceptAsync();
+
+        Assert.Equal((true, false), (first!.HasWaitedForStart, third!.HasWaitedForStart));
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 80)]
+    public void Without_a_time_from_the_kernel_bytes_that_have_waited_are_as_old_as_the_process(bool hasWaited, int uncertaintyMs)
+    {
+        FakeTimeProvider time = new();
+        ArrivalClock clock = new(null, time, new PauseWatch(time)) { SeesEachReceive = true, HasWaitedForStart = hasWaited };
+        time.Advance(TimeSpan.FromMilliseconds(80));
+
+        Assert.Equal(uncertaintyMs, clock.Read().Last.Uncertainty.TotalMilliseconds);
+        Assert.Equal(TimeSpan.Zero, clock.Read().Any.Uncertainty);
     }
 
     [Theory]
