@@ -70,14 +70,14 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
 
         // The kernel's answer fits only the system's clock.
         var asksKernel = socket is not null && time == TimeProvider.System && (MayHaveWaited(now) || pause is not null);
-        var (input, hasMore) = asksKernel ? AskKernel(socket!) : default;
+        var (input, hasMore) = asksKernel ? AskKernel(socket!, hasFilledBuffer) : default;
         if (SeesEachReceive && _arrived == 0)
         {
             NoteWaitForAccept(input, now);
             pause = FindUnreadPause(now);
         }
 
-        var (age, isOneSegment) = (input?.Age, SeesEachReceive && input?.Segments == _segments + 1);
+        var (age, isOneSegment) = (input?.Age, IsOneNewSegment(input));
         _segments =
             hasFilledBuffer ? _segments
             : input is { } known && !hasMore ? known.Segments
@@ -103,12 +103,16 @@ internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch
         return (any, knowsLast ? new(_arrived) : any);
     }
 
+    private bool IsOneNewSegment(TcpInput? input) => SeesEachReceive && input?.Segments == _segments + 1;
+
     /// <summary>A client may have closed its socket, and its write still runs.</summary>
-    private static (TcpInput? Input, bool HasMore) AskKernel(Socket socket)
+    private (TcpInput? Input, bool HasMore) AskKernel(Socket socket, bool hasFilledBuffer)
     {
         try
         {
-            return (Platform.Current.ReadTcpInput(socket), socket.Available > 0);
+            var input = Platform.Current.ReadTcpInput(socket);
+            var hasTakenAll = IsOneNewSegment(input) && !hasFilledBuffer; // saves a system call
+            return (input, !hasTakenAll && socket.Available > 0);
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {

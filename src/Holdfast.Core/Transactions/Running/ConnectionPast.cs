@@ -12,6 +12,9 @@ internal sealed class ConnectionPast
 {
     private const int MaxKeys = 1024;
 
+    /// <summary>Each process counts from a random start. A random number for each client would slow down short connections.</summary>
+    private static long s_lastId = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) >>> 2;
+
     private readonly Lock _lock = new();
     private Dictionary<int, long>? _lastUseByHash;
     private long _lastUseOfAny = long.MinValue;
@@ -21,7 +24,7 @@ internal sealed class ConnectionPast
     public long Id { get; private set; }
 
     /// <summary>Call this for each new client of the connection.</summary>
-    public void DrawId() => Id = RandomNumberGenerator.GetInt32(1, int.MaxValue);
+    public void DrawId() => Id = Interlocked.Increment(ref s_lastId);
 
     public long LastUseOf(SessionKey key)
     {
