@@ -19,7 +19,7 @@ internal sealed class TableTruncation(
     /// <summary>Cassandra checks that all nodes are up before it begins. Only this text tells that error from the others.</summary>
     private const string NodeIsDown = "Cannot achieve consistency level";
 
-    private static readonly SessionKey s_markKey = new("\0holdfast-truncated"u8.ToArray());
+    private static readonly SessionKey s_markKey = RecordFamilies.Truncation.Key;
     private static readonly SessionTtl s_markLife = new(24 * 60 * 60);
     private static readonly TimeSpan s_markEvery = TimeSpan.FromMilliseconds(500);
 

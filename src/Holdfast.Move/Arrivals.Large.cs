@@ -58,7 +58,7 @@ internal sealed partial class Arrivals
 
             // If the changes succeed without the root, its key has been copied by name.
             if (
-                !StoreFailedException.IsOk(await import.ImportAsync(database, [root], changes, CancellationToken.None))
+                !(await import.ImportAsync(database, [root], changes, CancellationToken.None)).IsOkOrThrow()
                 && !await TryCommitAsync(changes)
             )
             {

@@ -167,9 +167,9 @@ internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore
     /// <summary>Commits all at once. If one of them is there already or has a mark, each goes alone.</summary>
     private async Task CopyAsync<T>(int database, T[] entries, Func<T[], Change, ValueTask<WriteResult>> commit)
     {
-        if (entries.Length > 0 && !StoreFailedException.IsOk(await commit(entries, IsOpen(database))))
+        if (entries.Length > 0 && !(await commit(entries, IsOpen(database))).IsOkOrThrow())
         {
-            await Task.WhenAll(entries.Select(async entry => StoreFailedException.IsOk(await commit([entry], IsOpen(database)))));
+            await Task.WhenAll(entries.Select(async entry => (await commit([entry], IsOpen(database))).ThrowIfFailed()));
         }
     }
 
@@ -186,18 +186,18 @@ internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore
     {
         var writes = store.Capabilities.BackdatedWrites
             ?? throw new NotSupportedException("A store without commits of several keys must backdate writes.");
-        StoreFailedException.IsOk(await writes.PutAsOfAsync(put, move.BeganMs - ClockMarginMs, CancellationToken.None));
+        (await writes.PutAsOfAsync(put, move.BeganMs - ClockMarginMs, CancellationToken.None)).ThrowIfFailed();
     }
 
     public Change IsOpen(int database) => Marks.Absent(_marks.OfDatabase(database));
 
     private async Task<bool> TryCommitAsync(params Change[] changes) =>
-        StoreFailedException.IsOk(await store.CommitAsync(changes, CancellationToken.None));
+        (await store.CommitAsync(changes, CancellationToken.None)).IsOkOrThrow();
 
     public async Task<bool> ExistsAsync(SessionKey key)
     {
         var read = await store.ReadAsync(key, CancellationToken.None);
         read.Entry?.Value.Dispose();
-        return StoreFailedException.IsOk(read.Result);
+        return read.Result.IsOkOrThrow();
     }
 }

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
@@ -45,10 +44,10 @@ internal sealed class CopyClaim(SessionKey key, IEntryStore store, TimeProvider 
     {
         var token = RandomNumberGenerator.GetBytes(sizeof(long));
         Change put = new(ChangeKind.Put, key, Condition.Absent) { Value = new(token), EndsAtMs = NextExpiryMs };
-        StoreFailedException.IsOk(await store.CommitOneAsync(put, CancellationToken.None));
+        (await store.CommitOneAsync(put, CancellationToken.None)).ThrowIfFailed();
         var read = await store.ReadAsync(key, CancellationToken.None);
         using var value = read.Entry?.Value;
-        return StoreFailedException.IsOk(read.Result) && value!.ToMemory().Span.SequenceEqual(token)
+        return read.Result.IsOkOrThrow() && value!.ToMemory().Span.SequenceEqual(token)
             ? new(ChangeKind.Check, key, Condition.SameValue) { Basis = read.Entry!.Value with { Value = null! } }
             : null;
     }

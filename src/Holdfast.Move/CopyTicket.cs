@@ -1,4 +1,3 @@
-using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
@@ -30,7 +29,7 @@ internal sealed class CopyTicket(SessionKey key, IEntryStore store)
                     Value = new("1"u8.ToArray()),
                     EndsAtMs = store.NowMs + TtlMs,
                 };
-                StoreFailedException.IsOk(await store.CommitAsync(new[] { put }, CancellationToken.None));
+                (await store.CommitAsync(new[] { put }, CancellationToken.None)).ThrowIfFailed();
                 ticket = await ReadAsync();
                 continue;
             }
@@ -48,6 +47,6 @@ internal sealed class CopyTicket(SessionKey key, IEntryStore store)
     {
         var read = await store.ReadAsync(key, CancellationToken.None);
         read.Entry?.Value.Dispose();
-        return StoreFailedException.IsOk(read.Result) ? read.Entry!.Value with { Value = null! } : null;
+        return read.Result.IsOkOrThrow() ? read.Entry!.Value with { Value = null! } : null;
     }
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
@@ -39,5 +38,5 @@ internal sealed class Marks(string moveId)
 
     public static Change Absent(SessionKey mark) => new(ChangeKind.Check, mark, Condition.Absent);
 
-    private SessionKey Create(string name) => new(Encoding.UTF8.GetBytes($"\0holdfast-moved/{moveId}/{name}"));
+    private SessionKey Create(string name) => RecordFamilies.MigratedKey.KeyOf($"{moveId}/{name}");
 }

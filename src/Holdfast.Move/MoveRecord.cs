@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Holdfast.Move.Old;
+using Holdfast.Records;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
@@ -8,8 +8,7 @@ namespace Holdfast.Move;
 /// <param name="onRead">Gets the state after each step, before the next one begins.</param>
 internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) : IDisposable
 {
-    private static readonly SessionKey s_key = new("\0holdfast-move"u8.ToArray());
-
+    private readonly RecordStore _records = new(store);
     private readonly SemaphoreSlim _turn = new(1);
     private volatile MoveState? _current;
     private long _readAtMs;
@@ -18,7 +17,7 @@ internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) :
     public MoveState? Current => _current;
 
     /// <summary>The time since <see cref="Current"/> was read.</summary>
-    public long AgeMs => Math.Abs(store.NowMs - Volatile.Read(ref _readAtMs));
+    public long AgeMs => Math.Abs(_records.NowMs - Volatile.Read(ref _readAtMs));
 
     /// <inheritdoc cref="UpdateAsync"/>
     public Task<MoveState?> ReadAsync(CancellationToken cancellationToken) => UpdateAsync(state => state, cancellationToken);
@@ -31,21 +30,16 @@ internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) :
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            while (true)
-            {
-                var askedAtMs = store.NowMs;
-                var read = await store.ReadAsync(s_key, cancellationToken);
-
-                // A caller would take damage of the state for damage of the key that it copies.
-                var stored = StoreFailedException.IsOk(read.Result with { IsDamaged = false }) ? Parse(read.Entry!.Value) : null;
-                var next = change(HasGoneBack(stored) ? _current : stored);
-                if (ReferenceEquals(next, stored) || await TryWriteAsync(read.Entry, next, cancellationToken))
-                {
-                    onRead(_current = next);
-                    Volatile.Write(ref _readAtMs, askedAtMs);
-                    return next;
-                }
-            }
+            var askedAtMs = _records.NowMs;
+            var next = await _records.UpdateAsync(RecordFamilies.Move.Key, record => Decide(record, change), cancellationToken);
+            onRead(_current = next);
+            Volatile.Write(ref _readAtMs, askedAtMs);
+            return next;
+        }
+        catch (StoreFailedException damage) when (damage.IsDamaged)
+        {
+            // A caller would take damage of the state for damage of the key that it copies.
+            throw StoreFailedException.Of(damage.Result with { IsDamaged = false });
         }
         finally
         {
@@ -55,12 +49,11 @@ internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) :
 
     public void Dispose() => _turn.Dispose();
 
-    private static MoveState Parse(Entry entry)
+    private static MoveState Parse(byte[] value)
     {
-        using var value = entry.Value;
         try
         {
-            return JsonSerializer.Deserialize(value.ToMemory().Span, MoveStateJson.Default.MoveState)!;
+            return JsonSerializer.Deserialize(value, MoveStateJson.Default.MoveState)!;
         }
         catch (JsonException)
         {
@@ -78,17 +71,13 @@ internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) :
         (_current is { Phase: > MovePhase.Forwarding, HasSource: true } known && (stored is null || stored.Phase < known.Phase))
         || (_current is { Out: { } left } && (_current.IsMovingOut || stored?.Out is not null) && left.IsLaterThan(stored?.Out));
 
-    private async Task<bool> TryWriteAsync(Entry? basis, MoveState? next, CancellationToken cancellationToken)
+    private (MoveState? Next, Change? Change) Decide(OwnRecord record, Func<MoveState?, MoveState?> change)
     {
-        Change write = new(
-            next is null ? ChangeKind.Delete : ChangeKind.Put,
-            s_key,
-            basis is null ? Condition.Absent : Condition.SameValue
-        )
-        {
-            Basis = basis ?? default,
-            Value = next is null ? default : new(JsonSerializer.SerializeToUtf8Bytes(next, MoveStateJson.Default.MoveState)),
-        };
-        return StoreFailedException.IsOk(await store.CommitAsync(new[] { write }, cancellationToken));
+        var stored = record.Bytes is null ? null : Parse(record.Bytes);
+        var known = HasGoneBack(stored) ? _current : stored;
+        var next = change(known);
+        return ReferenceEquals(next, stored) ? (next, null)
+            : next is null ? (next, record.Remove())
+            : (next, record.Replace(JsonSerializer.SerializeToUtf8Bytes(next, MoveStateJson.Default.MoveState), endsAtMs: 0));
     }
 }

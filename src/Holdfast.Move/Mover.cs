@@ -53,6 +53,9 @@ internal sealed class Mover : IAsyncDisposable
         _firstPatience = _old is null ? s_interval : options.Timeout;
     }
 
+    /// <summary>Is never written. It is a key as clients have them, so its read takes their route.</summary>
+    public static SessionKey ProbeKey => new("holdfast:probe"u8.ToArray());
+
     /// <summary>The store for both doors. Its calls wait until <see cref="WatchAsync"/> has had its first look.</summary>
     public IEntryStore Store => _moving;
 
@@ -277,7 +280,7 @@ internal sealed class Mover : IAsyncDisposable
         for (var database = 0; database < _intake.DatabaseCount && _store.Capabilities.Listing is { } listing; database++)
         {
             var (result, keys, _) = await listing.CountAsync(database, stopping);
-            if (StoreFailedException.IsOk(result) && keys > 0)
+            if (result.IsOkOrThrow() && keys > 0)
             {
                 throw new StoreFailedException(
                     "a move needs an empty store, and this one has sessions. Choose an empty folder with --data, or an empty database. "
@@ -368,7 +371,7 @@ internal sealed class Mover : IAsyncDisposable
     private async Task EndAsync(MoveState move, bool isAbandoned, CancellationToken cancellationToken)
     {
         var closes = Enumerable.Range(0, _intake.DatabaseCount).Select(new Marks(move.Id).Close);
-        StoreFailedException.IsOk(await _store.CommitAsync(closes.ToArray(), cancellationToken));
+        (await _store.CommitAsync(closes.ToArray(), cancellationToken)).ThrowIfFailed();
         await _record.UpdateAsync(
             state =>
                 state is { Phase: MovePhase.Copying } ? state with { Phase = MovePhase.Done, IsAbandoned = isAbandoned } : state,

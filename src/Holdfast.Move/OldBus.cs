@@ -34,7 +34,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
         await findRoute().WaitAsync(cancellationToken) switch
         {
             { Kind: RouteKind.Forwarding } => await RunAsync(async () => (await old.DescribeAsync()).HasMessages),
-            RefusingRoute refusing => throw new MessagingException(WriteResult.Unavailable(refusing.Reason)),
+            RefusingRoute refusing => throw StoreFailedException.Of(WriteResult.Unavailable(refusing.Reason)),
             _ => false,
         };
 
@@ -112,9 +112,9 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
         {
             return await call();
         }
-        catch (StoreFailedException failure)
+        catch (StoreFailedException failure) when (!mayRepeat)
         {
-            throw new MessagingException(failure.Result with { IsPermanent = failure.IsPermanent || !mayRepeat });
+            throw StoreFailedException.Of(failure.Result with { IsPermanent = true });
         }
     }
 
@@ -148,7 +148,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
             when (failure is IOException || (failure is OperationCanceledException && late.IsCancellationRequested))
         {
             var reason = $"{old.Name} does not serve {command}: {(failure as IOException)?.Message ?? "it has not answered"}";
-            throw new MessagingException(
+            throw StoreFailedException.Of(
                 WriteResult.Unavailable(reason) with
                 {
                     IsPermanent = failure is OldCommands.RefusedException,

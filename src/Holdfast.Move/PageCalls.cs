@@ -1,7 +1,5 @@
-using Holdfast.Move.Old;
 using Holdfast.Pages.Repair;
 using Holdfast.Sessions;
-using Holdfast.Telemetry;
 
 namespace Holdfast.Move;
 
@@ -14,12 +12,11 @@ internal sealed class PageCalls(IEntryStore store, params Change[] guards) : Dir
 
     public static StoreFailedException Interrupted() => new("the copy of a large collection was interrupted, and starts again");
 
-    public override Exception FailureOf(StoreOperation operation, WriteResult result) =>
-        result.IsConflict() ? Interrupted() : StoreFailedException.Of(result);
-
     public override ValueTask<Exception> ExplainStalePageAsync(SessionKey key)
     {
         HasMetStalePage = true;
         return new(Interrupted());
     }
+
+    protected override StoreFailedException FailureOfConflict() => Interrupted();
 }

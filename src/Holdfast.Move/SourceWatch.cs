@@ -1,4 +1,5 @@
 using Holdfast.Move.Old;
+using Holdfast.Sessions;
 
 namespace Holdfast.Move;
 

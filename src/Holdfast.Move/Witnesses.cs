@@ -1,5 +1,3 @@
-using System.Text;
-using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
@@ -12,7 +10,7 @@ internal static class Witnesses
 {
     private static readonly SessionKey[] s_keys =
     [
-        .. Enumerable.Range(0, 8).Select(number => new SessionKey(Encoding.ASCII.GetBytes($"\0holdfast-leaving/{number}"))),
+        .. Enumerable.Range(0, 8).Select(number => RecordFamilies.MoveOutWitness.KeyOf($"{number}")),
     ];
 
     public static Change[] Puts => Array.ConvertAll(s_keys, key => Marks.Put(key));

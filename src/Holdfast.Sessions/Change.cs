@@ -70,7 +70,8 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     internal bool MayUseDiskReserve { get; init; }
 
     /// <summary>Whether a store that is short of space refuses it.</summary>
-    internal bool AddsData => Kind is ChangeKind.Put or ChangeKind.Renew && !MayUseDiskReserve;
+    internal bool AddsData =>
+        Kind is ChangeKind.Put or ChangeKind.Renew && (!MayUseDiskReserve || RecordFamilies.Of(Key) is { MayUseReserve: false });
 
     /// <summary>True for a record or a page, which only goes with another key of the same commit. That key's lock covers it.</summary>
     internal bool IsRecord { get; init; }

@@ -33,7 +33,7 @@ public static class Databases
             return database;
         }
 
-        return key.StartsWith("\0holdfast-"u8) ? null : 0;
+        return key.StartsWith(RecordFamily.CommonPrefix) ? null : 0;
     }
 
     /// <summary>The name that a client gave.</summary>

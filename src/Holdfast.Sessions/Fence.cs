@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Holdfast.Sessions;
 
 /// <summary>
@@ -36,12 +34,10 @@ internal sealed class Fence(SessionKey key)
 
     public bool HasStoppedWrite => IsRaised || Missed is not null;
 
-    private static ReadOnlySpan<byte> KeyPrefix => "\0holdfast-fence/"u8;
-
     /// <summary>The key of the fence of the link with this name.</summary>
-    public static SessionKey KeyOf(string link) => new((byte[])[.. KeyPrefix, .. Encoding.ASCII.GetBytes(link)]);
+    public static SessionKey KeyOf(string link) => RecordFamilies.Fence.KeyOf(link);
 
-    public static bool IsKey(SessionKey key) => key.Utf8.Span.StartsWith(KeyPrefix);
+    public static bool IsKey(SessionKey key) => RecordFamilies.Fence.Contains(key);
 
     /// <summary>Sets the timestamps that the next writes may have, in microseconds.</summary>
     public void OpenWindow(long after, long until) => (After, _until, _missed) = (Math.Max(After, after), until, 0);

@@ -58,7 +58,7 @@ public interface IEntryStore
     /// <summary>Asks the storage itself whether it can serve now. By default, it reads a key that never exists.</summary>
     async ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
     {
-        EntryResult read = await ReadAsync(new("\0holdfast-probe"u8.ToArray()), cancellationToken).ConfigureAwait(false);
+        EntryResult read = await ReadAsync(RecordFamilies.Probe.Key, cancellationToken).ConfigureAwait(false);
         read.Entry?.Value.Dispose();
         return read.Status is StoreStatus.Ok or StoreStatus.NotFound
             ? StoreHealth.Healthy

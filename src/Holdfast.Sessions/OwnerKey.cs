@@ -14,7 +14,7 @@ internal static class OwnerKey
 
     private const int IdAt = 2;
 
-    private static ReadOnlySpan<byte> Prefix => "\0holdfast-owner/"u8;
+    private static ReadOnlySpan<byte> Prefix => RecordFamilies.PageOwner.Prefix;
 
     public static SessionKey Of(long collection)
     {

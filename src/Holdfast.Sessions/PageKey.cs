@@ -11,7 +11,7 @@ internal static class PageKey
 {
     private const int AddressBytes = 2 * sizeof(long);
 
-    private static ReadOnlySpan<byte> Prefix => "\0holdfast-page/"u8;
+    private static ReadOnlySpan<byte> Prefix => RecordFamilies.Page.Prefix;
 
     public static SessionKey Of(long collection, long number)
     {

@@ -23,16 +23,13 @@ internal enum TombstoneKind : byte
 /// </remarks>
 /// <param name="ArrivedAtMs">When the logout reached Holdfast, by the store's clock. A final tombstone has no time.</param>
 /// <param name="ReplacedAtMs">The arrival of the <see cref="TombstoneKind.Logout"/> that an observed one has replaced; 0 for none.</param>
-/// <param name="Connection">The random id of the connection that has sent the logout; 0 for unknown. Version 0.5 ignores it.</param>
+/// <param name="Connection">The id of the connection that has sent the logout; 0 for unknown. Version 0.5 ignores it.</param>
 internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs = 0, long ReplacedAtMs = 0, long Connection = 0)
 {
     /// <summary>A tombstone that is not final expires this long after its logout has arrived. No write may wait longer.</summary>
     public const long RetentionMs = 5 * TimeSpan.MillisecondsPerMinute;
 
-    /// <summary>The keys of all tombstones that are not final begin with this.</summary>
-    public static ReadOnlySpan<byte> KeyPrefix => "\0holdfast-ended/"u8;
-
-    public static bool IsKey(in SessionKey key) => key.Utf8.Span.StartsWith(KeyPrefix);
+    public static bool IsKey(in SessionKey key) => RecordFamilies.Tombstone.Contains(key);
 
     /// <summary>Ignores further bytes, which a later release may add.</summary>
     public static Tombstone Decode(ReadOnlySpan<byte> value) =>

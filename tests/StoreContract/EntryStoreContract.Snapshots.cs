@@ -148,7 +148,7 @@ public abstract partial class EntryStoreContract
     {
         // A plain key has only a TTL. Its expiry is off by the rounding, and by the time that the write and the read take.
         var errorMs = Store.Supports(Need.MultiKeyCommits) ? 0 : 120_000;
-        SessionKey tombstone = new((byte[])[.. Tombstone.KeyPrefix, .. Key("ended").Utf8.Span]);
+        SessionKey tombstone = RecordFamilies.Tombstone.KeyOf(Key("ended").Utf8.Span);
         var endsAtMs = Store.NowMs + Tombstone.RetentionMs + 1000;
         Change check = new(ChangeKind.Check, tombstone, Condition.Absent) { IgnoresUpToMs = endsAtMs - 1 - errorMs };
         Assert.Equal(StoreStatus.Ok, await Store.Commit(Put(Key("ended"), "first"), check));

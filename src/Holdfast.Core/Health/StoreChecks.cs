@@ -7,5 +7,5 @@ namespace Holdfast.Health;
 /// <param name="Interval">From the start of a round to the start of the next.</param>
 /// <param name="Coordinators">The store through each coordinator alone. Asked every round: coordinators come and go.</param>
 internal sealed record StoreChecks(
-    TimeSpan Interval, Func<IReadOnlyList<(string Name, IEntryStore Store)>> Coordinators, InternalKeys Keys, IMeterFactory Meters,
+    TimeSpan Interval, Func<IReadOnlyList<(string Name, IEntryStore Store)>> Coordinators, CheckKeys Keys, IMeterFactory Meters,
     TimeProvider Time, ILogger Logger);

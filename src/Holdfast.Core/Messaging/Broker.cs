@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Configuration;
 using Holdfast.Messaging.Shared;
+using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Users.History;
@@ -41,7 +42,7 @@ internal sealed class Broker
         (_storageWait, _time, _logger, _lossWarning) = (options.StorageWait, time, logger, new(time));
         _budget = budget;
         _metrics = new(meters, () => Subscriptions.Subscribers);
-        OwnEntries entries = new(store, time);
+        RecordStore entries = new(store) { DoubtTimer = time };
         if (store.Capabilities.MessageSecret is { } secret)
         {
             string[] secrets =
@@ -93,11 +94,11 @@ internal sealed class Broker
         });
 
     /// <summary>The old store of a move if messages take its bus now; otherwise null.</summary>
-    /// <exception cref="MessagingException">That is not known now.</exception>
+    /// <exception cref="StoreFailedException">That is not known now.</exception>
     public async ValueTask<IOldBus?> FindOldBusAsync(CancellationToken cancellationToken) =>
         _old is not null && await _old.IsInUseAsync(cancellationToken) ? _old : null;
 
-    /// <exception cref="MessagingException">The bus has failed.</exception>
+    /// <exception cref="StoreFailedException">The bus has failed.</exception>
     public async ValueTask<IAudience> FindAudienceAsync(CancellationToken cancellationToken) =>
         await FindOldBusAsync(cancellationToken) is { } old
             ? await old.FindAudienceAsync(Subscriptions, cancellationToken)
@@ -201,7 +202,7 @@ internal sealed class Broker
                     await work(either.Token);
                     return WriteResult.Ok;
                 }
-                catch (MessagingException failure)
+                catch (StoreFailedException failure)
                 {
                     result = failure.Result;
                 }

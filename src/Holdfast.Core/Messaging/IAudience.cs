@@ -1,6 +1,8 @@
+using Holdfast.Sessions;
+
 namespace Holdfast.Messaging;
 
-/// <summary>The subscribers that a message would reach now, in all instances. Each failure is a <see cref="MessagingException"/>.</summary>
+/// <summary>The subscribers that a message would reach now, in all instances. Each failure is a <see cref="StoreFailedException"/>.</summary>
 internal interface IAudience
 {
     /// <summary>The subscribers of exactly this channel, without those of patterns.</summary>

@@ -1,6 +1,8 @@
+using Holdfast.Sessions;
+
 namespace Holdfast.Messaging;
 
-/// <summary>The way from publishers to subscribers. Each failure is a <see cref="MessagingException"/>. Thread-safe.</summary>
+/// <summary>The way from publishers to subscribers. Each failure is a <see cref="StoreFailedException"/>. Thread-safe.</summary>
 internal interface IMessageBus
 {
     /// <summary>Hands messages over, in their order and at most once. One call at a time.</summary>

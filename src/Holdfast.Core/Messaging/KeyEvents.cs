@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Users.History;
@@ -13,11 +14,11 @@ namespace Holdfast.Messaging;
 internal sealed class KeyEvents
 {
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(1);
-    private static readonly SessionKey s_key = OwnEntries.KeyOf("key-events");
+    private static readonly SessionKey s_key = RecordFamilies.Messages.KeyOf("key-events");
 
     private readonly KeyEventClasses _configured;
     private readonly IEntryStore _store;
-    private readonly OwnEntries _entries;
+    private readonly RecordStore _entries;
     private readonly bool _isShared;
     private readonly Broker _broker;
     private readonly TimeProvider _time;
@@ -30,7 +31,7 @@ internal sealed class KeyEvents
     public KeyEvents(
         KeyEventClasses configured,
         IEntryStore store,
-        OwnEntries entries,
+        RecordStore entries,
         bool isShared,
         Broker broker,
         TimeProvider time,
@@ -77,7 +78,7 @@ internal sealed class KeyEvents
     }
 
     /// <summary>Reads what <c>CONFIG SET</c> has last said on any instance.</summary>
-    /// <exception cref="MessagingException">The storage has failed.</exception>
+    /// <exception cref="StoreFailedException">The storage has failed.</exception>
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
         var sets = Volatile.Read(ref _sets);
@@ -97,7 +98,7 @@ internal sealed class KeyEvents
 
     /// <summary>Completes when all instances that can read the storage have the new classes.</summary>
     /// <param name="client">Its address, for the log.</param>
-    /// <exception cref="MessagingException">The storage or the old store of a move has failed.</exception>
+    /// <exception cref="StoreFailedException">The storage or the old store of a move has failed.</exception>
     public async Task SetAsync(KeyEventClasses classes, string client, CancellationToken cancellationToken)
     {
         if (await _broker.FindOldBusAsync(cancellationToken) is { } old)
@@ -112,7 +113,7 @@ internal sealed class KeyEvents
         }
 
         var bytes = Encoding.ASCII.GetBytes($"{classes.Letters} {_configured.Letters}");
-        await _entries.TryCommitAsync([OwnEntries.Put(s_key, bytes, endsAtMs: 0)], cancellationToken);
+        await _entries.TryCommitAsync([OwnRecord.Put(s_key, bytes, endsAtMs: 0)], cancellationToken);
         lock (_lock)
         {
             _sets++;
@@ -140,7 +141,7 @@ internal sealed class KeyEvents
                     return;
                 }
             }
-            catch (MessagingException)
+            catch (StoreFailedException)
             {
                 // The store reports its failures.
             }

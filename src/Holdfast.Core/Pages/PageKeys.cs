@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Sessions;
 
 namespace Holdfast.Pages;
@@ -8,14 +7,9 @@ internal static class PageKeys
 {
     public static SessionKey Page(long collection, long number) => PageKey.Of(collection, number);
 
-    /// <summary>Keeps the pages of a <see cref="PageUpload"/>, which have no root yet.</summary>
-    public static SessionKey Upload(long collection) => Of($"\0holdfast-upload/{collection:x}");
+    public static SessionKey Upload(long collection) => RecordFamilies.Upload.KeyOf($"{collection:x}");
 
-    /// <summary>While it exists, only its holder changes the collection.</summary>
-    public static SessionKey Lease(long collection) => Of($"\0holdfast-lease/{collection:x}");
+    public static SessionKey Lease(long collection) => RecordFamilies.Lease.KeyOf($"{collection:x}");
 
-    /// <summary>Written after the sweeper has missed the root. A failover that brings the root back loses this entry too.</summary>
-    public static SessionKey Orphan(long collection) => Of($"\0holdfast-orphan/{collection:x}");
-
-    private static SessionKey Of(string name) => new(Encoding.ASCII.GetBytes(name));
+    public static SessionKey Orphan(long collection) => RecordFamilies.Orphan.KeyOf($"{collection:x}");
 }

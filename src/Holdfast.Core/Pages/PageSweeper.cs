@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -20,6 +21,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
 
+    private readonly RecordStore _records = new(store);
     private readonly OnceAMinute _warning = new(time);
 
     /// <summary>The paged collections that the last whole sweep has left; null before the first.</summary>
@@ -131,8 +133,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
                 .. from number in Enumerable.Sequence(first, last, 1)
                 select new Change(ChangeKind.Delete, PageKeys.Page(collection, number)) { IsRecord = true },
             ];
-            result = await store.CommitAsync(changes, stopping);
-            await Task.Yield(); // a commit ends on a thread that serves clients
+            result = await _records.CommitAsync(changes, stopping);
         }
 
         return result;
@@ -142,7 +143,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
     private async Task<Change[]> MarkOrphanAsync(long collection, CancellationToken stopping)
     {
         Change mark = new(ChangeKind.Put, PageKeys.Orphan(collection)) { EndsAtMs = store.NowMs + TimeSpan.MillisecondsPerHour };
-        return (await store.CommitOneAsync(mark, stopping)).Status == StoreStatus.OutOfSpace
+        return (await _records.CommitAsync([mark], stopping)).Status == StoreStatus.OutOfSpace
             ? []
             : [new(ChangeKind.Check, mark.Key, Condition.Present)];
     }

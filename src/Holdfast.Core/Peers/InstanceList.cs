@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Holdfast.Health;
+using Holdfast.Records;
 using Holdfast.Sessions;
 
 namespace Holdfast.Peers;
@@ -11,10 +11,11 @@ internal sealed class InstanceList(IEntryStore store)
     public const int MaxRows = 256;
     public const long ForgetAfterMs = 10 * TimeSpan.MillisecondsPerMinute;
 
-    private const int RemovalAttempts = 8;
     private const long RenewAfterMs = 30_000;
     private const long OutdatedAfterMs = 3 * RenewAfterMs;
     private const long MissedAfterMs = RenewAfterMs + 10_000;
+
+    private readonly RecordStore _records = new(store);
 
     public static bool HasMissedRenewal(InstanceRow row, long nowMs) => nowMs - row.NotedMs > MissedAfterMs;
 
@@ -42,49 +43,39 @@ internal sealed class InstanceList(IEntryStore store)
         CancellationToken cancellationToken
     )
     {
-        var read = await store.ReadAsync(InternalKeys.Instances, cancellationToken);
-        using var value = read.Entry?.Value;
-        if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
+        List<InstanceRow>? stored = null;
+        try
         {
-            return null;
+            return await _records.UpdateAsync(
+                RecordFamilies.Instances.Key,
+                record =>
+                    change(stored = Parse(record.Bytes)) is { } changed
+                        ? (changed, PutOf(changed, record))
+                        : (stored, (Change?)null),
+                cancellationToken
+            );
         }
-
-        var rows = Parse(value);
-        if (change(rows) is not { } changed)
+        catch (StoreFailedException)
         {
-            return rows;
+            return stored; // a storage that takes no writes still tells the peers
         }
-
-        Change put = new(ChangeKind.Put, InternalKeys.Instances, value is null ? Condition.Absent : Condition.SameValue)
-        {
-            Basis = read.Entry ?? default,
-            Value = new(JsonSerializer.SerializeToUtf8Bytes(changed, PeerJson.Default.ListInstanceRow)),
-            EndsAtMs = store.NowMs + ForgetAfterMs,
-        };
-        return (await store.CommitOneAsync(put, cancellationToken)).Status == StoreStatus.Ok ? changed : rows;
     }
 
-    /// <summary>Removes a row. Tries again if the write fails, because another instance may have changed the list meanwhile.</summary>
-    public async Task RemoveAsync(string id, CancellationToken cancellationToken)
-    {
-        for (var attempt = 0; attempt < RemovalAttempts; attempt++)
-        {
-            var listed = await UpdateAsync(rows => HasRow(rows) ? rows.FindAll(row => row.Id != id) : null, cancellationToken);
-            if (listed is null || !HasRow(listed))
-            {
-                return;
-            }
-        }
+    public Task RemoveAsync(string id, CancellationToken cancellationToken) =>
+        UpdateAsync(rows => rows.Exists(row => row.Id == id) ? rows.FindAll(row => row.Id != id) : null, cancellationToken);
 
-        bool HasRow(List<InstanceRow> rows) => rows.Exists(row => row.Id == id);
-    }
+    private Change PutOf(List<InstanceRow> rows, OwnRecord record) =>
+        record.Replace(
+            JsonSerializer.SerializeToUtf8Bytes(rows, PeerJson.Default.ListInstanceRow),
+            _records.NowMs + ForgetAfterMs
+        );
 
     /// <summary>A damaged list counts as empty, so the instances write it anew.</summary>
-    private static List<InstanceRow> Parse(SessionValue? value)
+    private static List<InstanceRow> Parse(byte[]? value)
     {
         try
         {
-            var rows = value is null ? null : JsonSerializer.Deserialize(value.ToMemory().Span, PeerJson.Default.ListInstanceRow);
+            var rows = value is null ? null : JsonSerializer.Deserialize(value, PeerJson.Default.ListInstanceRow);
             return [.. rows?.OfType<InstanceRow>() ?? []];
         }
         catch (JsonException)

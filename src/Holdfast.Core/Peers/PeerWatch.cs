@@ -68,7 +68,7 @@ internal sealed class PeerWatch : IDisposable
     }
 
     /// <summary>The key whose read shows that the instance can read. It need not exist.</summary>
-    public SessionKey Probe { get; init; } = InternalKeys.Probe;
+    public SessionKey Probe { get; init; } = RecordFamilies.Probe.Key;
 
     /// <summary>The source of <see cref="PeerAnswer.ClientsFail"/>. Only local failures count, or two peers would keep each other degraded.</summary>
     public Func<bool> ReadClientsFail { get; set; } = () => false;

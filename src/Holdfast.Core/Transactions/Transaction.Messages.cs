@@ -40,7 +40,7 @@ internal sealed partial class Transaction
     public ValueTask<T> AskAudienceAsync<T>(Func<IAudience, ValueTask<T>> ask) =>
         AskBrokerAsync(async token => await ask(_audience ??= await Broker.FindAudienceAsync(token)));
 
-    /// <summary>A <see cref="MessagingException"/> is a failure of the storage, so the transaction waits or ends.</summary>
+    /// <summary>A <see cref="StoreFailedException"/> is a failure of the storage, so the transaction waits or ends.</summary>
     public async ValueTask<T> AskBrokerAsync<T>(Func<CancellationToken, ValueTask<T>> ask)
     {
         return (await Calls.AskAsync(TryAsync, answer => answer.Result)).Value;
@@ -51,7 +51,7 @@ internal sealed partial class Transaction
             {
                 return (WriteResult.Ok, await ask(cancellationToken));
             }
-            catch (MessagingException failure)
+            catch (StoreFailedException failure)
             {
                 return (failure.Result, default!);
             }

@@ -57,7 +57,6 @@ internal sealed partial class Transaction : IPageCalls
     async ValueTask IPageCalls.UploadAsync(Change[] changes)
     {
         var result = await Calls.CommitOwnAsync(changes);
-        await Task.Yield();
         if (result.Status != StoreStatus.Ok)
         {
             throw new AttemptException(result.IsConflict() ? Conflict() : Attempt.Of(new(StoreOperation.Write, result)));

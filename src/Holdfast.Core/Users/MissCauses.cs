@@ -43,7 +43,7 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
     }
 
     /// <summary>Call this once a second.</summary>
-    /// <exception cref="HistoryException">The storage has failed. The next call counts these misses.</exception>
+    /// <exception cref="StoreFailedException">The storage has failed. The next call counts these misses.</exception>
     public async Task LookUpAsync(CancellationToken cancellationToken)
     {
         Volatile.Write(ref _recordedExpiries, 0);

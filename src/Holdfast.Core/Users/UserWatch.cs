@@ -160,7 +160,7 @@ internal sealed class UserWatch
             await _misses.LookUpAsync(cancellationToken);
             await _inquiry.RunAsync([.. Sample.Sessions], cancellationToken);
         }
-        catch (HistoryException)
+        catch (StoreFailedException)
         {
             // The misses wait for the next tick. The status reports a storage that does not answer.
         }

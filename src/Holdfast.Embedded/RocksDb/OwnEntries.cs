@@ -16,11 +16,11 @@ internal static class OwnEntries
     public static ReadOnlyMemory<byte> MergeMarkKey { get; } =
         new EntryKey(MergeMarkId, new byte[EntryKey.DigestBytes]).Stored.ToArray();
 
-    public static ReadOnlySpan<byte> MergeMarkId => "\0holdfast-journal"u8;
+    public static ReadOnlySpan<byte> MergeMarkId => RecordFamilies.MergeMark.Prefix;
 
-    private static ReadOnlySpan<byte> EndlessByDefault => "\0holdfast-endless-by-default"u8;
+    private static ReadOnlySpan<byte> EndlessByDefault => RecordFamilies.NewStore.Prefix;
 
-    private static ReadOnlySpan<byte> LastBackup => "\0holdfast-backup"u8;
+    private static ReadOnlySpan<byte> LastBackup => RecordFamilies.LastBackup.Prefix;
 
     /// <summary>Marks a new store, which has never given <c>default_ttl</c> to the writes of Redis clients.</summary>
     /// <exception cref="RocksDbException">The database cannot be written.</exception>

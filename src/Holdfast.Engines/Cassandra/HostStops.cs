@@ -6,7 +6,6 @@ using Holdfast.Cassandra;
 using Holdfast.Cql;
 using Holdfast.Cql.Health;
 using Holdfast.Engines.Features;
-using Holdfast.Health;
 using Holdfast.Sessions;
 
 namespace Holdfast.Engines.Cassandra;
@@ -104,7 +103,7 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time) 
                 )),
         ];
 
-    private SessionKey Key => InternalKeys.HostStop(_cluster.LocalDataCenter ?? "");
+    private SessionKey Key => RecordFamilies.HostStop.KeyOf(_cluster.LocalDataCenter ?? "");
 
     /// <summary>The clearance with the present address of its host. In Kubernetes, a host returns with a new one.</summary>
     private StopClaim? Follow(StopClaim? claim) =>

@@ -1,10 +1,10 @@
-using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Holdfast.Embedded;
 using Holdfast.Embedded.Backup;
 using Holdfast.Engines.Features;
-using Holdfast.Health;
+using Holdfast.Records;
+using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Engines.Embedded;
@@ -41,7 +41,7 @@ internal sealed class EmbeddedBackups(EmbeddedSessionStore store, TimeProvider t
 
     public async Task<DateTimeOffset?> ReadLastAsync(CancellationToken cancellationToken)
     {
-        using var value = (await store.GetAsync(InternalKeys.LastBackup, cancellationToken)).Value;
+        using var value = (await store.GetAsync(RecordFamilies.LastBackup.Key, cancellationToken)).Value;
         var text = value is null ? null : Encoding.UTF8.GetString(value.Copy());
         DateTimeOffset? noted = DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var backup) ? backup : null;
         return noted is null || store.RestoredBackupTime > noted ? store.RestoredBackupTime : noted;
@@ -64,10 +64,10 @@ internal sealed class EmbeddedBackups(EmbeddedSessionStore store, TimeProvider t
 
             // Only the status reads this entry, so a failed write does not fail the backup.
             var now = Encoding.UTF8.GetBytes(time.GetUtcNow().ToString("O", CultureInfo.InvariantCulture));
-            _ = await store.SetAsync(InternalKeys.LastBackup, new ReadOnlySequence<byte>(now), default, CancellationToken.None);
-
-            // A write completes on the store's writer thread. All writes would wait while the caller deletes old backups there.
-            await Task.Yield();
+            _ = await new RecordStore(store).CommitAsync(
+                [OwnRecord.Put(RecordFamilies.LastBackup.Key, now, endsAtMs: 0)],
+                CancellationToken.None
+            );
             return true;
         }
         finally

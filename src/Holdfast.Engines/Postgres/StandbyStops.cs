@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Holdfast.Engines.Features;
-using Holdfast.Health;
 using Holdfast.Postgres;
 using Holdfast.Postgres.Hosts;
+using Holdfast.Records;
 using Holdfast.Sessions;
 
 namespace Holdfast.Engines.Postgres;
@@ -10,8 +10,10 @@ namespace Holdfast.Engines.Postgres;
 /// <summary>Reads the state for <see cref="StandbyCheck"/>, and keeps the clearance in the table, where all instances see it.</summary>
 internal sealed class StandbyStops(PostgresSessionStore store, TimeProvider time) : IHostStops
 {
-    private static readonly SessionKey s_key = InternalKeys.HostStop("postgres");
+    private static readonly SessionKey s_key = RecordFamilies.HostStop.KeyOf("postgres");
     private static readonly SessionTtl s_claimLife = new(24 * 60 * 60);
+
+    private readonly RecordStore _records = new(store);
 
     public Task<StopAnswer> ClearAsync(string host, CancellationToken cancellationToken) =>
         DecideAsync(
@@ -42,15 +44,15 @@ internal sealed class StandbyStops(PostgresSessionStore store, TimeProvider time
 
     public async Task<bool> MayAnyStopAsync(CancellationToken cancellationToken)
     {
-        var claim = ClaimIn(await store.ReadAsync(s_key, cancellationToken));
+        var claim = ClaimIn(OwnRecord.Take(s_key, (await store.ReadAsync(s_key, cancellationToken)).Entry));
         var hosts = store.Hosts.Read();
         return hosts.Any(host =>
             host.State == HostState.Standby && StandbyCheck.Check(hosts, host, claim, time.GetUtcNow()).Verdict == StopVerdict.Yes
         );
     }
 
-    private static StandbyClaim? ClaimIn(EntryResult read) =>
-        read.Entry is { } entry ? JsonSerializer.Deserialize(entry.Value.Copy(), StandbyClaimJson.Default.StandbyClaim) : null;
+    private static StandbyClaim? ClaimIn(OwnRecord record) =>
+        record.Bytes is null ? null : JsonSerializer.Deserialize(record.Bytes, StandbyClaimJson.Default.StandbyClaim);
 
     /// <summary>Applies the change of a decision only if the clearance is still the one that it rests on.</summary>
     private async Task<StopAnswer> DecideAsync(
@@ -59,39 +61,30 @@ internal sealed class StandbyStops(PostgresSessionStore store, TimeProvider time
         CancellationToken cancellationToken
     )
     {
-        var read = await store.ReadAsync(s_key, cancellationToken);
-        var hosts = store.Hosts.Read();
-        if (hosts.Where(one => one.Address.IsCalled(host)).ToList() is not [var asked])
+        var listed = store.Hosts.Read();
+        if (listed.Count(one => one.Address.IsCalled(host)) != 1)
         {
-            var known = string.Join(", ", hosts.Select(one => one.Address));
+            var known = string.Join(", ", listed.Select(one => one.Address));
             return new(StopVerdict.No, $"{host} does not name exactly one host of postgres.url: {known}.");
         }
 
-        if (read.Reason is not null)
+        var hasRead = false;
+        try
         {
-            return new(StopVerdict.Unknown, $"the storage does not answer ({read.Reason}).");
+            return await _records.UpdateAsync(s_key, Decide, cancellationToken);
+        }
+        catch (StoreFailedException failure)
+        {
+            var problem = hasRead ? "the clearance cannot be stored" : "the storage does not answer";
+            return new(StopVerdict.Unknown, $"{problem} ({failure.Message}).");
         }
 
-        var (answer, change) = decide(hosts, asked, ClaimIn(read));
-        if (change is not { } planned)
+        (StopAnswer, Change?) Decide(OwnRecord record)
         {
-            return answer;
+            hasRead = true;
+            var hosts = store.Hosts.Read();
+            var (answer, change) = decide(hosts, hosts.Single(one => one.Address.IsCalled(host)), ClaimIn(record));
+            return (answer, change is { } planned ? record.IfUnchanged(planned) : null);
         }
-
-        var condition = read.Entry is null ? Condition.Absent : Condition.SameValue;
-        var written = await store.CommitOneAsync(
-            planned with
-            {
-                Condition = condition,
-                Basis = read.Entry ?? default,
-            },
-            cancellationToken
-        );
-        return written.Status switch
-        {
-            StoreStatus.Ok => answer,
-            StoreStatus.Exists or StoreStatus.NotFound => new(StopVerdict.NotNow, "somebody else has asked at the same moment."),
-            _ => new(StopVerdict.Unknown, $"the clearance cannot be stored ({written.Reason})."),
-        };
     }
 }

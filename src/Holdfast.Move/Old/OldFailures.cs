@@ -1,5 +1,6 @@
 using System.Security.Authentication;
 using System.Text.RegularExpressions;
+using Holdfast.Sessions;
 using StackExchange.Redis;
 
 namespace Holdfast.Move.Old;

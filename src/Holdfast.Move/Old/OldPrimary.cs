@@ -1,5 +1,6 @@
 using System.Net;
 using Holdfast.Configuration;
+using Holdfast.Sessions;
 
 namespace Holdfast.Move.Old;
 

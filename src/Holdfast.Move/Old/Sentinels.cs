@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Holdfast.Configuration;
+using Holdfast.Sessions;
 
 namespace Holdfast.Move.Old;
 

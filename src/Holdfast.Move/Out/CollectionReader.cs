@@ -1,5 +1,5 @@
-using Holdfast.Move.Old;
 using Holdfast.Pages;
+using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -75,7 +75,7 @@ internal sealed class CollectionReader(IEntryStore store, SessionKey key, PageLi
             PageCalls calls = new(store);
             try
             {
-                return StoreFailedException.IsOk(read.Result) && read.Entry is { } root && root.Kind.IsPaged()
+                return read.Result.IsOkOrThrow() && read.Entry is { } root && root.Kind.IsPaged()
                     ? await ReadPartAsync(root, calls, mostItems)
                     : null;
             }
@@ -141,8 +141,7 @@ internal sealed class CollectionReader(IEntryStore store, SessionKey key, PageLi
     private async Task<bool> TryChangeLeaseAsync(ChangeKind kind, Condition condition)
     {
         Change change = new(kind, PageKeys.Lease(_collection!.Value), condition) { EndsAtMs = store.NowMs + LeaseMs };
-        var result = await store.CommitOneAsync(change, CancellationToken.None);
-        await Task.Yield(); // a commit ends on the store's writing thread
+        var result = await new RecordStore(store).CommitAsync([change], CancellationToken.None);
         return result.Status == StoreStatus.Ok;
     }
 

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
-using Holdfast.Transactions.Running;
 
 namespace Holdfast.Move.Out;
 
@@ -62,7 +61,7 @@ internal sealed partial class Courier
         while (true)
         {
             var (copy, result) = await ReadAsync(key);
-            StoreFailedException.IsOk(result);
+            result.ThrowIfFailed();
             var terms = await ReadTermsAsync(isForWrite: false);
             var state =
                 IsRoot(copy) ? await CopyPagedAsync(copy, terms)
@@ -116,16 +115,9 @@ internal sealed partial class Courier
     private async Task CheckIfRepairedAsync(Change root)
     {
         var collection = BinaryPrimitives.ReadInt64LittleEndian(root.Value.FirstSpan);
-        try
+        if (repaired.NeedsCheck(collection))
         {
-            await (
-                repaired.NeedsCheck(collection) ? repaired.CheckAsync(root.Key, collection, intake.Pages!) : Task.CompletedTask
-            );
-        }
-        catch (AttemptException failure)
-        {
-            StoreFailedException.IsOk((failure.Attempt as Attempt.StorageFailed)?.Error.Result ?? WriteResult.Exists);
-            throw PageCalls.Interrupted();
+            await repaired.CheckAsync(root.Key, collection, intake.Pages!);
         }
     }
 }

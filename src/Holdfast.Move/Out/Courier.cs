@@ -157,7 +157,7 @@ internal sealed partial class Courier(
                         continue;
                     }
 
-                    StoreFailedException.IsOk(result);
+                    result.ThrowIfFailed();
                     copies.Add(copy);
                 }
             }

@@ -338,7 +338,7 @@ internal sealed class Departure : IAsyncDisposable
             foreach (var database in occupied.Where(database => _context.Intake.FindObstacle(database) is null))
             {
                 var (result, keys, _) = await listing.CountAsync(database, cancellationToken);
-                if (StoreFailedException.IsOk(result) && keys > 0)
+                if (result.IsOkOrThrow() && keys > 0)
                 {
                     await visit(database);
                 }

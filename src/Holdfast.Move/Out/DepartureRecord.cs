@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
@@ -9,7 +8,7 @@ internal sealed class DepartureRecord(DepartureState first, MoveRecord record, I
 {
     private const long MaxAgeMs = 10_000;
 
-    private readonly SessionKey _fence = new(Encoding.ASCII.GetBytes($"\0holdfast-left/{first.Id}"));
+    private readonly SessionKey _fence = RecordFamilies.MoveOutFence.KeyOf(first.Id);
 
     /// <summary>As last read. An attempt that another has replaced is abandoned.</summary>
     public DepartureState Current =>
@@ -68,18 +67,12 @@ internal sealed class DepartureRecord(DepartureState first, MoveRecord record, I
 
     /// <summary>A store without atomic commits writes the witnesses first.</summary>
     public async Task FenceAsync() =>
-        StoreFailedException.IsOk(
-            await store.CommitAsync((Change[])[.. Witnesses.Puts, Marks.Put(_fence)], CancellationToken.None)
-        );
+        (await store.CommitAsync((Change[])[.. Witnesses.Puts, Marks.Put(_fence)], CancellationToken.None)).ThrowIfFailed();
 
     /// <summary>Whether Redis is the source of truth. Whoever finds the fence first records that.</summary>
     public async ValueTask<bool> HasSwitchedAsync()
     {
-        if (
-            !Current.IsForwarding
-            && MayBeFenced
-            && !StoreFailedException.IsOk(await store.CheckAsync(IsUnfenced, CancellationToken.None))
-        )
+        if (!Current.IsForwarding && MayBeFenced && !(await store.CheckAsync(IsUnfenced, CancellationToken.None)).IsOkOrThrow())
         {
             await AdvanceAsync(DeparturePhase.Armed, DeparturePhase.HandingOver);
         }

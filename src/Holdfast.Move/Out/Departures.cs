@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Holdfast.Configuration;
 using Holdfast.Move.Old;
+using Holdfast.Sessions;
 
 namespace Holdfast.Move.Out;
 

@@ -59,7 +59,7 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
         ];
         if (outdated.Length > 0)
         {
-            StoreFailedException.IsOk(await store.CommitAsync(outdated, cancellationToken));
+            (await store.CommitAsync(outdated, cancellationToken)).ThrowIfFailed();
         }
 
         return await (await redis.CommitAsync(changes, cancellationToken)).ThenAsync(UpdateStoreAsync, cancellationToken);
@@ -96,7 +96,7 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
         }
 
         var page = await store.Capabilities.Listing!.ListAsync(database, cursor, count, cancellationToken);
-        StoreFailedException.IsOk(page.Result);
+        page.Result.ThrowIfFailed();
         await courier.HandOverAsync(page.Keys.Select(listed => listed.Key));
         return page with { Keys = [], Cursor = page.Cursor == 0 ? IRoute.OldCursor : page.Cursor };
     }
@@ -110,5 +110,5 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
             ChangeKind.Put or ChangeKind.Delete or ChangeKind.Flush => true,
         };
 
-    private static void Refuse(SessionKey key, WriteResult damage) => StoreFailedException.IsOk(damage);
+    private static void Refuse(SessionKey key, WriteResult damage) => damage.ThrowIfFailed();
 }

@@ -79,7 +79,7 @@ internal sealed class RoomCheck(IEntryStore store, OldStore redis, Ledger ledger
         do
         {
             (var result, var collections, cursor) = await owners.ListAsync(cursor, cancellationToken);
-            StoreFailedException.IsOk(result);
+            result.ThrowIfFailed();
             foreach (var bytes in await Task.WhenAll(collections.Select(id => ReadPagedBytesAsync(id, cancellationToken))))
             {
                 size = size with
@@ -97,6 +97,6 @@ internal sealed class RoomCheck(IEntryStore store, OldStore redis, Ledger ledger
     {
         var read = await store.ReadAsync(OwnerKey.Of(collection), cancellationToken);
         using var value = read.Entry?.Value;
-        return !read.IsDamaged && StoreFailedException.IsOk(read.Result) ? PageOwner.Decode(value!.ToMemory().Span).Bytes : 0;
+        return !read.IsDamaged && read.Result.IsOkOrThrow() ? PageOwner.Decode(value!.ToMemory().Span).Bytes : 0;
     }
 }

@@ -27,13 +27,11 @@ internal sealed class SweepPages(
 
         List<(int, long, long)> counts = [];
         var (found, databases) = await store.Capabilities.FindDatabasesAsync(cancellationToken);
-        StoreFailedException.IsOk(found);
+        found.ThrowIfFailed();
         foreach (var database in databases)
         {
             var count = await listing.CountAsync(database, cancellationToken);
-            counts.AddRange(
-                StoreFailedException.IsOk(count.Result) && count.Keys > 0 ? [(database, count.Keys, count.Bytes)] : []
-            );
+            counts.AddRange(count.Result.IsOkOrThrow() && count.Keys > 0 ? [(database, count.Keys, count.Bytes)] : []);
         }
 
         return counts;
@@ -105,7 +103,7 @@ internal sealed class SweepPages(
     {
         var count = sweep.Steps[0] with { Kind = SweepKind.Count };
         var page = await store.Capabilities.Listing!.ListAsync(count.Part, sweep.Cursor, KeysPerPage, stopping);
-        StoreFailedException.IsOk(page.Result);
+        page.Result.ThrowIfFailed();
         var needsCount = page.Unlisted > 0 || (state.IsForwarding && sweep.Epoch > 0);
         sweep = (await CopyAsync(state, sweep, page.Keys.Select(listed => listed.Key))).Sweep with
         {
@@ -118,7 +116,7 @@ internal sealed class SweepPages(
     private async Task<SweepProgress> ScanAsync(DepartureState state, SweepProgress sweep, CancellationToken stopping)
     {
         var (result, all, cursor) = await store.Capabilities.TableScan!.ScanAsync(sweep.Steps[0].Part, sweep.Cursor, stopping);
-        StoreFailedException.IsOk(result);
+        result.ThrowIfFailed();
         var keys = all.Where(key => Databases.DatabaseOf(key.Utf8.Span) is not null).ToList();
         var (copied, live) = await CopyAsync(state, sweep, keys); // a scan finds dead rows too
         return copied.After(cursor) with { Seen = sweep.Seen + live };
@@ -128,7 +126,7 @@ internal sealed class SweepPages(
     {
         var (database, isLeftover) = (sweep.Steps[0].Part, state.Phase == DeparturePhase.Leftover);
         var page = await store.Capabilities.SealedExport!.ExportAsync(database, sweep.Cursor, stopping);
-        StoreFailedException.IsOk(page.Result);
+        page.Result.ThrowIfFailed();
         var copied = await ledger.FindAsync(database, page.Entries.Select(entry => entry.Name), state.IsForwarding, sweep.Epoch);
         if (copied is null && isLeftover)
         {

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
 using Holdfast.Sessions;
@@ -28,7 +27,7 @@ internal sealed class ReceiptLog(string link)
     public bool IsRefused { get; set; }
 
     /// <summary>The key of an entry encrypts its value, and only the two ends of a link know its name.</summary>
-    public static SessionKey KeyOf(string link) => new((byte[])[.. "\0holdfast-receipt/"u8, .. Encoding.ASCII.GetBytes(link)]);
+    public static SessionKey KeyOf(string link) => RecordFamilies.Receipt.KeyOf(link);
 
     public void Open(uint attempt, int commands)
     {

@@ -107,7 +107,7 @@ internal sealed class SelfReport(
         try
         {
             var began = time.GetTimestamp();
-            var read = await store.ReadAsync(InternalKeys.StorageId, stopping);
+            var read = await store.ReadAsync(RecordFamilies.StorageId.Key, stopping);
             var latency = time.GetElapsedTime(began);
             if (read.Status is StoreStatus.Ok or StoreStatus.NotFound)
             {
@@ -116,7 +116,7 @@ internal sealed class SelfReport(
 
             if (read.Status == StoreStatus.NotFound && await TryCreateIdAsync())
             {
-                read = await store.ReadAsync(InternalKeys.StorageId, stopping);
+                read = await store.ReadAsync(RecordFamilies.StorageId.Key, stopping);
             }
 
             using var value = read.Entry?.Value;
@@ -139,7 +139,7 @@ internal sealed class SelfReport(
             return false;
         }
 
-        Change create = new(ChangeKind.Put, InternalKeys.StorageId, Condition.Absent)
+        Change create = new(ChangeKind.Put, RecordFamilies.StorageId.Key, Condition.Absent)
         {
             Value = new(Encoding.ASCII.GetBytes(DrawId())),
             MayUseDiskReserve = true,

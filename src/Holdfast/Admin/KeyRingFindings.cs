@@ -4,7 +4,6 @@ using Holdfast.Pages.Repair;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;
-using Holdfast.Transactions.Running;
 using Holdfast.Values;
 
 namespace Holdfast.Admin;
@@ -34,7 +33,7 @@ internal static class KeyRingFindings
                     findings.Add(Describe(database));
                 }
             }
-            catch (Exception unreadable) when (unreadable is AttemptException or DamagedValueException)
+            catch (Exception unreadable) when (unreadable is StoreFailedException or DamagedValueException)
             {
                 continue; // the next status reads the ring again
             }

@@ -1,6 +1,6 @@
 using Holdfast.Http;
 using Holdfast.Move;
-using Holdfast.Move.Old;
+using Holdfast.Sessions;
 
 namespace Holdfast.Admin;
 

@@ -1,7 +1,6 @@
 using Holdfast.Http;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
-using Holdfast.Users.History;
 using Holdfast.Users.Stories;
 
 namespace Holdfast.Admin;
@@ -32,7 +31,7 @@ internal static class WhyEndpoint
             var story = await reader.ReadAsync(request.Key!, request.Prefix, request.Database, context.RequestAborted);
             await AdminHttp.AnswerAsync(context, story, AdminJson.Default.SessionStory);
         }
-        catch (HistoryException failure)
+        catch (StoreFailedException failure)
         {
             var detail = $"The storage failed ({failure.Message}), so nothing is known of the session. See 'holdfast status'.";
             await AdminHttp.RefuseAsync(context, SessionsEndpoints.StorageFailed(detail));

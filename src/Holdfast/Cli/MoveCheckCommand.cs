@@ -5,6 +5,7 @@ using Holdfast.Engines;
 using Holdfast.Move;
 using Holdfast.Move.Old;
 using Holdfast.MoveChecks;
+using Holdfast.Sessions;
 using Spectre.Console;
 using static System.FormattableString;
 

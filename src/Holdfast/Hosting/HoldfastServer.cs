@@ -310,7 +310,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         var own = OwnRow.Create(_options, _kestrel.EndPointForPeers, _kestrel.AdminEndPoint, _started);
         return new PeerWatch(own, _options.LeavesPool, entries, _health, meters, _time, _logger)
         {
-            Probe = _options.Move.From is null ? InternalKeys.Probe : InternalKeys.ProbeOfMove,
+            Probe = _options.Move.From is null ? RecordFamilies.Probe.Key : Mover.ProbeKey,
         };
     }
 
@@ -323,7 +323,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         // Without hosts, the label 'coordinator' of the canary's metrics has this one value.
         Func<IReadOnlyList<(string, IEntryStore)>> coordinators =
             _engine.Capabilities.Hosts is { } hosts ? hosts.ThroughEach : () => [("embedded", store)];
-        InternalKeys keys = new(Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
+        CheckKeys keys = new(Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
         StoreChecks checks = new(_options.CanaryInterval, coordinators, keys, meters, _time, _logger);
         if (_options.CanaryInterval > TimeSpan.Zero)
         {

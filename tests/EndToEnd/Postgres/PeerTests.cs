@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Holdfast.Acceptance.Move;
+using Holdfast.Sessions;
 using Xunit;
 using static Holdfast.Sessions.Contract.EntryCalls;
 
@@ -50,7 +51,7 @@ public sealed class PeerTests
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(url);
         await using (var store = await Stores.OpenAsync(url))
         {
-            await store.Commit(Put(Health.InternalKeys.Probe, "v", long.MaxValue));
+            await store.Commit(Put(RecordFamilies.Probe.Key, "v", long.MaxValue));
         }
 
         await postgres.AskAsync($"UPDATE holdfast_entries SET entry = '' WHERE ends_at_ms = {long.MaxValue}");

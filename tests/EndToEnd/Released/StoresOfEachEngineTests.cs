@@ -180,7 +180,7 @@ public sealed class StoresOfEachEngineTests
         Assert.Null(await store.Read(Tombstones.FinalKeyOf(EntryCalls.Key("sess:live"))));
         if (release == "0.5.0")
         {
-            await AssertTombstoneAsync(store, new((byte[])[.. Tombstone.KeyPrefix, .. "deleted"u8]), writtenMs);
+            await AssertTombstoneAsync(store, RecordFamilies.Tombstone.KeyOf("deleted"u8), writtenMs);
             await AssertTombstoneAsync(store, Tombstones.KeyOfFlush(17), writtenMs);
         }
     }

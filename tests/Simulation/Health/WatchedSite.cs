@@ -41,7 +41,7 @@ internal sealed class WatchedSite : IDisposable
     public MeasuredMeters Canaries()
     {
         MeasuredMeters meters = Meters();
-        _ = new Canary(new(TimeSpan.FromSeconds(10), Stores[0].EntriesThroughEach, new InternalKeys("0"), meters, Lab.Time, Logger("canary"))).RunAsync(_stopping.Token);
+        _ = new Canary(new(TimeSpan.FromSeconds(10), Stores[0].EntriesThroughEach, new CheckKeys("0"), meters, Lab.Time, Logger("canary"))).RunAsync(_stopping.Token);
         return meters;
     }
 
@@ -51,7 +51,7 @@ internal sealed class WatchedSite : IDisposable
         MeasuredMeters meters = Meters();
         string name = string.Create(CultureInfo.InvariantCulture, $"instance-{instance}");
         CassandraSessionStore store = Stores[instance];
-        _ = new SentinelSessions(store.Adapted, new(TimeSpan.FromSeconds(10), store.EntriesThroughEach, new InternalKeys(name), meters, Lab.Time, Logger(name)))
+        _ = new SentinelSessions(store.Adapted, new(TimeSpan.FromSeconds(10), store.EntriesThroughEach, new CheckKeys(name), meters, Lab.Time, Logger(name)))
             .RunAsync(_stopping.Token);
         return meters;
     }

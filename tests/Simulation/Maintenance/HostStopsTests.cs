@@ -2,7 +2,6 @@ using System.Text;
 using Holdfast.Cql;
 using Holdfast.Engines.Cassandra;
 using Holdfast.Engines.Features;
-using Holdfast.Health;
 using Holdfast.Sessions;
 using Holdfast.Simulation.Tests.Health;
 using Holdfast.Simulation.Tests.Requests;
@@ -32,7 +31,7 @@ public sealed class HostStopsTests : IDisposable
         Assert.Equal(StopVerdict.Yes, Ask(0, _hosts[0]).Verdict);
         Assert.Equal(StopVerdict.Yes, Ask(1, _hosts[0]).Verdict);
         Assert.Contains("has not restarted yet", Ask(1, _hosts[1]).Reason, StringComparison.Ordinal);
-        using SessionValue clearance = _site.Await(_site.Stores[1].GetAsync(InternalKeys.HostStop("eqiad"), CancellationToken.None)).Value!;
+        using SessionValue clearance = _site.Await(_site.Stores[1].GetAsync(RecordFamilies.HostStop.KeyOf("eqiad"), CancellationToken.None)).Value!;
         Assert.InRange(clearance.TtlSecondsLeft, 86_000, 86_400); // a day
 
         Assert.Equal(StopVerdict.No, _site.Await(new ValueTask<StopAnswer>(_instances[1].WithdrawAsync(_hosts[1], CancellationToken.None))).Verdict);
@@ -198,7 +197,7 @@ public sealed class HostStopsTests : IDisposable
 
     private void ChangeClearance(Func<string, string> change)
     {
-        SessionKey key = InternalKeys.HostStop("eqiad");
+        SessionKey key = RecordFamilies.HostStop.KeyOf("eqiad");
         using SessionValue stored = _site.Await(_site.Stores[0].GetAsync(key, CancellationToken.None)).Value!;
         byte[] changed = Encoding.UTF8.GetBytes(change(Encoding.UTF8.GetString(stored.Copy())));
         Assert.Equal(StoreStatus.Ok, _site.Await(_site.Stores[0].SetAtQuorumAsync(key, changed, new SessionTtl(86_400), CancellationToken.None)).Status);

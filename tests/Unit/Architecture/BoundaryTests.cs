@@ -29,6 +29,8 @@ public sealed class BoundaryTests
             Except: ["Holdfast.Move/Old/StringEntries.cs"]
         ),
 
+        ["only the table of record families builds a hidden key"] = new(["Holdfast"], @"\\0holdfast"),
+
         // Holdfast.Configuration and Cli/ describe the settings and options of each engine.
         ["only a store says what it cannot do"] = new(
             ["Holdfast"],
@@ -67,6 +69,7 @@ public sealed class BoundaryTests
     [InlineData("Holdfast.Core/Health/A.cs", "ISessionStore store,")]
     [InlineData("Holdfast.Redis/Commands/A.cs", "throw Refuse($\"Kask's table cannot serve {name}\");")]
     [InlineData("Holdfast.Move/A.cs", "return \"Add a pattern to cassandra.atomic_keys.\";")]
+    [InlineData("Holdfast.Move/A.cs", "new(\"\\0holdfast-new\"u8.ToArray())")]
     public void A_violation_is_found(string file, string line) =>
         Assert.Contains(s_rules.Values, rule => rule.AppliesTo(file) && rule.Forbids(line));
 

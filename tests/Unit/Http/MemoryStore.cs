@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Holdfast.Sessions;
-using Holdfast.Users.History;
 
 namespace Holdfast.Tests.Http;
 
@@ -129,7 +128,7 @@ internal sealed class MemoryStore(TimeProvider time) : ISessionStore
     }
 
     /// <summary>The server reads and writes these in the background, so a test could not tell when.</summary>
-    private static bool IsOfHistory(SessionKey key) => key.Utf8.Span.StartsWith(KeyHistory.KeyPrefix);
+    private static bool IsOfHistory(SessionKey key) => RecordFamilies.History.Contains(key);
 
     private static string Name(SessionKey key) => Convert.ToHexString(key.Utf8.Span);
 

@@ -1,24 +1,25 @@
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Records;
 using Holdfast.Sessions;
 
 namespace Holdfast.Messaging.Shared;
 
 /// <summary>
 /// The subscriptions of all instances, as the storage has them: one entry with a row for each <see cref="Member"/>, and one for each of
-/// their buckets. Each failure is a <see cref="MessagingException"/>.
+/// their buckets. Each failure is a <see cref="StoreFailedException"/>.
 /// </summary>
 /// <param name="secret">Is part of each key, so the storage cannot read the entries.</param>
 /// <param name="fingerprints">Of all secrets that this instance has.</param>
 /// <param name="foundOtherSecret">Is called if an instance with another secret has subscribers.</param>
-internal sealed class Registry(OwnEntries entries, long id, string secret, byte[][] fingerprints, Action foundOtherSecret)
+internal sealed class Registry(RecordStore entries, long id, string secret, byte[][] fingerprints, Action foundOtherSecret)
 {
     private const long FingerprintTtlMs = 5 * Member.HeartbeatMs;
 
     /// <summary>The only entry that instances with different secrets have in common.</summary>
-    private static readonly SessionKey s_fingerprint = OwnEntries.KeyOf("fingerprint");
+    private static readonly SessionKey s_fingerprint = RecordFamilies.Messages.KeyOf("fingerprint");
 
-    private readonly SessionKey _members = OwnEntries.KeyOf($"{secret}/members");
+    private readonly SessionKey _members = RecordFamilies.Messages.KeyOf($"{secret}/members");
 
     /// <summary>The result of some recent read. It spares the buckets that have not changed since.</summary>
     private volatile IReadOnlyList<MemberTopics> _known = [];
@@ -68,7 +69,7 @@ internal sealed class Registry(OwnEntries entries, long id, string secret, byte[
             // An instance with two secrets reaches the instances of both, so neither needs a warning.
             if (hasRow && fingerprints is [var only])
             {
-                changes.Add(OwnEntries.Put(s_fingerprint, only, nowMs + FingerprintTtlMs));
+                changes.Add(OwnRecord.Put(s_fingerprint, only, nowMs + FingerprintTtlMs));
             }
 
             changes.Add(entry.Replace(Member.ToBytes(members), endsAtMs: 0));
@@ -80,9 +81,9 @@ internal sealed class Registry(OwnEntries entries, long id, string secret, byte[
     private Change Store(int index, Bucket bucket) =>
         bucket.Subscribers.Count == 0
             ? new(ChangeKind.Delete, KeyOf(id, index))
-            : OwnEntries.Put(KeyOf(id, index), bucket.ToBytes(), endsAtMs: 0);
+            : OwnRecord.Put(KeyOf(id, index), bucket.ToBytes(), endsAtMs: 0);
 
-    private async Task<OwnEntry> ReadMembersAsync(CancellationToken cancellationToken)
+    private async Task<OwnRecord> ReadMembersAsync(CancellationToken cancellationToken)
     {
         var read = await entries.ReadAsync([_members, s_fingerprint], cancellationToken);
         if (read[1].Bytes is { } found && !fingerprints.Any(own => own.SequenceEqual(found)))
@@ -115,5 +116,5 @@ internal sealed class Registry(OwnEntries entries, long id, string secret, byte[
     }
 
     private SessionKey KeyOf(long member, int bucket) =>
-        OwnEntries.KeyOf(FormattableString.Invariant($"{secret}/topics/{member:x}/{bucket}"));
+        RecordFamilies.Messages.KeyOf(FormattableString.Invariant($"{secret}/topics/{member:x}/{bucket}"));
 }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -25,7 +26,7 @@ internal sealed class SharedBus : IMessageBus
     private readonly Subscriptions _subscriptions;
     private readonly SharedLog[] _logs;
     private readonly Registry[] _registries;
-    private readonly OwnEntries _entries;
+    private readonly RecordStore _entries;
     private readonly SharedRun _reading;
     private readonly SharedRun _announcing;
     private readonly TimeProvider _time;
@@ -36,7 +37,7 @@ internal sealed class SharedBus : IMessageBus
     private volatile TaskCompletionSource _membership = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <param name="secrets">The previous one first.</param>
-    public SharedBus(Subscriptions subscriptions, OwnEntries entries, string[] secrets, TimeProvider time, ILogger logger)
+    public SharedBus(Subscriptions subscriptions, RecordStore entries, string[] secrets, TimeProvider time, ILogger logger)
     {
         (_subscriptions, _time, _logger) = (subscriptions, time, logger);
         OnceAMinute warning = new(time);
@@ -116,7 +117,7 @@ internal sealed class SharedBus : IMessageBus
         {
             await work();
         }
-        catch (MessagingException)
+        catch (StoreFailedException)
         {
             // The store reports its failures, and the next round tries again.
         }
@@ -159,7 +160,7 @@ internal sealed class SharedBus : IMessageBus
         }
         catch (OperationCanceledException)
         {
-            throw new MessagingException(WriteResult.Unavailable("the storage has not confirmed the subscriptions"));
+            throw StoreFailedException.Of(WriteResult.Unavailable("the storage has not confirmed the subscriptions"));
         }
 
         lock (_lock)

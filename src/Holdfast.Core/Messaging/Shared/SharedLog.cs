@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
+using Holdfast.Records;
 using Holdfast.Sessions;
 
 namespace Holdfast.Messaging.Shared;
 
 /// <summary>
 /// The messages of all instances, in one order. Each batch is an entry with a number, and the head has the last number. Each failure is a
-/// <see cref="MessagingException"/>.
+/// <see cref="StoreFailedException"/>.
 /// </summary>
 /// <remarks>
 /// A sender commits the head and a batch on the condition that the head is unchanged, so all senders compete for the head. The
@@ -13,14 +14,14 @@ namespace Holdfast.Messaging.Shared;
 /// </remarks>
 /// <param name="secret">Is part of each key, so the storage cannot read the entries.</param>
 /// <param name="fingerprints">Of all secrets whose logs this instance follows.</param>
-internal sealed class SharedLog(OwnEntries entries, string secret, byte[][] fingerprints)
+internal sealed class SharedLog(RecordStore entries, string secret, byte[][] fingerprints)
 {
     /// <summary>An instance that cannot read for longer misses messages.</summary>
     private const long BatchTtlMs = 2 * TimeSpan.MillisecondsPerMinute;
 
     private const int BatchesPerRead = 16;
 
-    private readonly SessionKey _head = OwnEntries.KeyOf($"{secret}/head");
+    private readonly SessionKey _head = RecordFamilies.Messages.KeyOf($"{secret}/head");
     private readonly byte[] _fingerprint = Registry.FingerprintOf(secret);
 
     /// <summary>The number of the last batch that was read; null before the first read.</summary>
@@ -29,7 +30,7 @@ internal sealed class SharedLog(OwnEntries entries, string secret, byte[][] fing
     /// <summary>Appends a batch to the first log, and a copy to the other, in one commit.</summary>
     /// <remarks>A copy ends with the fingerprint of the first log, whose followers skip it. Version 0.4 ignores those bytes.</remarks>
     public static async Task AppendAsync(
-        OwnEntries entries,
+        RecordStore entries,
         SharedLog[] logs,
         IReadOnlyList<Message> messages,
         CancellationToken cancellationToken
@@ -94,7 +95,7 @@ internal sealed class SharedLog(OwnEntries entries, string secret, byte[][] fing
         _position = head;
     }
 
-    private static long NumberIn(OwnEntry head) => head.Bytes is null ? 0 : BinaryPrimitives.ReadInt64LittleEndian(head.Bytes);
+    private static long NumberIn(OwnRecord head) => head.Bytes is null ? 0 : BinaryPrimitives.ReadInt64LittleEndian(head.Bytes);
 
     private static void Write(BinaryWriter writer, Message message)
     {
@@ -104,13 +105,14 @@ internal sealed class SharedLog(OwnEntries entries, string secret, byte[][] fing
 
     private static Message Read(BinaryReader reader) => new(reader.ReadTopic(), reader.ReadByteString());
 
-    private Change[] Append(OwnEntry head, byte[] batch)
+    private Change[] Append(OwnRecord head, byte[] batch)
     {
         var number = NumberIn(head) + 1;
         var bytes = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
-        return [head.Replace(bytes, endsAtMs: 0), OwnEntries.Put(KeyOf(number), batch, entries.NowMs + BatchTtlMs)];
+        return [head.Replace(bytes, endsAtMs: 0), OwnRecord.Put(KeyOf(number), batch, entries.NowMs + BatchTtlMs)];
     }
 
-    private SessionKey KeyOf(long number) => OwnEntries.KeyOf(FormattableString.Invariant($"{secret}/batch/{number}"));
+    private SessionKey KeyOf(long number) =>
+        RecordFamilies.Messages.KeyOf(FormattableString.Invariant($"{secret}/batch/{number}"));
 }

@@ -1,29 +1,26 @@
+using Holdfast.Records;
 using Holdfast.Sessions;
-using Holdfast.Telemetry;
-using Holdfast.Transactions.Running;
 using Holdfast.Values;
 
 namespace Holdfast.Pages.Repair;
 
-/// <summary>Calls the store for a work that outlasts its request. By default, each failure is an <see cref="AttemptException"/>.</summary>
+/// <summary>Calls the store for a work that outlasts its request. Each failure of the store is a <see cref="StoreFailedException"/>.</summary>
 /// <param name="guards">Conditions for each upload.</param>
 internal class DirectPageCalls(IEntryStore store, params Change[] guards) : IPageCalls
 {
-    private static readonly WriteResult s_changed = WriteResult.Unavailable("a collection has changed during its check");
+    private readonly RecordStore _records = new(store);
 
-    public long NowMs => store.NowMs;
+    public long NowMs => _records.NowMs;
 
     public async ValueTask<Entry?[]> ReadAsync(List<SessionKey> keys)
     {
-        var read = await store.ReadManyAsync(keys, static (_, _) => true, CancellationToken.None);
-        await Task.Yield(); // an answer comes on a thread that serves clients
-        return read.Result.Status == StoreStatus.Ok ? read.Entries : throw FailureOf(StoreOperation.Read, read.Result);
+        var read = await _records.ReadEntriesAsync(keys, withValues: true, CancellationToken.None);
+        return read.Result.Status == StoreStatus.Ok ? read.Entries : throw StoreFailedException.Of(read.Result);
     }
 
     public async ValueTask UploadAsync(Change[] changes)
     {
-        var result = await store.CommitAsync((Change[])[.. guards, .. changes], CancellationToken.None);
-        await Task.Yield(); // a commit ends on the store's writing thread
+        var result = await _records.CommitAsync([.. guards, .. changes], CancellationToken.None);
         if (
             result.Status == StoreStatus.OutOfSpace
             && changes[^1] is { EndsAtMs: not 0 } keep
@@ -31,17 +28,16 @@ internal class DirectPageCalls(IEntryStore store, params Change[] guards) : IPag
         )
         {
             // Without the entry that keeps the upload, the sweeper frees the pages so far.
-            await store.CommitOneAsync(new(ChangeKind.Delete, keep.Key), CancellationToken.None);
+            await _records.CommitAsync([new(ChangeKind.Delete, keep.Key)], CancellationToken.None);
         }
 
         if (result.Status != StoreStatus.Ok)
         {
-            throw FailureOf(StoreOperation.Write, result);
+            throw result.IsConflict() ? FailureOfConflict() : StoreFailedException.Of(result);
         }
     }
 
     public virtual ValueTask<Exception> ExplainStalePageAsync(SessionKey key) => new(new DamagedValueException());
 
-    public virtual Exception FailureOf(StoreOperation operation, WriteResult result) =>
-        new AttemptException(Attempt.Of(new(operation, result.IsConflict() ? s_changed : result with { Resolve = null })));
+    protected virtual StoreFailedException FailureOfConflict() => new("a collection has changed during its check");
 }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Holdfast.Sessions;
-using Holdfast.Telemetry;
 using Holdfast.Threading;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -106,8 +105,7 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
     {
         if (store.Capabilities.FreeSpace?.BytesForValues < value.TotalSize * (value is PagedSortedSet ? 2 : 1))
         {
-            throw _calls.FailureOf(
-                StoreOperation.Write,
+            throw StoreFailedException.Of(
                 new(StoreStatus.OutOfSpace, "the disk has no room to rebuild a large collection after the repair: free space")
             );
         }

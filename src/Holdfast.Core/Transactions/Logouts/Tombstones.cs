@@ -64,7 +64,7 @@ internal sealed class Tombstones
     public bool AreLeft => _hasRedisClients || AreAtomic;
 
     /// <summary>0.4.0 takes any entry under this key for a final tombstone. So other tombstones have keys of their own.</summary>
-    public static SessionKey FinalKeyOf(in SessionKey key) => new((byte[])[.. "\0holdfast-logout/"u8, .. HashOf(key)]);
+    public static SessionKey FinalKeyOf(in SessionKey key) => RecordFamilies.FinalTombstone.KeyOf(HashOf(key));
 
     public static Change FinalPutOf(SessionKey tombstone, long expiresAtMs) =>
         new(ChangeKind.Put, tombstone) { Value = new Tombstone(TombstoneKind.Final).Encode(), EndsAtMs = expiresAtMs };
@@ -74,7 +74,7 @@ internal sealed class Tombstones
 
     /// <summary>Kask's table stores keys as text, so it gets a hash. The other stores hash every key themselves.</summary>
     public SessionKey KeyOf(in SessionKey key) =>
-        new((byte[])[.. Tombstone.KeyPrefix, .. _store.Supports(Need.MultiKeyCommits) ? key.Utf8.Span : HashOf(key)]);
+        RecordFamilies.Tombstone.KeyOf(_store.Supports(Need.MultiKeyCommits) ? key.Utf8.Span : HashOf(key));
 
     /// <summary>Whether <c>sessions.final_logout</c> holds for a client's key, in any database.</summary>
     public bool IsFinal(in SessionKey key)
@@ -129,7 +129,7 @@ internal sealed class Tombstones
 
     /// <summary>Without the first byte of a high database's code, because Kask's table takes only UTF-8.</summary>
     private static SessionKey BuildKeyOfFlush(int database) =>
-        new((byte[])[.. Tombstone.KeyPrefix, 0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
+        RecordFamilies.Tombstone.KeyOf([0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
 
     private static byte[] HashOf(in SessionKey key) =>
         Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-logout\0"u8, .. key.Utf8.Span])));

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Holdfast.Records;
 using Holdfast.Sessions;
 
 namespace Holdfast.Transactions.Logouts;
@@ -12,6 +13,7 @@ internal sealed class UnsavedTombstones(IEntryStore store, TimeProvider time)
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
+    private readonly RecordStore _records = new(store);
     private readonly ConcurrentDictionary<SessionKey, long> _expiriesMs = [];
 
     public void Add(SessionKey tombstone, long expiresAtMs)
@@ -51,8 +53,7 @@ internal sealed class UnsavedTombstones(IEntryStore store, TimeProvider time)
         foreach (var due in _expiriesMs.Chunk(perCommit))
         {
             var puts = Array.ConvertAll(due, pair => Tombstones.FinalPutOf(pair.Key, pair.Value));
-            var result = await store.CommitAsync(puts, cancellationToken);
-            await Task.Yield(); // a commit ends on the store's writing thread
+            var result = await _records.CommitAsync(puts, cancellationToken);
             if (result.Status != StoreStatus.Ok)
             {
                 return result.Status;

@@ -64,7 +64,6 @@ internal sealed class CollectionLease(SessionService service, Runner runner)
         }
 
         (_wanted, _attemptBeganMs) = ([], service.Store.NowMs);
-        await Task.Yield(); // a commit ends on the store's writing thread
     }
 
     /// <summary>Does not wait for the store.</summary>

@@ -28,6 +28,7 @@ internal readonly struct RunFailures(SessionService service, Runner runner)
             AttemptException ended => ended.Attempt,
             OperationCanceledException when runner.Token.IsCancellationRequested => new Attempt.Outage(lastCall),
             DamagedValueException damage => new Attempt.Refused(lastCall with { Result = WriteResult.Damaged(damage.Message) }),
+            StoreFailedException failure => Attempt.Of(lastCall with { Result = failure.Result }),
             OperationException limit => new Attempt.Threw(limit),
             var bug => new Attempt.Threw(
                 OperationException.StorageFailed(service.Failures.Faulted(lastCall.Operation, bug, lastCall.Key.RequestId))

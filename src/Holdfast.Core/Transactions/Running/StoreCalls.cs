@@ -1,3 +1,4 @@
+using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -62,10 +63,7 @@ internal readonly struct StoreCalls(SessionService service, Runner runner)
 
     /// <summary>For changes that no client sees. They need no fence, and a doubt about them needs no answer.</summary>
     public async ValueTask<WriteResult> CommitOwnAsync(Change[] changes) =>
-        (Obstacle ?? await Store.CommitAsync(changes, runner.Token)) with
-        {
-            Resolve = null,
-        };
+        Obstacle ?? await new RecordStore(Store).CommitAsync(changes, runner.Token);
 
     private static void ThrowIfFailed(in WriteResult result, in SessionKey key)
     {

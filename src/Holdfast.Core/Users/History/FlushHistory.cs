@@ -73,7 +73,7 @@ internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogge
     }
 
     /// <summary>Learns of the flushes through other instances, and of those before the start.</summary>
-    /// <exception cref="HistoryException">The storage has failed.</exception>
+    /// <exception cref="StoreFailedException">The storage has failed.</exception>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         if (

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -30,9 +31,8 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
 
     /// <summary>The puts that no request has taken along in its commit.</summary>
     private readonly Dictionary<SessionKey, Change> _queued = [];
+    private readonly RecordStore _records = new(store);
     private readonly OnceAMinute _warning = new(time);
-
-    public static ReadOnlySpan<byte> KeyPrefix => "\0holdfast-history/"u8;
 
     public long RetentionMs { get; } = (long)retention.TotalMilliseconds;
 
@@ -69,7 +69,7 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
     }
 
     /// <summary>Returns a record or null for each key. A rename counts as a delete, and a slow request as a failed one.</summary>
-    /// <exception cref="HistoryException">The storage has failed.</exception>
+    /// <exception cref="StoreFailedException">The storage has failed.</exception>
     public async Task<KeyRecord?[]> ReadAsync(IEnumerable<SessionKey> keys, RecordKind kind, CancellationToken cancellationToken)
     {
         SessionKey[] places = [.. keys.Select(key => PlaceOf(key, kind))];
@@ -79,17 +79,9 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
         }
 
         var records = Array.ConvertAll(places, FindQueued); // first, because a record moves from the queue to the store
-        var read = await store.ReadManyAsync(places, static (_, _) => true, cancellationToken);
-        await Task.Yield(); // the answer has come on a thread that serves sessions too
-        if (read.Result.Status != StoreStatus.Ok)
+        foreach (var (index, stored) in (await _records.ReadAsync(places, cancellationToken)).Index())
         {
-            throw new HistoryException(read.Result.Reason);
-        }
-
-        foreach (var (index, entry) in read.Entries.Index())
-        {
-            using var value = entry?.Value;
-            records[index] ??= value is null ? null : KeyRecord.Decode(value.ToMemory().Span);
+            records[index] ??= stored.Bytes is null ? null : KeyRecord.Decode(stored.Bytes);
         }
 
         return records;
@@ -133,12 +125,11 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
 
         foreach (var puts in due.Chunk(RecordsPerCommit))
         {
-            if (await store.CommitAsync(puts, cancellationToken) is { Status: not StoreStatus.Ok })
+            if (await _records.CommitAsync(puts, cancellationToken) is { Status: not StoreStatus.Ok })
             {
                 return false;
             }
 
-            await Task.Yield();
             lock (_queued)
             {
                 foreach (var put in puts.Where(put => _queued[put.Key].Value.First.Equals(put.Value.First)))
@@ -153,7 +144,7 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
 
     /// <summary>Without these records, other instances take a logout for a loss. So they go first, and have room of their own.</summary>
     private static bool IsOfLogout(Change put) =>
-        (RecordKind)put.Key.Utf8.Span[KeyPrefix.Length] is RecordKind.Deleted or RecordKind.Flushed;
+        (RecordKind)put.Key.Utf8.Span[RecordFamilies.History.Prefix.Length] is RecordKind.Deleted or RecordKind.Flushed;
 
     private KeyRecord? FindQueued(SessionKey place)
     {
@@ -176,6 +167,6 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
             store.Supports(Need.MultiKeyCommits) && key.Utf8.Length <= MaxUnhashedKeyBytes
                 ? key.Utf8.Span
                 : Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData(key.Utf8.Span)));
-        return new((byte[])[.. KeyPrefix, (byte)place, .. name]);
+        return RecordFamilies.History.KeyOf([(byte)place, .. name]);
     }
 }

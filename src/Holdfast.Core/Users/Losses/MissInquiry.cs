@@ -1,3 +1,4 @@
+using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Users.History;
 using Holdfast.Users.Sampling;
@@ -17,7 +18,7 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
     public void NoteOtherWriter() => _lastOtherWriterMs = store.NowMs;
 
     /// <summary>The work of one second.</summary>
-    /// <exception cref="HistoryException">The storage has failed. The next call asks again.</exception>
+    /// <exception cref="StoreFailedException">The storage has failed. The next call asks again.</exception>
     public async Task RunAsync(List<WatchedKey> sessions, CancellationToken cancellationToken)
     {
         await ExplainAsync(sessions, cancellationToken);
@@ -58,8 +59,11 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
             return;
         }
 
-        var read = await store.ReadManyAsync(due.ConvertAll(one => one.Key), static (_, _) => false, cancellationToken);
-        await Task.Yield(); // the answer has come on a thread that serves sessions too
+        var read = await new RecordStore(store).ReadEntriesAsync(
+            due.ConvertAll(one => one.Key),
+            withValues: false,
+            cancellationToken
+        );
         foreach (var (index, entry) in read.Entries.Index())
         {
             due[index].NoteCheck(isStored: entry is not null || read.Expired?[index] is not null, nowMs);

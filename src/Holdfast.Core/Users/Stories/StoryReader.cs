@@ -12,7 +12,7 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
     private const long SearchMs = 10_000;
 
     /// <inheritdoc cref="Cookies.KeysOf" path="/param"/>
-    /// <exception cref="HistoryException">The storage has failed.</exception>
+    /// <exception cref="StoreFailedException">The storage has failed.</exception>
     public async Task<SessionStory> ReadAsync(string text, string? prefix, int? database, CancellationToken cancellationToken)
     {
         await users.Flushes.RefreshAsync(cancellationToken);
@@ -20,7 +20,7 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
         var (found, occupied) = await store.Capabilities.FindDatabasesAsync(cancellationToken);
         if (found.Status != StoreStatus.Ok)
         {
-            throw new HistoryException(found.Reason);
+            throw StoreFailedException.Of(found);
         }
 
         var (beganMs, skipped) = (store.NowMs, 0);
@@ -92,7 +92,7 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
         read.Entry?.Value.Dispose();
         if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
         {
-            throw new HistoryException(read.Reason);
+            throw StoreFailedException.Of(read.Result);
         }
 
         var (database, watched) = (Databases.DatabaseOf(key.Utf8.Span)!.Value, users.Sample.Find(key));

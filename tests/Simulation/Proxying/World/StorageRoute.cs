@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using Holdfast.Health;
 using Holdfast.Sessions;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
@@ -55,7 +54,11 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
     }
 
     public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) =>
-        CallAsync(InternalKeys.StorageId, () => store.CheckHealthAsync(s_never.Token), StoreHealth.Unhealthy(s_timedOut.Reason!));
+        CallAsync(
+            RecordFamilies.StorageId.Key,
+            () => store.CheckHealthAsync(s_never.Token),
+            StoreHealth.Unhealthy(s_timedOut.Reason!)
+        );
 
     ValueTask<Snapshot> IEntryStore.ReadManyAsync(
         IReadOnlyList<SessionKey> keys,

@@ -21,7 +21,7 @@ public sealed class CanaryTests : IAsyncDisposable
 
     public CanaryTests()
     {
-        _canary = new Canary(new(s_interval, () => [.. _coordinators], new InternalKeys("x"), _meters, _time, _log));
+        _canary = new Canary(new(s_interval, () => [.. _coordinators], new CheckKeys("x"), _meters, _time, _log));
         _running = _canary.RunAsync(_stopping.Token);
     }
 
@@ -200,7 +200,7 @@ public sealed class CanaryTests : IAsyncDisposable
     }
 
     private async Task<(CanaryStep Failed, string? Reason)> CheckAsync() =>
-        await Canary.CheckAsync(_store, new InternalKeys("x").Canary("a"), [1, 2, 3], CancellationToken.None);
+        await Canary.CheckAsync(_store, new CheckKeys("x").Canary("a"), [1, 2, 3], CancellationToken.None);
 
     private ScriptedStore Add(string coordinator)
     {

@@ -171,7 +171,7 @@ public sealed class SentinelSessionsTests : IAsyncDisposable
 
     private void Start(int interval, params ScriptedStore[] coordinators) => _running = new SentinelSessions(
         _store,
-        new(TimeSpan.FromSeconds(interval), () => [.. coordinators.Select(coordinator => ("", coordinator))], new InternalKeys("x"), _meters, _time, _log))
+        new(TimeSpan.FromSeconds(interval), () => [.. coordinators.Select(coordinator => ("", coordinator))], new CheckKeys("x"), _meters, _time, _log))
         .RunAsync(_stopping.Token);
 
     private void Pass(int seconds)

@@ -1,4 +1,3 @@
-using Holdfast.Health;
 using Holdfast.Peers;
 using Holdfast.Sessions;
 using Holdfast.Tests.Http;
@@ -42,7 +41,7 @@ public sealed class InstanceListTests
     public async Task A_damaged_list_is_written_anew(string damaged)
     {
         await using MemoryStore memory = new(TimeProvider.System);
-        await memory.SetAsync(InternalKeys.Instances, new(System.Text.Encoding.UTF8.GetBytes(damaged)), default, default);
+        await memory.SetAsync(RecordFamilies.Instances.Key, new(System.Text.Encoding.UTF8.GetBytes(damaged)), default, default);
         InstanceList list = new(new PlainEntryStore(memory, TimeProvider.System));
 
         await list.UpdateAsync(rows => InstanceList.Renew(rows, Row("own", "a"), isFirst: true, Now), default);

@@ -26,7 +26,7 @@ public sealed class PeerWatchTests
         listener.Prefixes.Add(peer.Urls[0].ToString());
         listener.Start();
         await using ScriptedStore store = new();
-        store.OnGet = key => key == InternalKeys.Probe ? new(ReadResult.Unavailable("silent")) : null;
+        store.OnGet = key => key == RecordFamilies.Probe.Key ? new(ReadResult.Unavailable("silent")) : null;
         await new InstanceList(store).UpdateAsync(rows => InstanceList.Renew(rows, peer, isFirst: true, store.NowMs), default);
         ServiceHealth health = new(requireBackend: false, new("no such file"), TimeProvider.System, NullLogger.Instance);
         using PeerWatch watch = new(

@@ -83,7 +83,7 @@ public sealed class UserWatchTests : IDisposable
         _isDown = true;
         _watch.NoteTrouble([KeyOf(1)], hasFailed: true, TimeSpan.Zero);
         await PassAsync(2);
-        await Assert.ThrowsAsync<HistoryException>(() => new StoryReader(_store, _watch).ReadAsync("a", null, null, default));
+        await Assert.ThrowsAsync<StoreFailedException>(() => new StoryReader(_store, _watch).ReadAsync("a", null, null, default));
 
         _isDown = false;
         await PassAsync(1);

@@ -5,7 +5,6 @@ using Holdfast.Pages.Repair;
 using Holdfast.Sessions;
 using Holdfast.Sessions.Contract;
 using Holdfast.Tests.Redis;
-using Holdfast.Transactions.Running;
 using Holdfast.Values.Paging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
@@ -198,7 +197,7 @@ public sealed class PagedRepairTests : IDisposable
         RepairFormatFile();
         await using var store = _folder.Open(change: options => options.MinFreeBytes = 1L << 50);
 
-        var failure = await Assert.ThrowsAsync<AttemptException>(() =>
+        var failure = await Assert.ThrowsAsync<StoreFailedException>(() =>
             new RepairedCollections(store, NullLogger.Instance).CheckAsync(
                 EntryCalls.Key("set"),
                 ((IEntryStore)store).Capabilities.RepairedCollections!.Single(),
@@ -206,7 +205,8 @@ public sealed class PagedRepairTests : IDisposable
             )
         );
 
-        Assert.Contains("no room to rebuild", Assert.IsType<Attempt.Refused>(failure.Attempt).Error.Result.Reason);
+        Assert.Contains("no room to rebuild", failure.Result.Reason);
+        Assert.Equal(StoreStatus.OutOfSpace, failure.Result.Status);
     }
 
     private static string Words(IEnumerable<int> numbers, int times = 1) =>

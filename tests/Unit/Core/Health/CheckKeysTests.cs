@@ -5,9 +5,9 @@ using Xunit;
 
 namespace Holdfast.Tests.Health;
 
-public sealed class InternalKeysTests
+public sealed class CheckKeysTests
 {
-    private readonly InternalKeys _keys = new("ab12");
+    private readonly CheckKeys _keys = new("ab12");
 
     [Fact]
     public void They_begin_with_NUL_and_are_valid_UTF8()
@@ -24,10 +24,15 @@ public sealed class InternalKeysTests
     [Fact]
     public void Processes_coordinators_and_sentinels_have_keys_of_their_own()
     {
-        InternalKeys other = new("ab13");
+        CheckKeys other = new("ab13");
         SessionKey[] all =
         [
-            _keys.Canary("a"), _keys.Canary("b"), other.Canary("a"), _keys.Sentinel(1), _keys.Sentinel(2), other.Sentinel(1),
+            _keys.Canary("a"),
+            _keys.Canary("b"),
+            other.Canary("a"),
+            _keys.Sentinel(1),
+            _keys.Sentinel(2),
+            other.Sentinel(1),
         ];
 
         Assert.Equal(all.Length, all.Distinct().Count());

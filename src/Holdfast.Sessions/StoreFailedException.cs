@@ -1,8 +1,6 @@
-using Holdfast.Sessions;
+namespace Holdfast.Sessions;
 
-namespace Holdfast.Move.Old;
-
-/// <summary>The old or the new store could not serve a step of a move. The message is for an operator, and has no key and no value.</summary>
+/// <summary>A call of a store has failed, or a step of a move. The message is for an operator, and has no key and no value.</summary>
 internal sealed class StoreFailedException(string reason, StoreStatus status = StoreStatus.Unavailable) : Exception(reason)
 {
     /// <inheritdoc cref="WriteResult.IsPermanent"/>
@@ -20,9 +18,4 @@ internal sealed class StoreFailedException(string reason, StoreStatus status = S
             IsPermanent = failure.IsPermanent,
             IsDamaged = failure.IsDamaged,
         };
-
-    /// <summary>Returns true for success, and false for a missing entry or a condition that does not hold.</summary>
-    /// <exception cref="StoreFailedException">The status is a failure.</exception>
-    public static bool IsOk(WriteResult result) =>
-        result.Status is StoreStatus.Unavailable or StoreStatus.OutOfSpace ? throw Of(result) : result.Status == StoreStatus.Ok;
 }
