@@ -61,7 +61,7 @@ internal static class CassandraLimits
             Need.Key => Databases.DatabaseOf(key.Utf8.Span) == 0 ? s_name : s_database,
             Need.Collections or Need.Conditions or Need.LongTtl => isInKasksTable(key) ? s_notAtomic : null,
             Need.WholeDatabase => Databases.DatabaseOf(key.Utf8.Span) == 0 ? s_wholeDatabase : null,
-            Need.MultiKeyCommits => s_multiKeyCommits,
+            Need.MultiKeyCommits or Need.Snapshots or Need.LargeCollections => s_multiKeyCommits,
             Need.Receipts or Need.Fences => null,
             Need.AllDatabases => s_allDatabases,
             Need.SessionCount => s_sessionCount,

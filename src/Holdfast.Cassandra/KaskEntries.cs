@@ -13,12 +13,12 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
 {
     public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    public StoreTraits Traits { get; } = StoreTraits.OfTextTable with { HasOtherWriters = true };
+
     public Capabilities Capabilities =>
         field ??= new()
         {
             WhyUnsupported = static (key, need) => CassandraLimits.WhyUnsupported(key, need, static _ => true),
-            KeepsDefaultTtl = true,
-            HasOtherWriters = true,
             Truncation = store,
             WriteTimestamps = store,
             Replicas = store.Replicas,

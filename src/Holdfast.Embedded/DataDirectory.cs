@@ -51,7 +51,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// <inheritdoc cref="OwnEntries.MarkAsNew"/>
     public bool IsMarkedAsNew { get; private set; }
 
-    /// <inheritdoc cref="Sessions.Capabilities.RepairedCollections"/>
+    /// <inheritdoc cref="Sessions.StoreState.RepairedCollections"/>
     public HashSet<long>? RepairedCollections { get; private set; }
 
     public string Database => DatabaseOf(FormatFile.Encrypted);

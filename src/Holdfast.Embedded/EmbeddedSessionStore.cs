@@ -61,12 +61,14 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
         bool sync = options.Durability == Durability.Sync;
         _expired = new ExpiredEntries(this, _current, recent, renewals, folder.Clock, ids);
-        Capabilities = new()
+        Traits = new() { KeepsDefaultTtl = !folder.IsMarkedAsNew, KeepsExpired = true };
+        State = new()
         {
-            KeepsDefaultTtl = !folder.IsMarkedAsNew,
-            KeepsExpired = true,
             IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file
             RepairedCollections = folder.RepairedCollections,
+        };
+        Capabilities = new()
+        {
             Listing = listing,
             HighDatabases = listing,
             PageOwners = new PageOwners(listing, folder.Clock),
@@ -138,11 +140,19 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     public bool IsPlain => false;
 
     /// <inheritdoc/>
-    public bool KeepsDefaultLife => Capabilities.KeepsDefaultTtl;
+    public bool KeepsDefaultLife => Traits.KeepsDefaultTtl;
 
     Capabilities IEntryStore.Capabilities => Capabilities;
 
+    StoreTraits IEntryStore.Traits => Traits;
+
+    StoreState IEntryStore.State => State;
+
     internal Capabilities Capabilities { get; }
+
+    internal StoreTraits Traits { get; }
+
+    internal StoreState State { get; }
 
     internal override IEntryStore Adapted => this;
 

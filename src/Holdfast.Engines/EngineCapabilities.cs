@@ -4,13 +4,10 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Engines;
 
-/// <summary>The capabilities of a store, and what its engine adds for operators. Each operation is null if the engine lacks it.</summary>
-internal sealed record EngineCapabilities : Capabilities
+/// <summary>What an engine offers to operators. Each operation is null if the engine lacks it.</summary>
+/// <param name="Store">Those of the open store. Before it is open, those that follow from the configuration.</param>
+internal sealed record EngineCapabilities(Capabilities Store)
 {
-    /// <param name="store">Those of the open store. Before it is open, those that follow from the configuration.</param>
-    public EngineCapabilities(Capabilities store)
-        : base(store) { }
-
     /// <summary>Whether several instances can use the same storage. If so, the storage has a list of the instances.</summary>
     public bool IsShared { get; init; }
 

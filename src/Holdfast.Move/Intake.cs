@@ -21,7 +21,7 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
         {
             DatabaseCount = redis.DatabaseCount,
             Pages =
-                whyUnsupported(default, Need.MultiKeyCommits) is not null ? null
+                whyUnsupported(default, Need.LargeCollections) is not null ? null
                 : redis.PageBytes > 0 ? PageLimits.Of(redis.PageBytes)
                 : PageLimits.Default,
             MostCollectionBytes = redis.PageBytes > 0 ? new RedisOptions().MaxCollectionBytes : redis.MaxValueBytes,

@@ -38,29 +38,38 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
             _ => DuringMove,
         };
 
+    public StoreTraits Traits =>
+        _route switch
+        {
+            { Replicas: not null } => TraitsWhileForwarding,
+            { Kind: RouteKind.OwnStore } => store.Traits,
+            _ => TraitsDuringMove,
+        };
+
+    public StoreState State => store.State;
+
+    public string[] MessageSecrets => store.MessageSecrets;
+
     public bool CanList => store.Capabilities.Listing is { CanList: true };
 
     private Capabilities WithoutMove =>
         field ??= store.Capabilities with { Listing = store.Capabilities.Listing is null ? null : this };
 
-    /// <summary>Only listing and counting follow the route. The other optional operations would miss the old store's entries.</summary>
+    /// <summary>Listing and counting follow the route. The operations that are left out would miss the other store's entries.</summary>
     private Capabilities DuringMove =>
-        field ??= WithoutMove with
+        field ??= new()
         {
             WhyUnsupported = WhyUnsupportedDuringMove,
-            KeepsExpired = false,
-            HasOtherWriters = true,
+            Listing = WithoutMove.Listing,
             HighDatabases = store.Capabilities.HighDatabases is null ? null : this,
-            KeyNames = null,
-            SlowListing = null,
-            Truncation = null,
-            ExpiredEntries = null,
-            SealedExport = null,
-            SealedImport = null,
-            BackdatedWrites = null,
-            WriteTimestamps = null,
-            FreeSpace = null,
+            Replicas = store.Capabilities.Replicas,
+            PageOwners = store.Capabilities.PageOwners,
         };
+
+    private StoreTraits TraitsDuringMove => field ??= store.Traits with { KeepsExpired = false, HasOtherWriters = true };
+
+    private StoreTraits TraitsWhileForwarding =>
+        field ??= TraitsDuringMove with { TakesLargeCollectionsWhole = store.Capabilities.PageOwners is not null };
 
     public static bool IsOwn(Change change) => Databases.DatabaseOf(change.Key.Utf8.Span) is null;
 
@@ -127,12 +136,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
     private Capabilities WhileForwardingTo(IReplicas replicas) =>
         _whileForwarding is { } known && known.Replicas == replicas
             ? known
-            : _whileForwarding = DuringMove with
-            {
-                Replicas = replicas,
-                PageOwners = null,
-                ForwardsLargeCollections = store.Capabilities.PageOwners is not null,
-            };
+            : _whileForwarding = DuringMove with { Replicas = replicas, PageOwners = null };
 
     /// <summary>What the new store cannot serve is refused from the first day, while the servers can still go back.</summary>
     private Limitation? WhyUnsupportedDuringMove(SessionKey key, Need need)

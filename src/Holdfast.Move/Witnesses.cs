@@ -19,7 +19,7 @@ internal static class Witnesses
     /// <exception cref="StoreFailedException">There is none.</exception>
     public static async Task<bool> ExistAsync(IEntryStore store, CancellationToken cancellationToken)
     {
-        var asked = store.Supports(Need.MultiKeyCommits) ? s_keys[..1] : s_keys;
+        var asked = store.Traits.IsPartitioned ? s_keys : s_keys[..1];
         WriteResult result = default;
         await foreach (
             var read in Task.WhenEach(asked.Select(key => store.CheckAsync(Marks.Absent(key), cancellationToken).AsTask()))

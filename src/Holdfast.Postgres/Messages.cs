@@ -11,9 +11,14 @@ internal static class Messages
         "Give all instances the same listing.key_file."
     );
 
-    /// <inheritdoc cref="Capabilities.MessageSecret"/>
-    public static string DeriveSecret(ReadOnlySpan<byte> listingSecret) =>
-        Convert.ToHexString(IdSeal.Derive(listingSecret, "holdfast messages"u8));
+    /// <inheritdoc cref="IEntryStore.MessageSecrets"/>
+    public static string[] DeriveSecrets(params ReadOnlyMemory<byte>[] listingSecrets) =>
+        [
+            .. listingSecrets
+                .Where(secret => !secret.IsEmpty)
+                .Select(secret => Convert.ToHexString(IdSeal.Derive(secret.Span, "holdfast messages"u8)))
+                .Distinct(),
+        ];
 
     /// <inheritdoc cref="Capabilities.WhyUnsupported"/>
     public static Limitation? WhyUnsupported(Need need, bool hasSecret) =>

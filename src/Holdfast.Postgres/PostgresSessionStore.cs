@@ -84,13 +84,6 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         Capabilities = new()
         {
             WhyUnsupported = (_, need) => Messages.WhyUnsupported(need, hasSecret: _ids is not null),
-            MayReadUnconfirmed = true,
-            ClockErrorMs = () => Hosts.Clock.ErrorMs,
-            MessageSecret = _ids is null ? null : Messages.DeriveSecret(options.ListingSecret.Span),
-            PreviousMessageSecret = options.PreviousListingSecret.IsEmpty
-                ? null
-                : Messages.DeriveSecret(options.PreviousListingSecret.Span),
-            KeepsExpired = true,
             Listing = listing,
             HighDatabases = listing,
             PageOwners = new PageOwners(listing),
@@ -130,12 +123,21 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     public bool IsPlain => false;
 
     /// <inheritdoc/>
-    public bool KeepsDefaultLife => Capabilities.KeepsDefaultTtl;
+    public bool KeepsDefaultLife => Traits.KeepsDefaultTtl;
 
     /// <summary>A commit is visible without its standby after a cancelled wait, and after a restart of the primary.</summary>
-    public bool MayReadUnconfirmed => Capabilities.MayReadUnconfirmed;
+    public bool MayReadUnconfirmed => Traits.MayReadUnconfirmed;
 
     Capabilities IEntryStore.Capabilities => Capabilities;
+
+    StoreTraits IEntryStore.Traits => Traits;
+
+    StoreState IEntryStore.State => field ??= new() { ClockErrorMs = () => Hosts.Clock.ErrorMs };
+
+    string[] IEntryStore.MessageSecrets =>
+        _ids is null ? [] : Messages.DeriveSecrets(_options.PreviousListingSecret, _options.ListingSecret);
+
+    internal StoreTraits Traits { get; } = new() { MayReadUnconfirmed = true, KeepsExpired = true };
 
     internal Capabilities Capabilities { get; }
 

@@ -1,8 +1,8 @@
 namespace Holdfast.Sessions;
 
-/// <summary>Everything in which stores differ. Each store declares its capabilities once, and the program asks nothing else.</summary>
+/// <summary>What a store can do: the needs that it meets, and its optional operations.</summary>
 /// <remarks>By default, a store meets every <see cref="Need"/>, and has no optional operation.</remarks>
-internal record Capabilities
+internal sealed record Capabilities
 {
     public static Capabilities Default { get; } = new();
 
@@ -11,40 +11,6 @@ internal record Capabilities
     /// asks, so this must be cheap.
     /// </summary>
     public Func<SessionKey, Need, Limitation?> WhyUnsupported { get; init; } = static (_, _) => null;
-
-    /// <summary>True if the store has served while a write without a TTL still got <c>default_ttl</c>. Its clients may rely on that.</summary>
-    public bool KeepsDefaultTtl { get; init; }
-
-    /// <inheritdoc cref="IEntryStore.MayReadUnconfirmed"/>
-    public bool MayReadUnconfirmed { get; init; }
-
-    /// <inheritdoc cref="IEntryStore.MayLag"/>
-    public bool MayLag { get; init; }
-
-    /// <summary>True if a read can have an <see cref="EntryResult.Expired"/>.</summary>
-    public bool KeepsExpired { get; init; }
-
-    /// <summary>True if other programs may change the entries too. Their deletes leave no record.</summary>
-    public bool HasOtherWriters { get; init; }
-
-    /// <summary>True while a move forwards to a store that takes large collections without pages.</summary>
-    public bool ForwardsLargeCollections { get; init; }
-
-    /// <summary>True at the first start after the restore of a backup.</summary>
-    public bool IsJustRestored { get; init; }
-
-    /// <summary>The ids of the collections that had <see cref="PageOwner.NeedsCheck"/> at the start; null for none.</summary>
-    public IReadOnlySet<long>? RepairedCollections { get; init; }
-
-    /// <summary>How far <see cref="IEntryStore.NowMs"/> can be from the clock that all instances share.</summary>
-    public Func<long> ClockErrorMs { get; init; } = static () => 0;
-
-    /// <summary>Hexadecimal digits that all instances know, and that the storage does not. Null if messages stay within one process.</summary>
-    /// <remarks>The instances pass their messages in entries. The key of an entry encrypts its value, so these keys contain the secret.</remarks>
-    internal string? MessageSecret { get; init; } // internal, so that the record's ToString leaves it out
-
-    /// <summary>The same for the instances that still have the previous secret; null if no secret is being replaced.</summary>
-    internal string? PreviousMessageSecret { get; init; }
 
     // The optional operations. Each is null if the store lacks it.
     public IKeyListing? Listing { get; init; }

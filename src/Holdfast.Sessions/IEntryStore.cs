@@ -22,6 +22,17 @@ public interface IEntryStore
     /// </summary>
     internal Capabilities Capabilities => Capabilities.Default;
 
+    internal StoreTraits Traits => StoreTraits.Default;
+
+    internal StoreState State => StoreState.Default;
+
+    /// <summary>
+    /// Hexadecimal digits that all instances know, and that the storage does not. While a secret is being replaced, the previous one comes
+    /// first. Empty if messages stay within one process.
+    /// </summary>
+    /// <remarks>The instances pass their messages in entries. The key of an entry encrypts its value, so these keys contain a secret.</remarks>
+    internal string[] MessageSecrets => [];
+
     /// <summary>True for a store that applies the changes of a commit one by one, and cannot flush database 0. Its keys are plain as a rule.</summary>
     bool IsPlain => !this.Supports(Need.MultiKeyCommits);
 
@@ -32,16 +43,16 @@ public interface IEntryStore
     bool IsPlainKey(SessionKey key) => IsPlain;
 
     /// <summary>True if the store has served while a write without a time still got <c>default_ttl</c>. Its clients may rely on that.</summary>
-    bool KeepsDefaultLife => Capabilities.KeepsDefaultTtl;
+    bool KeepsDefaultLife => Traits.KeepsDefaultTtl;
 
     /// <summary>
     /// True if a read can show a change that was never acknowledged, and that a failover can still undo. The next commit that succeeds
     /// confirms it.
     /// </summary>
-    bool MayReadUnconfirmed => Capabilities.MayReadUnconfirmed;
+    bool MayReadUnconfirmed => Traits.MayReadUnconfirmed;
 
     /// <summary>True if a read can miss a write that another data centre has acknowledged. A later delete still wins over it.</summary>
-    bool MayLag => Capabilities.MayLag;
+    bool MayLag => Traits.MayLag;
 
     /// <summary>Reads the live entry of a key. The caller disposes of its value.</summary>
     ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken);
@@ -70,7 +81,7 @@ public interface IEntryStore
         where TFeature : class => Capabilities.FindPublic<TFeature>();
 
     /// <summary>
-    /// Reads the live entries of several keys. A store that meets <see cref="Need.MultiKeyCommits"/> reads them at one moment, in one round
+    /// Reads the live entries of several keys. A store that meets <see cref="Need.Snapshots"/> reads them at one moment, in one round
     /// trip. The default reads them one after the other.
     /// </summary>
     /// <param name="wantsValue">Ask it before a value is kept, so that the caller can bound their memory.</param>

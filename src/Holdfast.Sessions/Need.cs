@@ -24,6 +24,12 @@ internal enum Need
     /// <summary>A commit applies the changes of several keys in one step. Not about one key.</summary>
     MultiKeyCommits,
 
+    /// <summary>One round trip reads several keys at one moment. Not about one key.</summary>
+    Snapshots,
+
+    /// <summary>A collection can be larger than one entry. Not about one key.</summary>
+    LargeCollections,
+
     /// <summary>The store finds out whether any commit in doubt took effect. Not about one key.</summary>
     Receipts,
 

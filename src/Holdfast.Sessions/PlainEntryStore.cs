@@ -26,7 +26,9 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
     public bool KeepsDefaultLife => true;
 
     Capabilities IEntryStore.Capabilities { get; } =
-        new() { WhyUnsupported = static (_, need) => need == Need.Key ? null : s_limitation, KeepsDefaultTtl = true };
+        new() { WhyUnsupported = static (_, need) => need == Need.Key ? null : s_limitation };
+
+    StoreTraits IEntryStore.Traits => StoreTraits.OfTextTable;
 
     /// <inheritdoc/>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -92,6 +92,10 @@ internal sealed class InVirtualTime(IEntryStore store, Scheduler scheduler) : IE
 
     public Capabilities Capabilities => store.Capabilities;
 
+    StoreTraits IEntryStore.Traits => store.Traits;
+
+    StoreState IEntryStore.State => store.State;
+
     public bool IsPlainKey(SessionKey key) => store.IsPlainKey(key);
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>

@@ -179,6 +179,10 @@ public abstract partial class EntryStoreContract
 
         Capabilities IEntryStore.Capabilities => store.Capabilities;
 
+        StoreTraits IEntryStore.Traits => store.Traits;
+
+        StoreState IEntryStore.State => store.State;
+
         public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
             store.ReadAsync(key, cancellationToken);
 

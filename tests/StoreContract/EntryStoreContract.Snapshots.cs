@@ -132,7 +132,7 @@ public abstract partial class EntryStoreContract
         var can = store.Capabilities;
 
         Assert.Equal(
-            (can.KeepsDefaultTtl, can.MayReadUnconfirmed, can.MayLag),
+            (store.Traits.KeepsDefaultTtl, store.Traits.MayReadUnconfirmed, store.Traits.MayLag),
             (store.KeepsDefaultLife, store.MayReadUnconfirmed, store.MayLag)
         );
         Assert.Same(can.Listing, store.GetFeature<IKeyListing>());

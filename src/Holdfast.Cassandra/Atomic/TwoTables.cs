@@ -19,12 +19,17 @@ internal sealed class TwoTables(
 
     public long NowMs => plain.NowMs;
 
+    public StoreTraits Traits { get; } = plain.Traits with { MayLag = true };
+
+    public StoreState State { get; } = new() { ClockErrorMs = plain.ReadClockErrorMs };
+
     public Capabilities Capabilities =>
-        field ??= plain.Capabilities with
+        field ??= new()
         {
             WhyUnsupported = (key, need) => CassandraLimits.WhyUnsupported(key, need, _isInKasksTable),
-            MayLag = true,
-            ClockErrorMs = plain.ReadClockErrorMs,
+            Truncation = plain.Capabilities.Truncation,
+            WriteTimestamps = plain.Capabilities.WriteTimestamps,
+            Replicas = plain.Capabilities.Replicas,
             SlowListing = databases,
             TableScan = scan,
             BackdatedWrites = this,

@@ -43,10 +43,8 @@ internal sealed class Broker
         _budget = budget;
         _metrics = new(meters, () => Subscriptions.Subscribers);
         RecordStore entries = new(store) { DoubtTimer = time };
-        if (store.Capabilities.MessageSecret is { } secret)
+        if (store.MessageSecrets is [_, ..] secrets)
         {
-            string[] secrets =
-                store.Capabilities.PreviousMessageSecret is { } previous && previous != secret ? [previous, secret] : [secret];
             _shared = new(Subscriptions, entries, secrets, time, logger);
         }
 

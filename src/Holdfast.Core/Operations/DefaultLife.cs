@@ -14,7 +14,7 @@ internal sealed class DefaultLife
     public DefaultLife(SessionTtl? configured, SessionTtl ofHttp, IEntryStore store, ILogger logger)
     {
         _logger = logger;
-        Life = configured ?? (store.Capabilities.KeepsDefaultTtl ? ofHttp : SessionTtl.Never);
+        Life = configured ?? (store.Traits.KeepsDefaultTtl ? ofHttp : SessionTtl.Never);
         _reason = configured is null
             ? "this store has always given default_ttl to such writes"
             : "redis.default_ttl or default_ttl is set";

@@ -80,5 +80,5 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
 
     private bool IsForwarded(EntryValue value) =>
         value is RemoteValue
-        || (value.Kind != EntryKind.Bytes && options.PageBytes > 0 && store.Capabilities.ForwardsLargeCollections);
+        || (value.Kind != EntryKind.Bytes && options.PageBytes > 0 && store.Traits.TakesLargeCollectionsWhole);
 }

@@ -107,7 +107,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
         var owner = PageOwner.Decode(value.ToMemory().Span);
         var (result, rooted) = await owners.FindCollectionAsync(owner.Database, owner.Name, stopping);
         Change[] guard = [];
-        if (rooted != collection && result.Status == StoreStatus.Ok && store.Capabilities.MayReadUnconfirmed)
+        if (rooted != collection && result.Status == StoreStatus.Ok && store.Traits.MayReadUnconfirmed)
         {
             guard = await MarkOrphanAsync(collection, stopping);
             (result, rooted) = await owners.FindCollectionAsync(owner.Database, owner.Name, stopping);

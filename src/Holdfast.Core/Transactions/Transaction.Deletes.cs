@@ -32,7 +32,7 @@ internal sealed partial class Transaction
             {
                 // If changes are applied one by one, a further one could meet a key that another client has created meanwhile.
                 slot.StaysMissing = service.Store.Supports(Need.MultiKeyCommits);
-                Require(slot.StaysMissing || service.Store.Capabilities.MayReadUnconfirmed ? Changes.Deletes : Changes.None);
+                Require(slot.StaysMissing || service.Store.Traits.MayReadUnconfirmed ? Changes.Deletes : Changes.None);
                 return false;
             }
         }
@@ -68,7 +68,7 @@ internal sealed partial class Transaction
         var valueRead = slot.Value?.Kind ?? (returnsString ? EntryKind.Bytes : null);
         var hasRead = returnsString || isRenamed || (slot.Intent.HasFlag(Intent.Look) && slot.Dependency >= Dependency.Value);
         var existed = await DeleteAsync(key, isRenamed);
-        if (!existed && service.Store.Capabilities.MayLag)
+        if (!existed && service.Store.Traits.MayLag)
         {
             Delete(slot);
             slot.DeletedBy = null;

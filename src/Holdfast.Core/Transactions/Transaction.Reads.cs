@@ -83,7 +83,7 @@ internal sealed partial class Transaction
     public void Expect(SessionKey key, Reads reads)
     {
         // Any other store would read them one by one, and needs no read for some commands.
-        if (reads == Reads.Nothing || IsTooLong(key) || !service.Store.Supports(Need.MultiKeyCommits))
+        if (reads == Reads.Nothing || IsTooLong(key) || !service.Store.Supports(Need.Snapshots))
         {
             return;
         }

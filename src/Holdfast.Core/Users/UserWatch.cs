@@ -49,7 +49,7 @@ internal sealed class UserWatch
         DatabaseCount = databaseCount;
         _misses = new(History, Flushes);
         _inquiry = new(store, History, Flushes);
-        Sample.RestoredAtMs = store.Capabilities.IsJustRestored ? store.NowMs : null;
+        Sample.RestoredAtMs = store.State.IsJustRestored ? store.NowMs : null;
         UserMetrics.Register(meters, this);
     }
 
@@ -145,7 +145,7 @@ internal sealed class UserWatch
             ForgetFailuresSince(_store.NowMs - LeavingMs);
         }
 
-        if (_store.Capabilities.HasOtherWriters || HasOlderPeer())
+        if (_store.Traits.HasOtherWriters || HasOlderPeer())
         {
             _inquiry.NoteOtherWriter();
         }

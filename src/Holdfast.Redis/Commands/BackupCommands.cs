@@ -22,7 +22,7 @@ internal static class BackupCommands
         }
 
         var backups = BackupsOf(call);
-        if (call.Server.Sessions.Store.Capabilities.HasOtherWriters)
+        if (call.Server.Sessions.Store.Traits.HasOtherWriters)
         {
             throw Errors.NotOffered(
                 "BGSAVE makes no backup during a move, because sessions are in the other store",

@@ -88,5 +88,5 @@ internal static class ListingOption
     private static bool IsGiven(ParseResult parsed) => parsed.GetResult(Option) is not null;
 
     private static bool CanList(IEngine engine) =>
-        engine.Capabilities.WhyUnsupported(Databases.KeyOf(0, default), Need.WholeDatabase) is null;
+        engine.Capabilities.Store.WhyUnsupported(Databases.KeyOf(0, default), Need.WholeDatabase) is null;
 }

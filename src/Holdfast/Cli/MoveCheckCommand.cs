@@ -57,7 +57,7 @@ internal static class MoveCheckCommand
 
         var time = TimeProvider.System;
         var engine = EngineChoice.For(options, time);
-        var intake = Intake.Of(options.Limits, options.Redis, engine.Capabilities.WhyUnsupported);
+        var intake = Intake.Of(options.Limits, options.Redis, engine.Capabilities.Store.WhyUnsupported);
         try
         {
             await using OldStore old = new(

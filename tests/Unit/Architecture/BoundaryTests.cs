@@ -25,7 +25,7 @@ public sealed class BoundaryTests
         // StringEntries is the store of an old Holdfast, and has the rules of that.
         ["the program asks a store for its needs, and knows no plain key"] = new(
             ["Holdfast"],
-            @"\bIsPlain(Key|Name)?\b|\bPlainEntryStore\b|\bISessionStore\b|\bGetFeature\b|\bKeepsDefaultLife\b|(?<!Capabilities)\.May(Lag|ReadUnconfirmed)\b",
+            @"\bIsPlain(Key|Name)?\b|\bPlainEntryStore\b|\bISessionStore\b|\bGetFeature\b|\bKeepsDefaultLife\b|(?<!Traits)\.May(Lag|ReadUnconfirmed)\b",
             Except: ["Holdfast.Move/Old/StringEntries.cs"]
         ),
 

@@ -1,4 +1,5 @@
 using Holdfast.Cassandra;
+using Holdfast.Resp.Commands;
 using Holdfast.Sessions;
 
 namespace Holdfast.Tests.Engines;
@@ -11,7 +12,9 @@ internal sealed class KasksTable(ISessionStore sessions, TimeProvider time) : IE
     public long NowMs => _entries.NowMs;
 
     public Capabilities Capabilities { get; } =
-        new() { WhyUnsupported = (key, need) => CassandraLimits.WhyUnsupported(key, need, _ => true), KeepsDefaultTtl = true };
+        new() { WhyUnsupported = (key, need) => CassandraLimits.WhyUnsupported(key, need, _ => true) };
+
+    public StoreTraits Traits => StoreTraits.OfTextTable;
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         _entries.ReadAsync(key, cancellationToken);

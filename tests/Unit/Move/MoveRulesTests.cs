@@ -88,4 +88,12 @@ public sealed class MoveRulesTests
             Assert.StartsWith(start, await client.AskAsync(command, "0"));
         }
     }
+
+    [Fact]
+    public void The_moving_store_takes_no_default_for_a_member_of_the_store_behind_it()
+    {
+        var members = typeof(MovingStore).GetInterfaceMap(typeof(IEntryStore));
+
+        Assert.DoesNotContain(members.TargetMethods, method => method.DeclaringType == typeof(IEntryStore) && !method.IsPublic);
+    }
 }

@@ -273,6 +273,10 @@ public sealed class MoverTests : IAsyncLifetime
 
         Capabilities IEntryStore.Capabilities => store.Capabilities;
 
+        StoreTraits IEntryStore.Traits => store.Traits;
+
+        StoreState IEntryStore.State => store.State;
+
         public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
             store.ReadAsync(key, cancellationToken);
 

@@ -37,6 +37,10 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
 
     Capabilities IEntryStore.Capabilities => HasPages ? _store.Capabilities : _store.Capabilities with { PageOwners = null };
 
+    StoreTraits IEntryStore.Traits => _store.Traits;
+
+    StoreState IEntryStore.State => _store.State;
+
     EngineCapabilities IEngine.Capabilities => _engine.Capabilities;
 
     /// <summary>The calls since the last time, such as "read a b" and "commit a".</summary>

@@ -26,7 +26,7 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
     private Task _last = Task.CompletedTask;
 
     public bool NeedsCheck(long collection) =>
-        store.Capabilities.RepairedCollections?.Contains(collection) is true
+        store.State.RepairedCollections?.Contains(collection) is true
         && _checks.GetValueOrDefault(collection) is not { IsCompletedSuccessfully: true };
 
     /// <summary>Requests share the check, and it goes on if they give up. One check runs at a time, which bounds their memory.</summary>

@@ -18,7 +18,7 @@ internal readonly record struct Arrival(long EarliestMs, long LatestMs, long Age
     {
         // The thread can stand still between two clocks. So the age is measured both before and after.
         var leastAgeMs = (long)time.GetElapsedTime(timestamp).TotalMilliseconds;
-        var (nowMs, errorMs) = (store.NowMs, store.Capabilities.ClockErrorMs());
+        var (nowMs, errorMs) = (store.NowMs, store.State.ClockErrorMs());
         var mostAgeMs = (long)Math.Ceiling(time.GetElapsedTime(timestamp).TotalMilliseconds);
         return new(nowMs - mostAgeMs - errorMs, nowMs - leastAgeMs + errorMs, leastAgeMs);
     }

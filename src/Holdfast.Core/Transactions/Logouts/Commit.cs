@@ -115,7 +115,7 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
         }
 
         var read = await runner.Calls.ReadManyAsync(tombstones.ConvertAll(slot => slot.Key), static (_, _) => true);
-        var nowMs = service.Store.NowMs + service.Store.Capabilities.ClockErrorMs();
+        var nowMs = service.Store.NowMs + service.Store.State.ClockErrorMs();
         List<KeySlot> refused = [];
         foreach (var (index, slot) in tombstones.Index())
         {

@@ -37,7 +37,7 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
     public long RetentionMs { get; } = (long)retention.TotalMilliseconds;
 
     /// <summary>How many keys a background task looks up in a second. Some stores need a round trip for each record.</summary>
-    public int LookupsPerSecond => store.Supports(Need.MultiKeyCommits) ? 256 : 16;
+    public int LookupsPerSecond => store.Supports(Need.Snapshots) ? 256 : 16;
 
     public Change PutOf(in SessionKey key, KeyRecord record) =>
         new(ChangeKind.Put, PlaceOf(key, record.Kind))
@@ -164,7 +164,7 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
             RecordKind.Deleted or RecordKind.Expired or RecordKind.Flushed or RecordKind.Failed => kind,
         };
         var name =
-            store.Supports(Need.MultiKeyCommits) && key.Utf8.Length <= MaxUnhashedKeyBytes
+            !store.Traits.StoresKeysAsText && key.Utf8.Length <= MaxUnhashedKeyBytes
                 ? key.Utf8.Span
                 : Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData(key.Utf8.Span)));
         return RecordFamilies.History.KeyOf([(byte)place, .. name]);

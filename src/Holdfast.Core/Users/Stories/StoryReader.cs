@@ -61,12 +61,10 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
             );
         }
 
-        var story = new StoryTeller(
-            store.NowMs,
-            users.History.RetentionMs,
-            store.Capabilities.KeepsExpired,
-            users.Read().Loss
-        ).Tell(facts, database);
+        var story = new StoryTeller(store.NowMs, users.History.RetentionMs, store.Traits.KeepsExpired, users.Read().Loss).Tell(
+            facts,
+            database
+        );
         var gap =
             $"The time was too short to search {skipped} databases that seem unused. To search one, name it with --database.";
         return skipped == 0 ? story : story with { Notes = [.. story.Notes, gap] };

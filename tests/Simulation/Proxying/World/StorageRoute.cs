@@ -16,6 +16,10 @@ internal sealed class StorageRoute(IEntryStore store, Cable cable, TimeSpan time
 
     public Capabilities Capabilities { get; set; } = store.Capabilities;
 
+    StoreTraits IEntryStore.Traits => store.Traits;
+
+    StoreState IEntryStore.State => store.State;
+
     /// <summary>Whether a call for a client's key fails at once. Probes do not notice that.</summary>
     public bool FailsClients { get; set; }
 

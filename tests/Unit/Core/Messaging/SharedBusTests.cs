@@ -235,7 +235,7 @@ public sealed class SharedBusTests : IAsyncDisposable
 
     private sealed class SharedStore(IEntryStore store, string secret, string? previous) : IEntryStore
     {
-        public Capabilities Capabilities => new() { MessageSecret = secret, PreviousMessageSecret = previous };
+        public string[] MessageSecrets => [.. new[] { previous, secret }.OfType<string>().Distinct()];
 
         public long NowMs => store.NowMs;
 

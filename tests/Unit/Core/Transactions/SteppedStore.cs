@@ -14,6 +14,10 @@ internal sealed class SteppedStore(IEntryStore store) : IEntryStore
 
     public Capabilities Capabilities => store.Capabilities;
 
+    StoreTraits IEntryStore.Traits => store.Traits;
+
+    StoreState IEntryStore.State => store.State;
+
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         await Before(++Calls) is { Status: not StoreStatus.Ok } answer
             ? new EntryResult(answer.Status, Reason: answer.Reason)

@@ -88,7 +88,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
         foreach (var seed in Enumerable.Range(FirstSeed, TestRun.Count(2, 20, 100)))
         {
             using SimulatedSite site = new(seed);
-            site.Storage.Capabilities = new() { HasOtherWriters = true };
+            site.Storage.Traits = new() { HasOtherWriters = true };
             await site.RunAsync(TwoMinutes);
             foreach (var happening in new[] { "a rush", "half log out" })
             {
@@ -123,7 +123,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
         foreach (var seed in Enumerable.Range(FirstSeed, sites))
         {
             using SimulatedSite site = new(seed);
-            site.Storage.Capabilities = new() { HasOtherWriters = hasOtherWriters };
+            site.Storage.Traits = new() { HasOtherWriters = hasOtherWriters };
             await site.RunAsync(TwoMinutes);
             Assert.Null(site.Alarm);
             s_faults[cause](site);

@@ -104,7 +104,7 @@ internal sealed class SimulatedSite : IDisposable
         user.HasLeft = Users.Remove(user);
         if (logsOut && user.Cookie is { } id)
         {
-            if (Storage.Capabilities.HasOtherWriters)
+            if (Storage.Traits.HasOtherWriters)
             {
                 Storage.Entries.Remove(KeyOf(id));
             }

@@ -15,7 +15,7 @@ internal sealed class SimulatedStorage : IEntryStore
 
     public long NowMs { get; set; } = 1_800_000_000_000;
 
-    public Capabilities Capabilities { get; set; } = Capabilities.Default;
+    public StoreTraits Traits { get; set; } = StoreTraits.Default;
 
     public static SessionKey KeyOf(int database, string name) => Databases.KeyOf(database, Encoding.UTF8.GetBytes(name));
 

@@ -200,7 +200,7 @@ public sealed class PagedRepairTests : IDisposable
         var failure = await Assert.ThrowsAsync<StoreFailedException>(() =>
             new RepairedCollections(store, NullLogger.Instance).CheckAsync(
                 EntryCalls.Key("set"),
-                ((IEntryStore)store).Capabilities.RepairedCollections!.Single(),
+                ((IEntryStore)store).State.RepairedCollections!.Single(),
                 PageLimits.Default
             )
         );

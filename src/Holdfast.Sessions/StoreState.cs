@@ -1,0 +1,16 @@
+namespace Holdfast.Sessions;
+
+/// <summary>What a store has found at its start, and what it measures while it runs.</summary>
+internal sealed record StoreState
+{
+    public static StoreState Default { get; } = new();
+
+    /// <summary>True at the first start after the restore of a backup.</summary>
+    public bool IsJustRestored { get; init; }
+
+    /// <summary>The ids of the collections that had <see cref="PageOwner.NeedsCheck"/> at the start; null for none.</summary>
+    public IReadOnlySet<long>? RepairedCollections { get; init; }
+
+    /// <summary>How far <see cref="IEntryStore.NowMs"/> can be from the clock that all instances share.</summary>
+    public Func<long> ClockErrorMs { get; init; } = static () => 0;
+}
