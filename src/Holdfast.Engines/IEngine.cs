@@ -31,5 +31,6 @@ internal interface IEngine
     ValueTask CloseAsync();
 
     /// <summary>The state for <c>holdfast status</c> and the status page. The store must be open.</summary>
-    Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken);
+    /// <param name="storage">The store's verdict, which the probe has just asked for.</param>
+    Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken);
 }

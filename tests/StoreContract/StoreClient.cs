@@ -23,7 +23,7 @@ internal static class StoreClient
         await using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
         HoldfastOptions options = new() { Redis = { MaxValueBytes = MaxValueBytes } };
         ServiceHealth health = new(requireBackend: false, new Depooling("no such file"), time, logger);
-        health.Use(store);
+        health.Probe.Use(store, default);
         SelfReport report = new(store, health, readIds: null, time, CancellationToken.None);
         Doors doors = new(
             options,

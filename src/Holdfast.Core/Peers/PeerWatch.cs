@@ -6,13 +6,12 @@ using Holdfast.Telemetry;
 namespace Holdfast.Peers;
 
 /// <summary>
-/// Keeps reading the storage and asking the peers, gives the results to the <see cref="PoolRule"/>, and takes the instance out of
+/// Keeps asking the peers, gives their answers and the probe's to the <see cref="PoolRule"/>, and takes the instance out of
 /// the pool and back. Thread-safe.
 /// </summary>
 internal sealed class PeerWatch : IDisposable
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan s_readInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_askInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_listInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_signOffTimeout = TimeSpan.FromSeconds(1);
@@ -67,9 +66,6 @@ internal sealed class PeerWatch : IDisposable
         );
     }
 
-    /// <summary>The key whose read shows that the instance can read. It need not exist.</summary>
-    public SessionKey Probe { get; init; } = RecordFamilies.Probe.Key;
-
     /// <summary>The source of <see cref="PeerAnswer.ClientsFail"/>. Only local failures count, or two peers would keep each other degraded.</summary>
     public Func<bool> ReadClientsFail { get; set; } = () => false;
 
@@ -105,7 +101,6 @@ internal sealed class PeerWatch : IDisposable
     public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
         [
             ("pool", stopping => RepeatAsync(Judge, () => s_tick, stopping)),
-            ("storage probe", stopping => RepeatAsync(ReadAsync, () => s_readInterval, stopping)),
             ("instance list", stopping => RepeatAsync(ListAsync, () => _isListed ? s_listInterval : s_tick, stopping)),
             ("peers", stopping =>
                 RepeatAsync(AskAsync, () => CanRead() && _firstRound.Task.IsCompleted ? s_askInterval : s_tick, stopping)
@@ -151,15 +146,19 @@ internal sealed class PeerWatch : IDisposable
 
     private Task Judge(CancellationToken stopping)
     {
-        // In a move, the copied sessions can be read although the old store is lost.
-        var hasServed = _health.TakeServedRead() && _health.ReadMove().IsHealthy;
+        var (hasRead, lacksAnswer) = _health.Probe.TakeProgress();
         string? reason;
         lock (_lock)
         {
             // The start ends with an answer of the storage. The time before it is no outage.
-            if (hasServed || _health.Phase == ServicePhase.Starting)
+            if (hasRead || _health.Phase == ServicePhase.Starting)
             {
-                _rule.ClientWasServed(_now);
+                _rule.ReadSucceeded();
+            }
+
+            if (lacksAnswer)
+            {
+                _rule.ReadBegan(_now);
             }
 
             _rule.Judge(_now += s_tick);
@@ -177,25 +176,6 @@ internal sealed class PeerWatch : IDisposable
 
         _health.LeftPool = reason;
         return Task.CompletedTask;
-    }
-
-    /// <summary>A real read, because a client can believe in its hosts for some seconds after it has lost them.</summary>
-    private async Task ReadAsync(CancellationToken stopping)
-    {
-        lock (_lock)
-        {
-            _rule.ReadBegan(_now);
-        }
-
-        var read = await _store.ReadAsync(Probe, stopping);
-        read.Entry?.Value.Dispose();
-        if (read.Status is StoreStatus.Ok or StoreStatus.NotFound && _health.ReadMove().CanRead)
-        {
-            lock (_lock)
-            {
-                _rule.ReadSucceeded();
-            }
-        }
     }
 
     private async Task ListAsync(CancellationToken stopping)

@@ -43,16 +43,6 @@ internal sealed class PoolRule
 
     public void ReadSucceeded() => (_unreadSince, _peerServesSince, _isOutageShared, Reason) = (null, null, false, null);
 
-    /// <summary>A client's read has succeeded. The instance's own one may still be under way, and counts from now on.</summary>
-    public void ClientWasServed(TimeSpan now)
-    {
-        if (_unreadSince is not null)
-        {
-            ReadSucceeded();
-            ReadBegan(now);
-        }
-    }
-
     /// <param name="states">What the peers have answered to one round of questions.</param>
     public void PeersAnswered(IReadOnlyCollection<PeerState> states, TimeSpan now)
     {

@@ -81,10 +81,10 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
 
     public ValueTask CloseAsync() => Store.DisposeAsync();
 
-    public async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken)
+    public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {
         HostStops stops = new(Store, time);
-        var status = await JudgeAsync(stops, cancellationToken);
+        var status = await JudgeAsync(storage, stops, cancellationToken);
         return status with
         {
             DataCenter = Store.Cluster.LocalDataCenter,
@@ -142,10 +142,10 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
         Databases.DatabaseOf(key.Utf8.Span) == 0
         && !_cassandra.AtomicKeys.Any(pattern => Glob.Matches(Encoding.UTF8.GetBytes(pattern), Databases.NameOf(key).Span));
 
-    private async Task<EngineStatus> JudgeAsync(HostStops stops, CancellationToken cancellationToken)
+    private async Task<EngineStatus> JudgeAsync(StoreHealth storage, HostStops stops, CancellationToken cancellationToken)
     {
         var cluster = Store.Cluster;
-        if (await Store.CheckHealthAsync(cancellationToken) is { IsHealthy: false } storage)
+        if (!storage.IsHealthy)
         {
             return new(StatusHealth.Unavailable, $"No session is served: {storage.Reason}.");
         }

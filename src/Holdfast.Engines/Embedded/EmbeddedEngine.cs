@@ -80,9 +80,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public ValueTask CloseAsync() => Store.DisposeAsync();
 
-    public async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken)
+    public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {
-        var storage = await Store.CheckHealthAsync(cancellationToken);
         var status = EngineStatus.Of(storage);
         if (_scheduled?.Warning is { } warning)
         {

@@ -63,9 +63,8 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
 
     public ValueTask CloseAsync() => Store.DisposeAsync();
 
-    public async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken)
+    public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {
-        var storage = await Store.CheckHealthAsync(cancellationToken);
         var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
         var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, time.GetUtcNow() - Store.Hosts.Now);
         string?[] warnings = [Store.Hosts.Loss, Store.Vacuum.Warning];

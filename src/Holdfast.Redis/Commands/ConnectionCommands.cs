@@ -123,7 +123,7 @@ internal static class ConnectionCommands
             throw Errors.WrongArity(call.Command!);
         }
 
-        if (!await call.Server.Storage.HasAnsweredAsync())
+        if (!await call.Server.Storage.Probe.HasAnsweredAsync())
         {
             throw Errors.Loading();
         }

@@ -8,10 +8,10 @@ using Holdfast.Threading;
 namespace Holdfast.Redis.Proxies;
 
 /// <summary>Tells proxies whether this instance can read, and which storage it has. Thread-safe.</summary>
-/// <remarks>All proxies share one read at a time. Without a proxy, nothing is read, and the storage gets no id.</remarks>
+/// <remarks>Without a proxy, the storage gets no id.</remarks>
 /// <param name="store">The engine's own, also during a move.</param>
 /// <param name="readIds">As <see cref="Peers.PeerWatch.ReadIds"/>; null for a storage that only one instance can open.</param>
-/// <param name="stopping">Ends the read that is under way.</param>
+/// <param name="stopping">Ends the creation of the id.</param>
 internal sealed class SelfReport(
     IEntryStore store,
     ServiceHealth health,
@@ -20,19 +20,13 @@ internal sealed class SelfReport(
     CancellationToken stopping
 )
 {
-    private static readonly TimeSpan s_readInterval = TimeSpan.FromMilliseconds(90);
-    private static readonly TimeSpan s_hang = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_firstWait = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_createInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_clientsInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _lock = new();
     private readonly IWriteTimestamps? _timestamps = store.Capabilities.WriteTimestamps;
-    private readonly UsualLatency _readLatency = new();
-    private long? _began;
     private long? _failedToCreate;
-    private volatile bool _hasRead;
-    private volatile string? _storage;
     private volatile CachedClients? _clients;
 
     public string Process { get; } = readIds?.Invoke().Own ?? DrawId();
@@ -41,7 +35,7 @@ internal sealed class SelfReport(
     public long Started { get; } = time.GetTimestamp();
 
     /// <summary>Ends before the store may close. It never fails.</summary>
-    public Task Reading { get; private set; } = Task.CompletedTask;
+    public Task FindingId { get; private set; } = Task.CompletedTask;
 
     /// <summary>Returns a report for probes that have logged in, and one without callers and addresses.</summary>
     public Func<(ClientReport Full, ClientReport Public)>? ClientSource { get; set; }
@@ -62,19 +56,22 @@ internal sealed class SelfReport(
     /// <summary>Answers from the last read, so that a proxy can tell a lost storage from a frozen instance.</summary>
     public async ValueTask<InstanceReport> ReadAsync()
     {
-        var (reading, began) = KeepReading();
-        if (_storage is null)
+        var probe = health.Probe;
+        _ = probe.RefreshAsync();
+        var finding = probe.Reads.Status == StoreStatus.Ok ? Task.CompletedTask : KeepFindingIdAsync();
+        if (probe.Reads.Value is null)
         {
-            await reading.WaitAsync(s_firstWait, time).ConfigureAwait(Continuations.Quietly);
+            await finding.WaitAsync(s_firstWait, time).ConfigureAwait(Continuations.Quietly);
         }
 
-        var hangs = !reading.IsCompleted && IsHang(time.GetElapsedTime(began));
+        // A proxy trusts a storage without an id. So a new one counts as readable only after the attempt to give it an id.
+        var (storage, hasTriedId) = (probe.Reads.Value, _failedToCreate is not null);
         var ids = readIds?.Invoke();
         return new(Process, ReleaseInfo.Version)
         {
-            CanRead = _hasRead && !hangs && health.LeftPool is null && health.ReadMove().CanRead,
-            Storage = _storage,
-            ReadMs = (long)_readLatency.Value.TotalMilliseconds,
+            CanRead = (storage is not null || hasTriedId) && probe.CanReadPromptly && health.LeftPool is null,
+            Storage = storage,
+            ReadMs = (long)probe.Reads.UsualLatency.TotalMilliseconds,
             Peers = ids?.Others,
             HasRecentPeers = ids?.IsRecent,
             IsListed = ids?.IsRecent & ids?.HasOwn,
@@ -86,67 +83,40 @@ internal sealed class SelfReport(
 
     private static string DrawId() => RandomNumberGenerator.GetHexString(16, lowercase: true);
 
-    private bool IsHang(TimeSpan latency) => UsualLatency.IsHang(latency, _readLatency.Value, s_hang);
-
-    private (Task Reading, long Began) KeepReading()
+    private Task KeepFindingIdAsync()
     {
         lock (_lock)
         {
-            if (Reading.IsCompleted && (_began is not { } last || time.GetElapsedTime(last) >= s_readInterval))
-            {
-                (_began, Reading) = (time.GetTimestamp(), ReadIdAsync());
-            }
-
-            return (Reading, _began!.Value);
+            return FindingId = FindingId.IsCompleted ? FindIdAsync() : FindingId;
         }
     }
 
-    private async Task ReadIdAsync()
+    private async Task FindIdAsync()
     {
-        await Task.Yield();
-        try
+        await health.Probe.RefreshAsync().ConfigureAwait(Continuations.Quietly | ConfigureAwaitOptions.ForceYielding);
+        var hasJustFailed = _failedToCreate is { } failed && time.GetElapsedTime(failed) < s_createInterval;
+        if (health.Probe.Reads.Status == StoreStatus.NotFound && !hasJustFailed)
         {
-            var began = time.GetTimestamp();
-            var read = await store.ReadAsync(RecordFamilies.StorageId.Key, stopping);
-            var latency = time.GetElapsedTime(began);
-            if (read.Status is StoreStatus.Ok or StoreStatus.NotFound)
-            {
-                _readLatency.Add(latency);
-            }
-
-            if (read.Status == StoreStatus.NotFound && await TryCreateIdAsync())
-            {
-                read = await store.ReadAsync(RecordFamilies.StorageId.Key, stopping);
-            }
-
-            using var value = read.Entry?.Value;
-            _storage = value is null ? _storage : Encoding.ASCII.GetString(value.Copy());
-
-            // One late answer is no recovery. The next read shows whether the storage is quick again, or stays that slow.
-            _hasRead = read.Status is StoreStatus.Ok or StoreStatus.NotFound && !IsHang(latency);
-        }
-        catch (Exception) // the canaries log the faults of a store
-        {
-            _hasRead = false;
+            _failedToCreate = await TryCreateIdAsync() ? null : time.GetTimestamp();
+            await health.Probe.RefreshAsync(isOutdated: true);
         }
     }
 
-    /// <summary>A storage that takes no writes is seldom asked, because its reads are then not seen.</summary>
     private async Task<bool> TryCreateIdAsync()
     {
-        if (_failedToCreate is { } failed && time.GetElapsedTime(failed) < s_createInterval)
-        {
-            return false;
-        }
-
         Change create = new(ChangeKind.Put, RecordFamilies.StorageId.Key, Condition.Absent)
         {
             Value = new(Encoding.ASCII.GetBytes(DrawId())),
             MayUseDiskReserve = true,
         };
-        var isThere = (await store.CommitOneAsync(create, stopping)).Status is StoreStatus.Ok or StoreStatus.Exists;
-        _failedToCreate = isThere ? null : time.GetTimestamp();
-        return isThere;
+        try
+        {
+            return (await store.CommitOneAsync(create, stopping)).Status is StoreStatus.Ok or StoreStatus.Exists;
+        }
+        catch (Exception) // the canaries log the faults of a store
+        {
+            return false;
+        }
     }
 
     private sealed record CachedClients(ClientReport Full, ClientReport Public, long At);

@@ -40,7 +40,7 @@ internal sealed class StatusReader(
     public async Task<StatusView> ReadAsync(InstanceView instance, CancellationToken cancellation)
     {
         var count = await sessions.ReadSoonAsync();
-        var storage = await engine.ReadStatusAsync(cancellation);
+        var storage = await engine.ReadStatusAsync(await health.Probe.AskEngineAsync(cancellation), cancellation);
         if (peers is not null && storage.Health == StatusHealth.Healthy)
         {
             await peers.WaitForFirstRoundAsync(cancellation);

@@ -37,7 +37,7 @@ internal sealed class Doors
         SessionService service = new(options.Sessions, store, meters, time, logger)
         {
             HasLeftPool = () => health.LeftPool is not null,
-            NoteServedRead = health.NoteServedRead,
+            NoteServedRead = health.Probe.NoteServedRead,
             OldBus = oldBus,
         };
         (Sessions, Broker) = (service, service.Broker);

@@ -135,8 +135,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         PagePolicy? pages = null; // the service needs the mover's store, and exists before the mover copies
         var intake = Intake.Of(_options.Limits, _options.Redis, _store.WhyUnsupported) with { WhyNoNewPages = () => pages!.WhyNoNewPages };
         var mover = _mover = new Mover(_options.Move, intake, _store, _time, _logger);
-        _health.ReadMove = () => mover.Health;
-        _health.Use(_store);
+        _health.Probe.ReadMove = () => mover.Health;
+        _health.Probe.Use(_store, _stopping.Token);
         _endpoints.Peers = _peers = _engine.Capabilities.IsShared ? WatchPeers(mover.Store, meters) : null;
         mover.ReadInstances = () =>
             [.. from peer in _peers?.Read() ?? [] select (peer.Row.Id, $"{peer.Row.Machine} ({peer.Row.Address})")];
@@ -168,7 +168,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         [
             .. mover.Loops(),
             ("new bus", stopping => doors.Broker.FollowMoveOutAsync(mover.SwitchedOut, stopping)),
-            ("readiness", stopping => _health.WatchAsync(_store, stopping)),
+            ("readiness", _health.WatchAsync),
             ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
             ("history", history.RunAsync),
             ("files", _files.RunAsync),
@@ -268,7 +268,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         await _app.StopAsync(cut.Token);
         await _stopping.CancelAsync();
         await _background;
-        await (_report?.Reading ?? Task.CompletedTask);
+        await (_report?.FindingId ?? Task.CompletedTask);
         await (_peers?.SignOffAsync() ?? Task.CompletedTask);
         await OtlpExport.ShutdownAsync(_app.Services); // the last export reads the store's metrics, so the store must still be open
         await (_mover?.DisposeAsync() ?? default);
@@ -308,10 +308,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private PeerWatch WatchPeers(IEntryStore entries, IMeterFactory meters)
     {
         var own = OwnRow.Create(_options, _kestrel.EndPointForPeers, _kestrel.AdminEndPoint, _started);
-        return new PeerWatch(own, _options.LeavesPool, entries, _health, meters, _time, _logger)
-        {
-            Probe = _options.Move.From is null ? RecordFamilies.Probe.Key : Mover.ProbeKey,
-        };
+        _health.Probe.ReadForPool(_options.Move.From is null ? null : new(entries, Mover.ProbeKey, _time, _stopping.Token));
+        return new PeerWatch(own, _options.LeavesPool, entries, _health, meters, _time, _logger);
     }
 
     private IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> BackupLoop() =>

@@ -51,7 +51,7 @@ public sealed class PeerTests
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(url);
         await using (var store = await Stores.OpenAsync(url))
         {
-            await store.Commit(Put(RecordFamilies.Probe.Key, "v", long.MaxValue));
+            await store.Commit(Put(RecordFamilies.StorageId.Key, "v", long.MaxValue));
         }
 
         await postgres.AskAsync($"UPDATE holdfast_entries SET entry = '' WHERE ends_at_ms = {long.MaxValue}");

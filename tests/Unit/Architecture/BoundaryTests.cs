@@ -31,6 +31,12 @@ public sealed class BoundaryTests
 
         ["only the table of record families builds a hidden key"] = new(["Holdfast"], @"\\0holdfast"),
 
+        ["only the probe asks whether the storage can serve"] = new(
+            ["Holdfast"],
+            @"\.CheckHealthAsync\(",
+            Except: ["Holdfast.Core/Health/StorageProbe.cs", "Holdfast.Move/MovingStore.cs"]
+        ),
+
         // Holdfast.Configuration and Cli/ describe the settings and options of each engine.
         ["only a store says what it cannot do"] = new(
             ["Holdfast"],
@@ -70,6 +76,7 @@ public sealed class BoundaryTests
     [InlineData("Holdfast.Redis/Commands/A.cs", "throw Refuse($\"Kask's table cannot serve {name}\");")]
     [InlineData("Holdfast.Move/A.cs", "return \"Add a pattern to cassandra.atomic_keys.\";")]
     [InlineData("Holdfast.Move/A.cs", "new(\"\\0holdfast-new\"u8.ToArray())")]
+    [InlineData("Holdfast.Engines/A.cs", "await Store.CheckHealthAsync(token);")]
     public void A_violation_is_found(string file, string line) =>
         Assert.Contains(s_rules.Values, rule => rule.AppliesTo(file) && rule.Forbids(line));
 

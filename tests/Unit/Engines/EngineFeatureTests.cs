@@ -109,8 +109,8 @@ public sealed class EngineFeatureTests : IAsyncLifetime
 
         public override EngineCapabilities Capabilities => base.Capabilities with { Hosts = this, HostStops = this };
 
-        public override async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken) =>
-            await base.ReadStatusAsync(cancellationToken) with
+        public override async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken) =>
+            await base.ReadStatusAsync(storage, cancellationToken) with
             {
                 Hosts = [new(Host, "Up", null, null)],
                 Warnings = [new("fsync is off", LosesWrites: true)],

@@ -27,6 +27,6 @@ internal class TestEngine(Func<ISessionStore> open) : IEngine
 
     public ValueTask CloseAsync() => _sessions!.DisposeAsync();
 
-    public virtual async Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken) =>
-        EngineStatus.Of(await Store.CheckHealthAsync(cancellationToken));
+    public virtual Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken) =>
+        Task.FromResult(EngineStatus.Of(storage));
 }

@@ -109,7 +109,7 @@ public sealed class SentinelTests
             TimeProvider.System,
             NullLogger.Instance
         );
-        health.Use(new KasksTable(new MemoryStore(TimeProvider.System), TimeProvider.System));
+        health.Probe.Use(new KasksTable(new MemoryStore(TimeProvider.System), TimeProvider.System), default);
         health.BeginDraining();
         Assert.True(await health.WantsClientsAsync());
 

@@ -71,7 +71,8 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
 
     public ValueTask CloseAsync() => _engine.CloseAsync();
 
-    public Task<EngineStatus> ReadStatusAsync(CancellationToken cancellationToken) => _engine.ReadStatusAsync(cancellationToken);
+    public Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken) =>
+        _engine.ReadStatusAsync(storage, cancellationToken);
 
     public Entry? Recall(SessionKey key) => Copies.GetValueOrDefault(key);
 

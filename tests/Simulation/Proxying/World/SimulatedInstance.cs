@@ -77,7 +77,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         var (logger, meters) = (site.LoggerOf(id), site.CreateMeters());
         var route = SimulatedProcess.Outside(() => Open(process));
         ServiceHealth health = new(requireBackend: false, new Depooling("/nonexistent/depooled"), process.Time, logger);
-        health.Use(route);
+        health.Probe.Use(route, default);
         SelfReport report = new(
             route,
             health,

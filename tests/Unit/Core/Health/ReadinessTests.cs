@@ -59,7 +59,8 @@ public sealed class ReadinessTests
         await using MemoryStore store = new(TimeProvider.System) { ReadinessFault = new InvalidOperationException("KEYMARKER") };
         var health = new ServiceHealth(requireBackend: false, new Depooling("no such file"), TimeProvider.System, NullLogger.Instance);
         using var stopping = new CancellationTokenSource();
-        var watching = health.WatchAsync(new KasksTable(store, TimeProvider.System), stopping.Token);
+        health.Probe.Use(new KasksTable(store, TimeProvider.System), stopping.Token);
+        var watching = health.WatchAsync(stopping.Token);
         await Eventually.TrueAsync(() => Task.FromResult(health.StorageProblem is not null), "a reason");
         Assert.Equal("asking it failed with InvalidOperationException", health.StorageProblem);
         Assert.Equal(ServicePhase.Starting, health.Phase);

@@ -26,9 +26,11 @@ public sealed class PeerWatchTests
         listener.Prefixes.Add(peer.Urls[0].ToString());
         listener.Start();
         await using ScriptedStore store = new();
-        store.OnGet = key => key == RecordFamilies.Probe.Key ? new(ReadResult.Unavailable("silent")) : null;
+        store.OnGet = key => key == RecordFamilies.StorageId.Key ? new(ReadResult.Unavailable("silent")) : null;
         await new InstanceList(store).UpdateAsync(rows => InstanceList.Renew(rows, peer, isFirst: true, store.NowMs), default);
         ServiceHealth health = new(requireBackend: false, new("no such file"), TimeProvider.System, NullLogger.Instance);
+        health.Probe.Use(store, stopping.Token);
+        health.Probe.ReadForPool();
         using PeerWatch watch = new(
             Row("own", 1),
             mayLeave: true,
@@ -44,7 +46,7 @@ public sealed class PeerWatchTests
 
         await PassAsync(judge!, seconds: 2);
         await PassAsync(judge!, seconds: 2);
-        running.Add(health.WatchAsync(store, stopping.Token));
+        running.Add(health.WatchAsync(stopping.Token));
         await Eventually.TrueAsync(() => health.Phase == ServicePhase.Ready, "the end of the start");
         await PassAsync(judge!, seconds: 2);
 

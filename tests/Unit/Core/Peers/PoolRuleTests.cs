@@ -101,7 +101,7 @@ public sealed class PoolRuleTests
         for (var second = 0; second < 30; second++)
         {
             Assert.Null(Run(1, canRead: false, Serving));
-            _rule.ClientWasServed(_now);
+            _rule.ReadSucceeded();
         }
 
         Assert.Equal(PoolRule.PeerServes, Run(4, canRead: false, Serving));

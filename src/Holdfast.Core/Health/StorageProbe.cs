@@ -1,0 +1,162 @@
+using Holdfast.Sessions;
+using Holdfast.Threading;
+using Holdfast.Transactions;
+using Holdfast.Transactions.Logouts;
+
+namespace Holdfast.Health;
+
+/// <summary>Decides whether this instance can read its storage, for readiness, the pool, proxies and the status. Thread-safe.</summary>
+/// <remarks>
+/// The evidence is the engine's verdict, a read of the storage's id, the reads of clients, and the state of a move. An engine can believe in
+/// its hosts for seconds after it has lost them, so the pool and proxies go by reads. One unreachable key must not keep an instance from
+/// starting, so readiness and the status go by the verdict.
+/// </remarks>
+internal sealed class StorageProbe(TimeProvider time)
+{
+    private static readonly TimeSpan s_startingTick = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_verdictInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_verdictTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>A little less than the time between two questions of a proxy.</summary>
+    private static readonly TimeSpan s_freshRead = TimeSpan.FromMilliseconds(90);
+    private static readonly TimeSpan s_shortestHang = TimeSpan.FromMilliseconds(250);
+
+    private IEntryStore? _store;
+    private ProbeRead _idRead = null!;
+
+    /// <summary>Null without peers. Then nothing is read unless a proxy asks.</summary>
+    private ProbeRead? _poolRead;
+    private volatile Verdict _verdict = new(StoreHealth.Unhealthy("the store is being opened"));
+    private volatile bool _hasAnswered;
+    private bool _hasServedRead;
+    private long _reportedAnswers;
+
+    /// <summary>What a move demands beside the store's own health. The worse of both counts.</summary>
+    public Func<StoreHealth> ReadMove { get; set; } = () => StoreHealth.Healthy;
+
+    /// <summary>The last verdict. Its reason is for operators only, because it names hosts.</summary>
+    public StoreHealth Health => _verdict.Health;
+
+    /// <summary>The reads of <see cref="RecordFamilies.StorageId"/>.</summary>
+    public ReadEvidence Reads => _idRead.Evidence;
+
+    /// <summary>For proxies. One late answer is no recovery: the next read shows whether the storage is quick again, or stays that slow.</summary>
+    public bool CanReadPromptly
+    {
+        get
+        {
+            var reads = Reads;
+            var hangs = reads.IsPending && IsHang(time.GetElapsedTime(reads.BeganAt!.Value));
+            return reads.IsAnswered && !IsHang(reads.Latency) && !hangs && ReadMove().CanRead;
+
+            bool IsHang(TimeSpan latency) => UsualLatency.IsHang(latency, reads.UsualLatency, s_shortestHang);
+        }
+    }
+
+    /// <summary>Call this before the first request.</summary>
+    /// <param name="store">The engine's own, also during a move.</param>
+    public void Use(IEntryStore store, CancellationToken stopping) =>
+        (_idRead, _store) = (new(store, RecordFamilies.StorageId.Key, time, stopping), store);
+
+    /// <summary>Makes <see cref="RunAsync"/> read at each tick.</summary>
+    /// <param name="routed">In a move in, a read that takes the route of clients; otherwise null.</param>
+    public void ReadForPool(ProbeRead? routed = null) => _poolRead = routed ?? _idRead;
+
+    /// <summary>Brings <see cref="Reads"/> up to date. It never fails.</summary>
+    public Task RefreshAsync(bool isOutdated = false) => _idRead.RefreshAsync(isOutdated ? TimeSpan.Zero : s_freshRead);
+
+    /// <summary>Every request calls this, so it seldom writes.</summary>
+    public void NoteServedRead()
+    {
+        if (!Volatile.Read(ref _hasServedRead))
+        {
+            Volatile.Write(ref _hasServedRead, true);
+        }
+    }
+
+    /// <summary>For the pool's tick: whether a read has succeeded since the last call, and whether the probe still lacks an answer.</summary>
+    public (bool HasRead, bool LacksAnswer) TakeProgress()
+    {
+        var (reads, move) = (_poolRead!.Evidence, ReadMove());
+        var hasAnswer = Interlocked.Exchange(ref _reportedAnswers, reads.Answers) != reads.Answers && move.CanRead;
+
+        // In a move, the copied sessions can be read although the old store is lost.
+        var hasServed = Interlocked.Exchange(ref _hasServedRead, false) && move.IsHealthy;
+        return (hasAnswer || hasServed, reads.IsPending || !reads.IsAnswered || !move.CanRead);
+    }
+
+    /// <summary>Whether the storage has answered since the start. Until then, each call asks it.</summary>
+    public async ValueTask<bool> HasAnsweredAsync() => _hasAnswered || (await CheckAsync()).CanRead;
+
+    /// <summary>Gets a new verdict within a short time.</summary>
+    public async ValueTask<StoreHealth> CheckAsync(CancellationToken cancellationToken = default)
+    {
+        using CancellationTokenSource timeout = new(s_verdictTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        try
+        {
+            return WithMove(await AskEngineAsync(either.Token));
+        }
+        catch (OperationCanceledException)
+        {
+            return Note(StoreHealth.Unhealthy($"it did not answer within {s_verdictTimeout.TotalSeconds:0} s"));
+        }
+    }
+
+    /// <summary>Gets a new verdict, and returns the engine's part. The status waits for that, because the engine's reason says more.</summary>
+    public async ValueTask<StoreHealth> AskEngineAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return _store is null ? Health : Note(await _store.CheckHealthAsync(cancellationToken));
+        }
+        catch (Exception fault) when (fault is not OperationCanceledException)
+        {
+            return Note(StoreHealth.Unhealthy($"asking it failed with {fault.GetType().Name}")); // its message may have a key
+        }
+    }
+
+    /// <summary>Runs until the service stops. No question waits for another, and all have ended when this returns.</summary>
+    /// <param name="judge">Gets each regular verdict.</param>
+    public async Task RunAsync(Action<StoreHealth> judge, CancellationToken stopping)
+    {
+        var (checking, checkedAt, isStarting) = (Task.CompletedTask, 0L, true);
+        while (!stopping.IsCancellationRequested && !checking.IsFaulted)
+        {
+            _ = _poolRead?.RefreshAsync(s_freshRead);
+            if (checking.IsCompleted && (isStarting || time.GetElapsedTime(checkedAt) >= s_verdictInterval))
+            {
+                (checkedAt, checking) = (time.GetTimestamp(), CheckAndJudgeAsync());
+            }
+
+            await Task.Delay(isStarting ? s_startingTick : s_tick, time, stopping).ConfigureAwait(Continuations.Quietly);
+        }
+
+        await Task.WhenAll(checking, _idRead.Reading, (_poolRead ?? _idRead).Reading);
+
+        async Task CheckAndJudgeAsync()
+        {
+            var health = await CheckAsync(stopping);
+            isStarting &= !health.CanRead;
+            judge(health);
+        }
+    }
+
+    private StoreHealth WithMove(StoreHealth engine) => engine.CanRead && ReadMove() is { IsHealthy: false } move ? move : engine;
+
+    private StoreHealth Note(StoreHealth engine)
+    {
+        var health = WithMove(engine);
+        _verdict = new(health);
+        if (health.CanRead)
+        {
+            _hasAnswered = true;
+        }
+
+        return engine;
+    }
+
+    /// <summary>Lets threads replace both parts of a verdict at once.</summary>
+    private sealed record Verdict(StoreHealth Health);
+}
