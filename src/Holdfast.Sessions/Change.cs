@@ -63,7 +63,7 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True if <see cref="Value"/> is a whole array that nobody changes any more. A store may then keep it.</summary>
     internal bool IsValueImmutable { get; init; }
 
-    /// <summary>For a put while a move forwards: a collection of the other store, with its edits, in place of <see cref="Value"/>.</summary>
+    /// <summary>For a store that edits in place: the value that it has returned, with the edits, instead of <see cref="Value"/>.</summary>
     internal SessionValue? Edited { get; init; }
 
     /// <summary>True for a put that only removes items, or without which a delete would not hold or a read would fail.</summary>

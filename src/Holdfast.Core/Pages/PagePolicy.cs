@@ -58,7 +58,7 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
         var limit = limits.CommandValueBytes;
         if (
             value.TotalSize <= limit.Most
-            || (value.TotalSize <= options.MaxCollectionBytes && (WantsPages(value) || IsForwarded(value)))
+            || (value.TotalSize <= options.MaxCollectionBytes && (WantsPages(value) || NeedsNoPages(value)))
             || !value.MayHaveGrown
         )
         {
@@ -78,7 +78,7 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
         throw new OperationException(cause, Outcome.ValueTooLarge, new(RefusalKind.Limit, cause, remedy));
     }
 
-    private bool IsForwarded(EntryValue value) =>
-        value is RemoteValue
+    private bool NeedsNoPages(EntryValue value) =>
+        value.Edited is not null
         || (value.Kind != EntryKind.Bytes && options.PageBytes > 0 && store.Traits.TakesLargeCollectionsWhole);
 }

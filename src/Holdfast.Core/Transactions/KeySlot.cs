@@ -2,7 +2,6 @@ using System.Buffers;
 using Holdfast.Pages;
 using Holdfast.Sessions;
 using Holdfast.Values;
-using Holdfast.Values.Paging;
 
 namespace Holdfast.Transactions;
 
@@ -93,11 +92,8 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether it stores a collection that has only lost items.</summary>
     public bool OnlyShrinks => Change == ChangeKind.Put && (Intent & ~Intent.Look) == Intent.Remove;
 
-    /// <summary>The id of the stored, paged collection that the commit edits or renews; null for none.</summary>
-    public long? ChangedCollection => Value is PagedCollection paged && Stores ? StoredCollection.Of(paged).Id : null;
-
-    /// <summary>Whether its value is the key's own collection in the other store of a move, edited or not.</summary>
-    public bool IsRemote => Value is RemoteValue remote && remote.Edited == Basis?.Value;
+    /// <summary>Whether the store edits the key's own value in place. It then keeps the expiry itself.</summary>
+    public bool IsInPlace => Value?.Edited is { } edited && edited == Basis?.Value;
 
     /// <summary>Whether the key has an entry after the commands so far.</summary>
     public bool Exists => Change == ChangeKind.Check ? Basis is not null : Change != ChangeKind.Delete;
@@ -123,10 +119,10 @@ internal sealed class KeySlot(SessionKey key)
         && reads != Reads.Nothing
         && (!IsRead || (reads == Reads.Values && Basis is not null && Value is null));
 
-    /// <summary>What the transaction has written itself does not depend on the store, except for the expiry that a remote edit keeps.</summary>
+    /// <summary>What the transaction has written itself does not depend on the store, except for the expiry that an edit in place keeps.</summary>
     public void DependOn(Dependency dependency) =>
         Dependency =
-            dependency > Dependency && (Change is ChangeKind.Check or ChangeKind.Renew || IsRemote) ? dependency : Dependency;
+            dependency > Dependency && (Change is ChangeKind.Check or ChangeKind.Renew || IsInPlace) ? dependency : Dependency;
 
     /// <summary>Whether all that the commands have seen is also true of an entry.</summary>
     public bool HoldsFor(Entry? entry) =>
@@ -158,7 +154,7 @@ internal sealed class KeySlot(SessionKey key)
     {
         var isPrecaution = Change == ChangeKind.Check && StaysMissing;
         var kind = DroppedBy is null ? Change : ChangeKind.Check; // of a dropped write, only the condition remains
-        var edited = kind == ChangeKind.Put ? (Value as RemoteValue)?.Edited : null;
+        var edited = kind == ChangeKind.Put ? Value?.Edited : null;
         return new(isPrecaution ? ChangeKind.Delete : kind, key, hasConditions ? Condition : Condition.Always)
         {
             IsPrecaution = isPrecaution,

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Transactions.Logouts;
+using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions;
@@ -22,12 +23,17 @@ internal sealed partial class Transaction
     /// <summary>Whether the store may have got the changes of this attempt.</summary>
     public bool HasSentCommit => _commit is not null;
 
+    /// <summary>Whether the commit only keeps a proxy from sending the messages twice. Its receipt must not say that they have left.</summary>
+    public bool OnlyPublishes { get; private set; }
+
+    private UserNotes Notes => new(service, _flushes, NowMs);
+
     /// <summary>The keys that the commit changes or depends on.</summary>
     public KeySlot[] UsedSlots() =>
         _slots.All is [{ IsUsed: true } only] ? [only] : Array.FindAll(_slots.All.ToArray(), slot => slot.IsUsed);
 
     public ValueTask<Attempt> EndAsync() =>
-        Broker.Events.Classes.SendsExpired ? SendExpiredEventsAndCommitAsync() : CommitAsync();
+        service.Broker.Events.Classes.SendsExpired ? SendExpiredEventsAndCommitAsync() : CommitAsync();
 
     /// <summary>Turns the store's answer to the commit into the result of the attempt.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -49,7 +55,7 @@ internal sealed partial class Transaction
         }
 
         service.NoteCommitted(_commit.Slots);
-        NotePagesCommitted(_commit.Slots);
+        _pages?.NoteCommitted(_commit.Slots);
         return Attempt.Done.Instance;
     }
 
@@ -78,11 +84,24 @@ internal sealed partial class Transaction
         return new(HasSentCommit ? commit : StoreOperation.Read, failure, _slots.Keys.FirstOrDefault());
     }
 
-    private Attempt.Conflict Conflict() => new([.. _slots.Keys]) { Collections = _collections };
+    public Attempt.Conflict Conflict() => new([.. _slots.Keys]);
+
+    /// <summary>Call this once, when the last attempt has taken effect. Returns an error if only messages were due, and may be lost.</summary>
+    public ValueTask<StorageError?> AnnounceAsync()
+    {
+        Notes.NoteServed(_slots.All, _commit?.UnsentRecords);
+        return _outbox?.SendAsync() ?? default;
+    }
+
+    private async ValueTask<Attempt> SavePagesAndSendAsync(KeySlot[] slots)
+    {
+        await Pages.SaveAsync(slots);
+        return await SendAsync(slots);
+    }
 
     private async ValueTask<Attempt> SendExpiredEventsAndCommitAsync()
     {
-        await SendExpiredEventsAsync();
+        await Outbox.SendExpiredEventsAsync();
         return await CommitAsync();
     }
 
@@ -94,7 +113,7 @@ internal sealed partial class Transaction
             return new(Conflict());
         }
 
-        if (_hasPublished && Changes <= Changes.OptionalRenewals && runner.Work.NeedsReceipts)
+        if (_outbox is { HasPublished: true } && Changes <= Changes.OptionalRenewals && runner.Work.NeedsReceipts)
         {
             OnlyPublishes = true;
             Require(Changes.Deletes);
@@ -107,14 +126,12 @@ internal sealed partial class Transaction
 
         if (Changes == Changes.None)
         {
-            return _moments <= 1 ? new(Attempt.Done.Instance)
-                : MustCheckRemoteReads ? CheckRemoteReadsAsync()
-                : CheckReadsAsync();
+            return Moments <= 1 ? new(Attempt.Done.Instance) : LazyReads?.CheckAsync() ?? CheckReadsAsync();
         }
 
         var slots = UsedSlots();
         CommitNeeds.Check(service.Store, slots, Relaxation);
-        return HasPagesToSave(slots) ? SavePagesAndSendAsync(slots) : SendAsync(slots);
+        return TransactionPages.MustSave(slots, service.Pages) ? SavePagesAndSendAsync(slots) : SendAsync(slots);
     }
 
     private async ValueTask<Attempt> CheckReadsAndCommitAsync() =>
@@ -155,10 +172,11 @@ internal sealed partial class Transaction
         _commit = isAtomic
             ? new AtomicCommit(service, runner, slots, flushed, needsReceipts ? runner.Work.ListReceipts() : [])
             {
+                Pages = _pages,
                 RunnerWaits = Changes > Changes.OptionalRenewals,
             }
             : new StepwiseCommit(service, runner, slots, flushed);
-        _commit.UnsentRecords = ListRecords(slots);
+        _commit.UnsentRecords = Notes.ListRecords(slots);
         return ConcludeAsync(_commit.SendAsync(_hadConflict));
     }
 
@@ -166,7 +184,7 @@ internal sealed partial class Transaction
     public async ValueTask<Attempt> CheckReadsAsync()
     {
         var hadUncheckedReads = HasUncheckedReads;
-        (HasUncheckedReads, _moments) = (false, 1);
+        (HasUncheckedReads, Moments) = (false, 1);
         List<KeySlot> seen = [.. UsedSlots().Where(slot => service.Store.Supports(slot.Key, Need.Conditions))];
         if (seen.Count <= (hadUncheckedReads ? 0 : 1))
         {

@@ -83,7 +83,7 @@ internal sealed partial class Transaction
     /// <summary>A logout whose client does not learn whether the key existed. It reads the key only for the event <c>del</c>.</summary>
     public async ValueTask LogOutWithoutCountAsync(SessionKey key)
     {
-        if (Broker.Events.Classes.SendsDel)
+        if (service.Broker.Events.Classes.SendsDel)
         {
             await DeleteAsync(key);
         }
@@ -157,5 +157,13 @@ internal sealed partial class Transaction
     {
         _effect.Done |= Operation.Delete;
         Change(slot, ChangeKind.Delete, value: null, expiresAtMs: 0, Changes.Deletes);
+    }
+
+    private void NoteDelete(SessionKey key)
+    {
+        if (service.Broker.Events.Classes.SendsDel)
+        {
+            Outbox.QueueDelete(key);
+        }
     }
 }

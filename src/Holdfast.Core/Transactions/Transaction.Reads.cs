@@ -17,9 +17,6 @@ internal sealed partial class Transaction
 
     private List<KeySlot>? _expected;
 
-    /// <summary>How many different moments the answers of the store may be from.</summary>
-    private int _moments;
-
     /// <summary>Whether a second answer about a key has contradicted what a command has seen.</summary>
     private bool _isStale;
 
@@ -42,6 +39,12 @@ internal sealed partial class Transaction
     /// <summary>Whether the commands have seen a copy of <see cref="IEntryStore.Recall"/>. No reply leaves before the store has confirmed it.</summary>
     public bool HasUncheckedReads { get; private set; }
 
+    /// <summary>How many different moments the answers of the store may be from.</summary>
+    public int Moments { get; set; }
+
+    /// <summary>Null unless the attempt has opened an <see cref="ILazyEntry"/>.</summary>
+    public ILazyReads? LazyReads { get; set; }
+
     private bool MayRecall => MayWrite && !runner.HadConflict;
 
     private bool LooksUp => (Running & (Operation.Write | Operation.Delete)) == 0;
@@ -55,7 +58,7 @@ internal sealed partial class Transaction
     /// <summary>The version and the expiry that the store has for a key; null for nothing.</summary>
     public async ValueTask<(long Version, long EndsAtMs)?> ReadStampAsync(SessionKey key) =>
         await FindAsync(key, Reads.Metadata, static slot => slot?.Basis) is { } basis
-            ? (await VersionOfAsync(key, basis), ExpiryOf(key))
+            ? (basis.Value is ILazyEntry lazy ? await lazy.ReadVersionAsync(this) : basis.Version, ExpiryOf(key))
             : null;
 
     /// <summary>The expiry of a key that was read; 0 for never, and for a missing key. From now on, a renewal by another client is a conflict.</summary>
@@ -69,6 +72,17 @@ internal sealed partial class Transaction
         slot.DependOn(Dependency.Expiry);
         return slot.ExpiresAtMs;
     }
+
+    /// <summary>As <see cref="ExpiryOf"/>, for the put of an edit. An edit in place has no conflict with a renewal.</summary>
+    public long ExpiryToKeep(SessionKey key) =>
+        _slots.Find(key) is { IsInPlace: true } slot && !IsOver(slot.ExpiresAtMs) ? slot.ExpiresAtMs : ExpiryOf(key);
+
+    public KeySlot? FindSlot(SessionKey key) => _slots.Find(key);
+
+    public EntryValue Decode(SessionKey key, in Entry entry) =>
+        !entry.Kind.IsPaged() ? EntryValue.Decode(entry.Kind, entry.Value.ToMemory(), this)
+        : entry.Value is ILazyEntry lazy ? lazy.Open(this)
+        : Pages.Open(key, entry);
 
     /// <summary>Removes the condition that a read of the key has added to the commit.</summary>
     public void ForgetRead(SessionKey key)
@@ -155,7 +169,7 @@ internal sealed partial class Transaction
     /// <summary>Returns the size of the value that the slot keeps.</summary>
     private long TakeOne(KeySlot slot, Entry? entry, bool keepsValue)
     {
-        _moments += Take(slot, entry, keepsValue) ? 1 : 0;
+        Moments += Take(slot, entry, keepsValue) ? 1 : 0;
         var bytes = slot.Value?.Size ?? 0;
         LockIfLarge(slot);
         Hold(bytes);
@@ -167,7 +181,7 @@ internal sealed partial class Transaction
         if (
             MayWrite
             && !runner.HoldsLock
-            && slot.Value is not RemoteValue and { TotalSize: >= LargeValueBytes }
+            && slot.Value is { Edited: null, TotalSize: >= LargeValueBytes }
             && service.Store.Supports(slot.Key, Need.Conditions)
         )
         {
@@ -209,7 +223,7 @@ internal sealed partial class Transaction
             keptBytes += slots[index].Value?.Size ?? 0;
         }
 
-        _moments += snapshot.IsPiecemeal ? news : Math.Min(news, 1);
+        Moments += snapshot.IsPiecemeal ? news : Math.Min(news, 1);
         slots.ForEach(LockIfLarge);
         Hold(keptBytes);
         await YieldIfLongAsync(hasWaited: true, keptBytes);
@@ -217,7 +231,7 @@ internal sealed partial class Transaction
 
     /// <summary>An answer comes on a thread that serves other clients too: a socket thread, or one that delivers their answers.</summary>
     /// <remarks>Work that <see cref="IsLong"/> has left that thread before it began. For the context, see <see cref="Continuations"/>.</remarks>
-    private ConfiguredTaskAwaitable YieldIfLongAsync(bool hasWaited, long valueBytes = 0)
+    public ConfiguredTaskAwaitable YieldIfLongAsync(bool hasWaited, long valueBytes = 0)
     {
         var isLarge = valueBytes >= (UsesFewItems ? LargeCollectionBytes : LargeValueBytes);
         var mustLeave = hasWaited ? IsLong || isLarge : isLarge && !Thread.CurrentThread.IsThreadPoolThread;

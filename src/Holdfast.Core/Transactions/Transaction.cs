@@ -3,6 +3,7 @@ using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
+using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Running;
 using Holdfast.Users.History;
 using Holdfast.Values;
@@ -31,6 +32,8 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private CommandEffect _effect;
     private Operation _doneBefore;
     private Deletion? _deletion;
+    private TransactionPages? _pages;
+    private Outbox? _outbox;
 
     public SessionService Service => service;
 
@@ -60,6 +63,10 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     public long HeldBytes => _heldBytes;
 
     public Relaxation Relaxation { get; init; }
+
+    public Outbox Outbox => _outbox ??= new(this, runner);
+
+    private TransactionPages Pages => _pages ??= new(service, runner, this);
 
     /// <summary>Begins an attempt. The earlier one must have been cleared.</summary>
     public void Begin()
@@ -120,8 +127,8 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     {
         var slot = SlotOf(key);
 
-        // The other store of a move takes an unchanged expiry for one to keep.
-        slot.DependOn(slot.IsRemote && expiresAtMs != slot.Basis?.EndsAtMs ? Dependency.Value : Dependency.Expiry);
+        // A store that edits in place takes an unchanged expiry for one to keep.
+        slot.DependOn(slot.IsInPlace && expiresAtMs != slot.Basis?.EndsAtMs ? Dependency.Value : Dependency.Expiry);
         slot.IsExpiryAbsolute = isAbsolute;
         _effect.Done |= Operation.Renew;
         var kind = slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew;
@@ -269,11 +276,10 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
         _slots = default;
         _expected?.Clear();
-        _remoteKeys = null;
-        (_collections, _pageBytes) = (null, 0);
-        (_flushes, _heldBytes, _writtenBytes, _replyBytes, _moments) = (null, 0, 0, 0, 0);
-        (_messages, _audience, _commit, Changes) = (null, null, null, Changes.None);
-        _isStale = _hasPublished = OnlyPublishes = HasUncheckedReads = CreatesWithoutCondition = false;
+        _pages?.Clear();
+        (_flushes, _heldBytes, _writtenBytes, _replyBytes, Moments) = (null, 0, 0, 0, 0);
+        (_outbox, LazyReads, _commit, Changes) = (null, null, null, Changes.None);
+        _isStale = OnlyPublishes = HasUncheckedReads = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }
 }

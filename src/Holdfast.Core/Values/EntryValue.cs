@@ -9,6 +9,12 @@ namespace Holdfast.Values;
 /// <remarks>Bytes that a value was given must not change, and bytes that it has returned never do.</remarks>
 internal abstract class EntryValue
 {
+    /// <summary>Marks the cursor of a value that is edited in place. A scan starts again when its collection has changed its form.</summary>
+    protected const long ForeignCursorBit = 1L << 52;
+
+    /// <summary>Null unless the store edits the value in place. Then this is the <see cref="Change.Edited"/> of its put.</summary>
+    public virtual SessionValue? Edited => null;
+
     /// <summary>The kind as which it is stored in one entry.</summary>
     public abstract EntryKind Kind { get; }
 

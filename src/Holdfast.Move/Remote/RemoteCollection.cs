@@ -11,7 +11,7 @@ namespace Holdfast.Move.Remote;
 /// logouts.
 /// </remarks>
 /// <param name="counter">The command that counts the items.</param>
-internal abstract class RemoteCollection(RemoteEntry entry, string counter) : RemoteValue, ICollectionValue
+internal abstract class RemoteCollection(RemoteEntry entry, string counter) : EntryValue, ICollectionValue
 {
     public sealed override SessionValue Edited => entry;
 
@@ -21,11 +21,13 @@ internal abstract class RemoteCollection(RemoteEntry entry, string counter) : Re
 
     public sealed override bool MayHaveGrown => Growth > 0;
 
+    public sealed override long Size => 0;
+
+    /// <summary>An estimate.</summary>
     public sealed override long TotalSize => (entry.StoredCount + Growth) * entry.BytesPerItem;
 
     /// <summary>Once a command has asked for it, each item that another client adds or removes is a conflict.</summary>
-    public int Count =>
-        entry.DependOnCount(counter) + Growth is >= 0 and var count ? count : throw entry.Transaction.EndInConflict();
+    public int Count => entry.DependOnCount(counter) + Growth is >= 0 and var count ? count : throw entry.EndInConflict();
 
     public bool IsEmpty
     {
@@ -49,8 +51,6 @@ internal abstract class RemoteCollection(RemoteEntry entry, string counter) : Re
 
     /// <summary>What the edits add to the count.</summary>
     protected int Growth { get; set; }
-
-    public sealed override ValueTask<long> ReadVersionAsync() => entry.ReadDigestAsync();
 
     protected static int NumberOf(ReadOnlyMemory<byte> item) => (int)Integers.Parse(item.Span)!.Value;
 }

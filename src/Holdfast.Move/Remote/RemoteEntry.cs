@@ -5,6 +5,7 @@ using Holdfast.Move.Old;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
+using Holdfast.Transactions.Running;
 using Holdfast.Values;
 using StackExchange.Redis;
 
@@ -12,7 +13,7 @@ namespace Holdfast.Move.Remote;
 
 /// <summary>Records one attempt's reads and edits of a large collection in the other store.</summary>
 /// <remarks>Only those reads can conflict. So clients that add different members to one index never hinder each other.</remarks>
-internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, long nowMs) : SessionValue, IRemoteEntry
+internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, long nowMs) : SessionValue, ILazyEntry
 {
     /// <summary>Each read repeats up to so many earlier ones. A work that only reads then needs no commit.</summary>
     private const int FewChecks = 8;
@@ -49,6 +50,7 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
 
     public IReadOnlyList<OldStep> Edits => _edits;
 
+    /// <summary>Whether all recorded reads were true at the moment of the last one.</summary>
     public bool IsValidated { get; private set; }
 
     public override int Length => 0;
@@ -57,14 +59,22 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
 
     internal override Entry Entry => new(Kind.ToPaged(), this, found.EndsAtMs, Version: (long)Kind);
 
-    public RemoteValue Open(Transaction transaction)
+    public EntryValue Open(Transaction transaction)
     {
         Transaction = transaction;
+        RemoteReads.Of(transaction).NoteOpened(Key);
         return Kind == EntryKind.Hash ? new RemoteHash(this)
             : Kind == EntryKind.Set ? new RemoteSet(this)
             : Kind == EntryKind.List ? new RemoteList(this)
             : new RemoteSortedSet(this);
     }
+
+    /// <summary>The other store has no versions, so this costs a read of all items.</summary>
+    public async ValueTask<long> ReadVersionAsync(Transaction transaction) =>
+        await transaction.ReadAsync(Key) is { Edited: RemoteEntry opened } ? await opened.ReadDigestAsync() : Entry.Version;
+
+    /// <summary>Returns what to throw if two reads contradict each other.</summary>
+    public AttemptException EndInConflict() => new(Transaction.Conflict());
 
     public OldStep Read(string command, params RedisValue[] arguments) => new(StepRole.Read, Key, command, arguments);
 
@@ -106,12 +116,12 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
         for (var bytes = items * (BytesPerItem + OverheadBytes); answer is not { Replies.Length: > 0 }; bytes = answer.Bytes)
         {
             Transaction.DemandRoom(bytes);
-            answer = await Transaction.AskRemoteAsync(_ => TryAskAsync(steps, LeastRoom + bytes + (bytes / 4)));
+            answer = await RemoteReads.Of(Transaction).AskAsync(_ => TryAskAsync(steps, LeastRoom + bytes + (bytes / 4)));
         }
 
         Transaction.Hold(answer.Bytes);
         _readBytes += answer.Bytes;
-        StoredCount = _dependsOnCount && answer.Count != StoredCount ? throw Transaction.EndInConflict() : answer.Count;
+        StoredCount = _dependsOnCount && answer.Count != StoredCount ? throw EndInConflict() : answer.Count;
         foreach (var (read, reply) in reads.Zip(isChecked ? answer.Replies : []))
         {
             Demand(read, StepRole.SameReply, reply.Digest);

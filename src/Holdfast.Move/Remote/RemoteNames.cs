@@ -33,10 +33,10 @@ internal abstract class RemoteNames<TPart>(RemoteEntry entry, string counter, st
 
     public async ValueTask<(TPart Part, long Cursor)> ScanAsync(long cursor, int count)
     {
-        var scan = Entry.Read(scanner, cursor >= CursorBit ? cursor - CursorBit : 0, "COUNT", count);
+        var scan = Entry.Read(scanner, cursor >= ForeignCursorBit ? cursor - ForeignCursorBit : 0, "COUNT", count);
         var items = (await Entry.AskAsync([scan], Math.Min(count, Entry.StoredCount), isChecked: false))[0].Items;
         var (rows, next) = (WithEdits(items[..^1]), Integers.Parse(items[^1].Span)!.Value);
-        return next == 0 ? (PartOf(rows.Concat(NewRows)), 0) : (PartOf(rows), next + CursorBit);
+        return next == 0 ? (PartOf(rows.Concat(NewRows)), 0) : (PartOf(rows), next + ForeignCursorBit);
     }
 
     public async ValueTask<int> RemoveAsync(IEnumerable<ReadOnlyMemory<byte>> names)
@@ -97,7 +97,7 @@ internal abstract class RemoteNames<TPart>(RemoteEntry entry, string counter, st
         }
 
         var sample = await SelectAsync([.. names, .. added.Select(row => row.Key)]);
-        return names.Exists(name => _stored[name] is null) ? throw Entry.Transaction.EndInConflict() : sample;
+        return names.Exists(name => _stored[name] is null) ? throw Entry.EndInConflict() : sample;
     }
 
     private Row? Find(ReadOnlyMemory<byte> name) => _edited.TryGetValue(name, out var row) ? row : _stored[name];

@@ -30,7 +30,7 @@ internal sealed class RemoteSortedSet(RemoteEntry entry)
 
         return (await Entry.AskAsync([Entry.Read("ZRANK", member.ToArray())]))[0].Items is [var rank]
             ? Shift(NumberOf(rank), isBefore)
-            : throw Entry.Transaction.EndInConflict();
+            : throw Entry.EndInConflict();
     }
 
     public ValueTask<int> CountWhileAsync(Func<ScoredMember, bool> holds) => SearchAsync(holds, 0, Count - Growth);
@@ -141,6 +141,6 @@ internal sealed class RemoteSortedSet(RemoteEntry entry)
     {
         var items = (await Entry.AskAsync([Entry.Read("ZRANGE", start, end - 1, "WITHSCORES")], end - start))[0].Items;
         Remember(items);
-        return items.Count > 0 ? [.. OldContent.MembersOf(items)] : throw Entry.Transaction.EndInConflict();
+        return items.Count > 0 ? [.. OldContent.MembersOf(items)] : throw Entry.EndInConflict();
     }
 }

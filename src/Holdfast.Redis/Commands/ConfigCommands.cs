@@ -72,7 +72,7 @@ internal static class ConfigCommands
             );
         CheckRights(call, classes);
         call.Require(default, Need.Messages, "key events");
-        return await call.Transaction.AskBrokerAsync(async token =>
+        return await call.Transaction.Outbox.AskBrokerAsync(async token =>
         {
             await call.Server.Sessions.Broker.Events.SetAsync(classes, call.Client.Address, token);
             return Reply.Ok;

@@ -50,7 +50,9 @@ internal static class MessageCommands
             Keys.None,
             Operation.Publish,
             async call =>
-                Reply.Integer(await call.Transaction.PublishAsync(TopicAt(call, 1, kind, Rights.Write), call.Arguments[2])),
+                Reply.Integer(
+                    await call.Transaction.Outbox.PublishAsync(TopicAt(call, 1, kind, Rights.Write), call.Arguments[2])
+                ),
             Traits.NeedsMessages
         );
 
@@ -69,7 +71,7 @@ internal static class MessageCommands
         }
 
         Topic? pattern = call.Arguments.Count == 3 ? new(TopicKind.Pattern, ScanOptions.PatternAt(call, 2)) : null;
-        var channels = await call.Transaction.AskAudienceAsync(audience => audience.ListAsync(kind));
+        var channels = await call.Transaction.Outbox.AskAudienceAsync(audience => audience.ListAsync(kind));
         return Reply.Strings(
             from channel in channels
             where pattern?.Matches(channel with { Kind = TopicKind.Channel }) is not false
@@ -85,12 +87,12 @@ internal static class MessageCommands
         {
             var channel = TopicAt(call, index, kind, Rights.Read);
             replies.Add(Reply.String(channel.Name));
-            replies.Add(Reply.Integer(await call.Transaction.AskAudienceAsync(audience => audience.CountAsync(channel))));
+            replies.Add(Reply.Integer(await call.Transaction.Outbox.AskAudienceAsync(audience => audience.CountAsync(channel))));
         }
 
         return Reply.Array([.. replies]);
     }
 
     private static async ValueTask<Reply> CountPatternsAsync(Call call) =>
-        Reply.Integer(await call.Transaction.AskAudienceAsync(audience => audience.CountPatternsAsync()));
+        Reply.Integer(await call.Transaction.Outbox.AskAudienceAsync(audience => audience.CountPatternsAsync()));
 }

@@ -62,7 +62,7 @@ internal static class TransactionCommands
         {
             if (!watch.IsRead || watch.IsWritten || await call.Transaction.ReadStampAsync(watch.Key) != watch.Seen)
             {
-                call.Transaction.ForgetRemoteReads();
+                call.Transaction.LazyReads?.Forget();
                 return Reply.NullArray;
             }
 
@@ -109,7 +109,7 @@ internal static class TransactionCommands
             watch.IsRead = true;
         }
 
-        call.Transaction.ForgetRemoteReads();
+        call.Transaction.LazyReads?.Forget();
         return Reply.Ok;
     }
 

@@ -66,7 +66,7 @@ internal static class KeyRingFindings
         EntryValue? value = entry?.Kind switch
         {
             EntryKind.List => EntryValue.Decode(EntryKind.List, stored!.ToMemory(), IMemoryMeter.None),
-            EntryKind.PagedList when stored is not IRemoteEntry => new StoredCollection(
+            EntryKind.PagedList when stored is not ILazyEntry => new StoredCollection(
                 key,
                 EntryKind.PagedList,
                 stored!.ToMemory(),

@@ -1,4 +1,5 @@
 using Holdfast.Sessions;
+using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions.Logouts;
@@ -16,6 +17,9 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
 
     /// <inheritdoc cref="Change.CallerWaits"/>
     public bool RunnerWaits { get; init; }
+
+    /// <summary>Null for a transaction without paged collections.</summary>
+    public TransactionPages? Pages { get; init; }
 
     private bool OnlyRemoves => Array.TrueForAll(Slots, static slot => !slot.Stores || slot.OnlyShrinks);
 
@@ -151,14 +155,9 @@ internal sealed class AtomicCommit(SessionService service, Runner runner, KeySlo
             changes[^index] = Tombstones[^index].ToChange(Service.Tombstones.FinalTtl);
         }
 
-        if (Array.Exists(Slots, static slot => slot.Paged is not null || slot.ChangedCollection is not null))
+        if (Pages is not null)
         {
-            changes =
-            [
-                .. changes,
-                .. Slots.Where(slot => slot.Stores).SelectMany(slot => slot.Paged?.Changes ?? []),
-                .. Slots.Select(slot => slot.ChangedCollection).OfType<long>().Select(Runner.Lease.ChangeFor),
-            ];
+            changes = [.. changes, .. Pages.ListChanges(Slots)];
         }
 
         if (changes.Length > 0)

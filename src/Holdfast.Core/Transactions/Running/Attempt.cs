@@ -14,17 +14,13 @@ internal abstract record Attempt
     }
 
     /// <summary>Another client has changed or logged out one of the keys. Nothing was applied.</summary>
-    public sealed record Conflict(SessionKey[] Keys) : Attempt
-    {
-        /// <summary>The ids of the paged collections among the keys; null for none.</summary>
-        public List<long>? Collections { get; init; }
-    }
+    public sealed record Conflict(SessionKey[] Keys) : Attempt;
 
     /// <summary>The attempt needs the locks of these keys first. Nothing was applied.</summary>
     public sealed record Locked(SessionKey[] Keys) : Attempt;
 
-    /// <summary>The attempt is the first use of a paged collection since a repair of the store. Nothing was applied.</summary>
-    public sealed record Unchecked(SessionKey Key, long Collection) : Attempt;
+    /// <summary>Another task must succeed before the next attempt. Nothing was applied.</summary>
+    public sealed record Postponed(Task Until) : Attempt;
 
     /// <summary>A call of the store has failed.</summary>
     public abstract record StorageFailed(StorageError Error) : Attempt;

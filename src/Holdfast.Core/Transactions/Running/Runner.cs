@@ -31,7 +31,6 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
     private KeyLocks.Ticket? _ticket;
     private OutageWait? _outage;
-    private CollectionLease? _lease;
     private int _conflicts;
     private long _firstConflictAt;
     private bool _hasOfferedToShare;
@@ -46,7 +45,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
     public StoreCalls Calls => new(service, this);
 
-    public CollectionLease Lease => _lease ??= new(service, this);
+    /// <summary>Null for a work that needs none.</summary>
+    public IArbiter? Arbiter { get; set; }
 
     /// <summary>For the calls of the store. The first attempt has only the store's own timeout.</summary>
     public CancellationToken Token => _outage?.Token ?? client.Stopped;
@@ -85,7 +85,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 }
                 else if ((attempt = FindLockOfNamedKeys()) is null)
                 {
-                    await (_lease?.TakeIfNeededAsync() ?? default);
+                    await (Arbiter?.BeforeAttemptAsync() ?? default);
                     transaction.Begin();
                     await work.RunAsync();
                     attempt = FindLock(transaction) ?? await transaction.EndAsync();
@@ -105,10 +105,8 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
         if (result is RunResult.Done)
         {
-            transaction.NoteServed();
-
             // The messages join their queue under the lock, so that they have the order of the commits.
-            var sending = transaction.SendMessagesAsync();
+            var sending = transaction.AnnounceAsync();
             Unlock();
             result = await sending is { } unsent ? Failures.Fail(unsent, isInDoubt: true) : result;
         }
@@ -200,9 +198,9 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
             return RunResult.Done.Instance; // the client still gets the value that it has read
         }
 
-        if (HoldsLock && attempt is Attempt.Conflict { Collections: { } collections })
+        if (HoldsLock && attempt is Attempt.Conflict)
         {
-            Lease.NoteLost(collections);
+            Arbiter?.NoteLost();
         }
 
         if (attempt is not Attempt.InDoubt)
@@ -234,7 +232,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
                 hasSentCommit,
                 IsPermanent: error.Outcome != Outcome.Unavailable
             ),
-            Attempt.Unchecked first => await CheckAsync(first, transaction),
+            Attempt.Postponed(var until) => await WaitForAsync(until, transaction),
             Attempt.Overtaken(var key, var arrivedAt) when work.Sharing != Sharing.Shared => new RunResult.Overtaken(
                 key,
                 arrivedAt
@@ -249,11 +247,11 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     private bool IsRefusedWhole(StorageError error) =>
         error.Result.Status == StoreStatus.OutOfSpace && service.Tombstones.AreAtomic;
 
-    private async Task<RunResult?> CheckAsync(Attempt.Unchecked first, Transaction transaction)
+    private async Task<RunResult?> WaitForAsync(Task until, Transaction transaction)
     {
         try
         {
-            await service.Repaired.CheckAsync(first.Key, first.Collection, service.Pages.Limits).WaitAsync(Token);
+            await until.WaitAsync(Token);
             return null;
         }
         catch (Exception exception)
@@ -380,7 +378,7 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
 
     private void Unlock()
     {
-        _lease?.Release();
+        Arbiter?.Release();
         _ticket?.Dispose();
         _ticket = null;
     }

@@ -28,7 +28,7 @@ internal abstract class PagedNames<TPart>(Pager pager, ReadOnlyMemory<byte> root
     public async ValueTask<(TPart Part, long Cursor)> ScanAsync(long cursor, int count)
     {
         HoldReturned(Math.Min(count, Count));
-        var (rows, next) = await Names.ScanAsync(cursor / RemoteValue.CursorBit == 1 ? 0 : cursor, count);
+        var (rows, next) = await Names.ScanAsync(cursor / ForeignCursorBit == 1 ? 0 : cursor, count);
         return (PartOf(rows), next);
     }
 

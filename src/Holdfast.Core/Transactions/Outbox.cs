@@ -1,3 +1,4 @@
+using Holdfast.Configuration;
 using Holdfast.Messaging;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
@@ -6,22 +7,19 @@ using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions;
 
-/// <content>
-/// The messages and key events of a transaction. An attempt only collects them, because it may run again. They take effect
-/// after its commit, so a subscriber that reads a key sees the change that the message tells of.
-/// </content>
-internal sealed partial class Transaction
+/// <summary>
+/// The messages and key events of one attempt. The attempt only collects them, because it may run again. They leave after its commit, so a
+/// subscriber that reads a key sees the change that the message tells of.
+/// </summary>
+internal sealed class Outbox(Transaction transaction, Runner runner)
 {
     private List<Message>? _messages;
     private IAudience? _audience;
 
     /// <summary>Whether a client has published one of the messages. Nobody waits for key events alone.</summary>
-    private bool _hasPublished;
+    public bool HasPublished { get; private set; }
 
-    /// <summary>Whether the commit only keeps a proxy from sending the messages twice. Its receipt must not say that they have left.</summary>
-    public bool OnlyPublishes { get; private set; }
-
-    private Broker Broker => service.Broker;
+    private Broker Broker => transaction.Service.Broker;
 
     /// <summary>Returns the number of receivers.</summary>
     public async ValueTask<long> PublishAsync(Topic channel, ReadOnlyMemory<byte> payload)
@@ -32,7 +30,7 @@ internal sealed partial class Transaction
         }
 
         Queue(new(channel.Copy(), payload.ToArray()));
-        _hasPublished = true;
+        HasPublished = true;
         return receivers;
     }
 
@@ -43,7 +41,7 @@ internal sealed partial class Transaction
     /// <summary>A <see cref="StoreFailedException"/> is a failure of the storage, so the transaction waits or ends.</summary>
     public async ValueTask<T> AskBrokerAsync<T>(Func<CancellationToken, ValueTask<T>> ask)
     {
-        return (await Calls.AskAsync(TryAsync, answer => answer.Result)).Value;
+        return (await runner.Calls.AskAsync(TryAsync, answer => answer.Result)).Value;
 
         async ValueTask<(WriteResult Result, T Value)> TryAsync(CancellationToken cancellationToken)
         {
@@ -59,40 +57,22 @@ internal sealed partial class Transaction
     }
 
     /// <summary>Call this after the commit. Returns an error if the transaction has done nothing but publish, and that may have failed.</summary>
-    public ValueTask<StorageError?> SendMessagesAsync() =>
-        _messages is not null && Broker.SendAsync(_messages) is var sending && _hasPublished ? AwaitSendAsync(sending) : default;
+    public ValueTask<StorageError?> SendAsync() =>
+        _messages is not null && Broker.SendAsync(_messages) is var sending && HasPublished ? AwaitSendAsync(sending) : default;
 
-    private async ValueTask<StorageError?> AwaitSendAsync(Task<WriteResult> sending)
+    public void QueueDelete(SessionKey key)
     {
-        await ((Task)sending.WaitAsync(runner.Client.Stopped)).ConfigureAwait(Continuations.Quietly);
-        var result = sending.IsCompleted ? await sending : StoreCalls.Stopped;
-
-        // After a commit, the client needs its replies more than an error. The broker tells the operator of the loss.
-        return result.Status == StoreStatus.Ok || (HasSentCommit && !OnlyPublishes) ? null : new(StoreOperation.Write, result);
-    }
-
-    private void NoteDelete(SessionKey key)
-    {
-        if (Broker.Events.Classes.SendsDel)
+        foreach (var message in Broker.Events.MessagesOfDelete(key))
         {
-            foreach (var message in Broker.Events.MessagesOfDelete(key))
-            {
-                Queue(message);
-            }
+            Queue(message);
         }
     }
 
-    private void Queue(Message message)
-    {
-        Hold(message.Size);
-        (_messages ??= []).Add(message);
-    }
-
     /// <summary>Each key that was missing, or that is replaced without a read, may have expired.</summary>
-    private async Task SendExpiredEventsAsync()
+    public async Task SendExpiredEventsAsync()
     {
         List<SessionKey> changed = [];
-        foreach (var slot in _slots.All.ToArray().Where(slot => slot is { IsUsed: true, Basis: null }))
+        foreach (var slot in transaction.UsedSlots().Where(slot => slot.Basis is null))
         {
             if (slot.Change == ChangeKind.Check && !slot.StaysMissing)
             {
@@ -108,5 +88,22 @@ internal sealed partial class Transaction
         await (changed.Count == 0 ? Task.CompletedTask : Broker.Events.Expiries.MeetAsync(changed, runner.Token)).ConfigureAwait(
             Continuations.Quietly
         );
+    }
+
+    private async ValueTask<StorageError?> AwaitSendAsync(Task<WriteResult> sending)
+    {
+        await ((Task)sending.WaitAsync(runner.Client.Stopped)).ConfigureAwait(Continuations.Quietly);
+        var result = sending.IsCompleted ? await sending : StoreCalls.Stopped;
+
+        // After a commit, the client needs its replies more than an error. The broker tells the operator of the loss.
+        return result.Status == StoreStatus.Ok || transaction is { HasSentCommit: true, OnlyPublishes: false }
+            ? null
+            : new(StoreOperation.Write, result);
+    }
+
+    private void Queue(Message message)
+    {
+        transaction.Hold(message.Size);
+        (_messages ??= []).Add(message);
     }
 }

@@ -1,15 +1,16 @@
 using Holdfast.Pages;
 using Holdfast.Sessions;
 using Holdfast.Threading;
+using Holdfast.Transactions.Running;
 
-namespace Holdfast.Transactions.Running;
+namespace Holdfast.Transactions.Paged;
 
 /// <summary>
 /// Makes other instances leave some paged collections alone for a moment. The last writer has their pages in its cache, and would
 /// otherwise win each race against another instance, and against a long read.
 /// </summary>
 /// <remarks>The lease only makes the race fair. Commits are correct without it, so it may expire or be lost at any time.</remarks>
-internal sealed class CollectionLease(SessionService service, Runner runner)
+internal sealed class CollectionLease(SessionService service, Runner runner) : IArbiter
 {
     /// <summary>The first conflict under the local lock can still come from a local write that was on its way.</summary>
     private const int LossesWithout = 2;
@@ -25,18 +26,20 @@ internal sealed class CollectionLease(SessionService service, Runner runner)
     private List<long> _held = [];
     private int _losses;
     private long _durationMs = ShortestMs;
-    private long _attemptBeganMs;
+    private long _attemptBeganMs = service.Store.NowMs;
     private long _endsAtMs;
 
     /// <summary>After its expiry, the entry of a lease may be that of another work.</summary>
     private List<long> Held => _held.Count == 0 || service.Store.NowMs < _endsAtMs ? _held : [];
 
-    /// <summary>For a conflict of a work that holds the local lock.</summary>
-    public void NoteLost(List<long> collections)
+    /// <summary>The ids of the collections that the present attempt has opened.</summary>
+    public List<long> Opened { get; } = [];
+
+    public void NoteLost()
     {
-        if (++_losses >= LossesWithout)
+        if (Opened.Count > 0 && ++_losses >= LossesWithout)
         {
-            _wanted = [.. collections.Distinct()];
+            _wanted = [.. Opened.Distinct()];
             _durationMs = Math.Clamp(AttemptsPerLease * (service.Store.NowMs - _attemptBeganMs), _durationMs, LongestMs);
         }
     }
@@ -47,8 +50,7 @@ internal sealed class CollectionLease(SessionService service, Runner runner)
 
     public void NoteCommitted(long collection) => _held.Remove(collection);
 
-    /// <exception cref="AttemptException">A read has failed.</exception>
-    public async ValueTask TakeIfNeededAsync()
+    public async ValueTask BeforeAttemptAsync()
     {
         _attemptBeganMs = service.Store.NowMs;
         if (_wanted.Count == 0)
@@ -66,7 +68,6 @@ internal sealed class CollectionLease(SessionService service, Runner runner)
         (_wanted, _attemptBeganMs) = ([], service.Store.NowMs);
     }
 
-    /// <summary>Does not wait for the store.</summary>
     public void Release()
     {
         foreach (var collection in Held)
