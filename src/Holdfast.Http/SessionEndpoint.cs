@@ -45,6 +45,7 @@ internal sealed class SessionEndpoint(
         long unsentBytes = 0;
         var status = 0;
         SessionKey key = default;
+        SessionValue? value = null;
         try
         {
             if (ThreadTurn.IsOver())
@@ -71,12 +72,13 @@ internal sealed class SessionEndpoint(
             else if (operation == Operation.Read)
             {
                 var read = await sessions.ReadAsync(key, context.RequestAborted);
-                using var value = read.Entry?.Value;
+                value = read.Entry?.Value;
                 status = read.Entry is { } entry
                     ? WriteValue(context, path, entry, ref unsentBytes)
                     : WriteProblem(context, path, ProblemDetails.For(read.Outcome));
                 if (life is { } renewed && status == StatusCodes.Status200OK)
                 {
+                    value = null; // the renewal disposes of it
                     renewal = sessions.RenewServedAsync(key, read.Entry!.Value, renewed);
                 }
             }
@@ -140,6 +142,7 @@ internal sealed class SessionEndpoint(
         }
         finally
         {
+            value?.Dispose();
             body.Release();
             var (hasFailed, took) = (status is >= StatusCodes.Status500InternalServerError or RequestMetrics.ClientGone, time.GetElapsedTime(started));
             metrics.Record(method, status, took);

@@ -149,6 +149,9 @@ internal sealed class KeySlot(SessionKey key)
         return isNew;
     }
 
+    /// <summary>Takes an answer whose value stays with the caller.</summary>
+    public void Borrow(Entry? entry) => (IsRead, Basis, ExpiresAtMs) = (true, entry, entry?.EndsAtMs ?? 0);
+
     /// <param name="hasConditions">Without them, the store could only repeat the read that the transaction has just made.</param>
     public Change ToChange(bool hasConditions)
     {

@@ -19,7 +19,7 @@ using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
 
-/// <summary>The store, and all that the requests of both listeners share. Each write of a client goes through a <see cref="Runner"/>.</summary>
+/// <summary>The store, and all that the requests of both listeners share. Each request of a client goes through a <see cref="Runner"/>.</summary>
 /// <remarks>A failure of the store is an outcome, and has been logged and counted.</remarks>
 /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
 internal sealed class SessionService(
@@ -123,28 +123,10 @@ internal sealed class SessionService(
     public static Rights FindMissingRights(Caller caller, Operation operation) =>
         operation == Operation.Flush ? FindMissingRights(caller, operation, []) : RightsFor(operation) & ~caller.Rights;
 
-    /// <summary>One call of the store, which is never repeated.</summary>
     /// <returns>An entry exactly if the outcome is <see cref="Outcome.Done"/>. Dispose of its value.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(SessionKey key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var read = Obstacle is { } obstacle ? EntryResult.Failed(obstacle) : await store.ReadAsync(key, cancellationToken);
-            if (read.Status is StoreStatus.Ok or StoreStatus.NotFound)
-            {
-                NoteServedRead?.Invoke();
-                Users.Note(key, KeyUse.OfRead(read), store.NowMs);
-            }
-
-            return (Failures.Judge(StoreOperation.Read, read.Result, key), read.Entry);
-        }
-        catch (Exception fault) when (fault is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
-        {
-            return (Failures.Faulted(StoreOperation.Read, fault, key.RequestId), null);
-        }
-    }
+    public ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
+        new SingleRequest.Read(this, key, cancellationToken).FetchAsync();
 
     /// <inheritdoc cref="SingleRequest.ServeAsync"/>
     /// <param name="ttl">Null for <c>default_ttl</c>.</param>
@@ -167,26 +149,26 @@ internal sealed class SessionService(
 
     /// <summary>Renews an entry that is being served, unless it was replaced since. A failure must not cost the client its value.</summary>
     /// <param name="key">Must stay valid until the task has completed.</param>
-    /// <param name="served">Its value may be disposed of as soon as the task is returned.</param>
-    public Task RenewServedAsync(SessionKey key, in Entry served, SessionTtl ttl) =>
-        ttl.IsMetBy(served.Value.TtlSecondsLeft)
-            ? Task.CompletedTask
-            : CommitOnceAsync(
-                    new(ChangeKind.Renew, key, Condition.SameValue) { Basis = served, EndsAtMs = ttl.EndFrom(store.NowMs) }
-                )
-                .AsTask();
+    /// <param name="served">This method disposes of its value.</param>
+    public async Task RenewServedAsync(SessionKey key, Entry served, SessionTtl ttl)
+    {
+        using var value = served.Value;
+        if (!ttl.IsMetBy(value.TtlSecondsLeft))
+        {
+            await new SingleRequest.Renew(this, key, served, ttl).ServeAsync();
+        }
+    }
 
-    /// <summary>One call of the store, for a change that cannot undo a logout: a renewal, or one of the service's own entries.</summary>
+    /// <summary>One call of the store, for one of Holdfast's own records. A failure counts as that of a request.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Outcome> CommitOnceAsync(Change change)
     {
-        Invariant.Check(change.Kind == ChangeKind.Renew || Databases.DatabaseOf(change.Key.Utf8.Span) is null);
+        Invariant.Check(Databases.DatabaseOf(change.Key.Utf8.Span) is null);
         try
         {
             var result = Obstacle ?? await store.CommitOneAsync(change, CancellationToken.None);
             if (result.Status == StoreStatus.Ok)
             {
-                Watches.NoteWritten(change.Key);
                 Interlocked.Increment(ref _commits);
             }
 

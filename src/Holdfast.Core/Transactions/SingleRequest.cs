@@ -8,15 +8,20 @@ using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
 
-/// <summary>A write, delete or flush that arrives by HTTP. It does not wait for the storage, and a client that leaves does not cancel it.</summary>
+/// <summary>A work that does not wait for the storage, such as an HTTP request. A client that leaves cancels only a read.</summary>
 internal abstract class SingleRequest : IWork, IRequester, IDisposable
 {
     private readonly Runner _runner;
 
-    private SingleRequest(SessionService service, long bytes = 0, ArrivalTime? arrival = null)
+    private SingleRequest(
+        SessionService service,
+        long bytes = 0,
+        ArrivalTime? arrival = null,
+        CancellationToken abandoned = default
+    )
     {
         (ArrivedAt, Bytes) = (arrival?.Latest ?? service.Time.GetTimestamp(), bytes);
-        _runner = new(service, service.ClientWithoutWait, this);
+        _runner = new(service, service.ClientWithoutWait, this) { Abandoned = abandoned };
         Transaction = new(service, bytes, _runner)
         {
             ArrivedAt = ArrivedAt,
@@ -75,6 +80,52 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
             _ => Outcome.Done,
         };
         return Outcome == Outcome.Done;
+    }
+
+    /// <summary>Leaves the value in the store's memory, so that the caller copies it only once, into the response.</summary>
+    public sealed class Read(SessionService service, SessionKey key, CancellationToken abandoned)
+        : SingleRequest(service, abandoned: abandoned)
+    {
+        private Entry? _entry;
+
+        /// <inheritdoc cref="SessionService.ReadAsync"/>
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+        public async ValueTask<(Outcome Outcome, Entry? Entry)> FetchAsync()
+        {
+            var outcome = await ServeAsync();
+            if (outcome is Outcome.Done or Outcome.Missing)
+            {
+                return (outcome, _entry);
+            }
+
+            _entry?.Value.Dispose();
+            _runner.Abandoned.ThrowIfCancellationRequested();
+            return (outcome, null);
+        }
+
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+        public override async ValueTask RunAsync()
+        {
+            Invariant.Check(_entry is null); // a single read meets no conflict
+            var slot = Transaction.SlotOf(key);
+            var read = await _runner.Calls.ReadAsync(key);
+            slot.Borrow(_entry = _runner.Calls.EntryOf(read, key));
+            (slot.IsLookedUp, slot.Misses, slot.Expired) = (true, _entry is null ? 1 : 0, read.Expired);
+            Outcome = _entry is null ? Outcome.Missing : Outcome.Done;
+        }
+    }
+
+    /// <summary>A work of its own, because the response to the read does not wait for it.</summary>
+    public sealed class Renew(SessionService service, SessionKey key, Entry served, SessionTtl ttl) : SingleRequest(service)
+    {
+        public override ValueTask RunAsync()
+        {
+            var slot = Transaction.SlotOf(key);
+            slot.Borrow(served);
+            Transaction.Renew(key, ttl.EndFrom(Transaction.NowMs), isOptional: true);
+            slot.Dependency = Dependency.Value; // another renewal is no conflict
+            return default;
+        }
     }
 
     public sealed class Write(

@@ -207,7 +207,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
     private bool IsTooLong(SessionKey key) => Databases.NameOf(key).Length > service.Limits.KeyBytes.Most;
 
-    private KeySlot SlotOf(SessionKey key)
+    public KeySlot SlotOf(SessionKey key)
     {
         if (_slots.Find(key) is not { } slot)
         {

@@ -26,6 +26,9 @@ internal readonly struct RunFailures(SessionService service, Runner runner)
         return exception switch
         {
             AttemptException ended => ended.Attempt,
+            OperationCanceledException when runner.Abandoned.IsCancellationRequested => new Attempt.Threw(
+                OperationException.StorageFailed(Outcome.Unavailable)
+            ),
             OperationCanceledException when runner.Token.IsCancellationRequested => new Attempt.Outage(lastCall),
             DamagedValueException damage => new Attempt.Refused(lastCall with { Result = WriteResult.Damaged(damage.Message) }),
             StoreFailedException failure => Attempt.Of(lastCall with { Result = failure.Result }),

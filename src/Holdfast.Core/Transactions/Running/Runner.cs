@@ -49,7 +49,10 @@ internal sealed class Runner(SessionService service, WaitingClient client, IWork
     public IArbiter? Arbiter { get; set; }
 
     /// <summary>For the calls of the store. The first attempt has only the store's own timeout.</summary>
-    public CancellationToken Token => _outage?.Token ?? client.Stopped;
+    public CancellationToken Token => _outage?.Token ?? (Abandoned.CanBeCanceled ? Abandoned : client.Stopped);
+
+    /// <summary>Ends a work whose client nothing stops. That is no failure of the storage.</summary>
+    public CancellationToken Abandoned { get; init; }
 
     /// <summary>Whether the work must not reach the storage any more.</summary>
     public bool IsStopped => client.HasGivenUp(work.ArrivedAt) || _outage is { Token.IsCancellationRequested: true };
