@@ -76,6 +76,10 @@ internal sealed class MoveRecord(IEntryStore store, Action<MoveState?> onRead) :
         var stored = record.Bytes is null ? null : Parse(record.Bytes);
         var known = HasGoneBack(stored) ? _current : stored;
         var next = change(known);
+
+        // A move only goes forward. Only one that still forwards can be forgotten.
+        Invariant.Check(known is not { HasSource: true } || (next?.Phase ?? MovePhase.Forwarding) >= known.Phase);
+        Invariant.Check(known is not { IsMovingOut: true } || !known.Out!.IsLaterThan(next?.Out));
         return ReferenceEquals(next, stored) ? (next, null)
             : next is null ? (next, record.Remove())
             : (next, record.Replace(JsonSerializer.SerializeToUtf8Bytes(next, MoveStateJson.Default.MoveState), endsAtMs: 0));

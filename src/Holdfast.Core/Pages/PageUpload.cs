@@ -24,7 +24,9 @@ internal sealed class PageUpload(long collection, IPageCalls calls)
         {
             EndsAtMs = calls.NowMs + TimeoutMs,
         };
-        await calls.UploadAsync([.. changes, keep]);
+        Change[] all = [.. changes, keep];
+        Invariant.Check(Array.Exists(all, change => RecordFamilies.PageOwner.Contains(change.Key)));
+        await calls.UploadAsync(all);
         _hasBegun = true;
     }
 }

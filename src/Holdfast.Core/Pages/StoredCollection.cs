@@ -61,6 +61,7 @@ internal sealed class StoredCollection : IPageSource
         for (var index = writes.Puts.Count - 1; index >= 0; index--)
         {
             var ((number, _), page) = writes.Puts[index];
+            Invariant.Check(number <= Value.Pager.LastNumber); // the sweeper looks no further
             changes.Add(ChangeOf(ChangeKind.Put, number) with { Value = new(cipher.Encrypt(number, page)) });
             if (index < MaxCachedWrite)
             {

@@ -11,9 +11,7 @@ namespace Holdfast.Transactions;
 /// <summary>A work that does not wait for the storage, such as an HTTP request. A client that leaves cancels only a read.</summary>
 internal abstract class SingleRequest : IWork, IRequester, IDisposable
 {
-    private readonly Runner _runner;
-
-    private SingleRequest(
+    protected SingleRequest(
         SessionService service,
         long bytes = 0,
         ArrivalTime? arrival = null,
@@ -21,8 +19,8 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
     )
     {
         (ArrivedAt, Bytes) = (arrival?.Latest ?? service.Time.GetTimestamp(), bytes);
-        _runner = new(service, service.ClientWithoutWait, this) { Abandoned = abandoned };
-        Transaction = new(service, bytes, _runner)
+        Runner = new(service, service.ClientWithoutWait, this) { Abandoned = abandoned };
+        Transaction = new(service, bytes, Runner)
         {
             ArrivedAt = ArrivedAt,
             Uncertainty = arrival?.Uncertainty ?? default,
@@ -43,6 +41,8 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
 
     public IEnumerable<SessionKey> WrittenKeys => [];
 
+    protected Runner Runner { get; }
+
     private Transaction Transaction { get; }
 
     private Outcome Outcome { get; set; }
@@ -52,7 +52,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
     public async ValueTask<Outcome> ServeAsync()
     {
         using var request = this;
-        var result = await _runner.RunAsync(Transaction);
+        var result = await Runner.RunAsync(Transaction);
         if (result is RunResult.Overtaken)
         {
             Transaction.Service.Tombstones.ReportRefused();
@@ -67,7 +67,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
 
     public void Dispose()
     {
-        _runner.Dispose();
+        Runner.Dispose();
         Transaction.Dispose();
     }
 
@@ -99,7 +99,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
             }
 
             _entry?.Value.Dispose();
-            _runner.Abandoned.ThrowIfCancellationRequested();
+            Runner.Abandoned.ThrowIfCancellationRequested();
             return (outcome, null);
         }
 
@@ -108,8 +108,8 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
         {
             Invariant.Check(_entry is null); // a single read meets no conflict
             var slot = Transaction.SlotOf(key);
-            var read = await _runner.Calls.ReadAsync(key);
-            slot.Borrow(_entry = _runner.Calls.EntryOf(read, key));
+            var read = await Runner.Calls.ReadAsync(key);
+            slot.Borrow(_entry = Runner.Calls.EntryOf(read, key));
             (slot.IsLookedUp, slot.Misses, slot.Expired) = (true, _entry is null ? 1 : 0, read.Expired);
             Outcome = _entry is null ? Outcome.Missing : Outcome.Done;
         }
@@ -141,7 +141,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
         {
             if (condition == Condition.Absent && !Transaction.Service.Store.Supports(key, Need.Conditions))
             {
-                _runner.Lock(key); // the commit needs the lock, and to take it later would repeat the read
+                Runner.Lock(key); // the commit needs the lock, and to take it later would repeat the read
             }
 
             if (await HoldsAsync(key, condition))

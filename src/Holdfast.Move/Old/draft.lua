@@ -1,15 +1,24 @@
 -- Writes a large collection of a move out in parts. They gather in a draft, which replaces the key in one step.
 -- The changes name the ledger, the draft with the next items, the claim, and the key with its end. The rest of ARGV has the step,
--- the key's name in the ledger, its version, and the text of the claim before and after this step. Draft.cs names the results.
+-- the key's name in the ledger, its version, the text of the claim before and after this step, and the number of items.
+-- Draft.cs names the results.
 -- The ledger has 'v' and the name for the version of a copy, as a negative score. It has each draft and claim with the score -inf.
 local ledger, draft, claim, target = changes[1].key, changes[2], changes[3].key, changes[4]
-local step, name, version, before, after = unpack(ARGV, rest, rest + 4)
+local step, name, version, before, after, items = unpack(ARGV, rest, rest + 5)
 local ttl_ms, take_over_ms = 600000, 5000
 
 local function discard(result)
   redis.call('UNLINK', draft.key, claim)
   redis.call('ZREM', ledger, draft.key, claim)
   return result
+end
+
+-- The count reveals a mirror that another client has edited, or has begun anew after an eviction.
+local function has_current_mirror()
+  local counters = { hash = 'HLEN', set = 'SCARD', zset = 'ZCARD', list = 'LLEN' }
+  local counter = counters[redis.call('TYPE', target.key).ok]
+  return counter and tonumber(redis.call('ZSCORE', ledger, 'v' .. name)) == tonumber(version)
+    and redis.pcall(counter, target.key) == tonumber(items)
 end
 
 local state = enter(changes[1])
@@ -26,10 +35,13 @@ if is_settled or step == 'Discard' then
 end
 
 if step == 'Begin' then
-  if not hands_over and tonumber(redis.call('ZSCORE', ledger, 'v' .. name)) == tonumber(version) and redis.call('EXISTS', target.key) == 1 then
+  if has_current_mirror() then
     if end_of(target.key) ~= tonumber(target.ends) then
       note_copy(ledger, name, target.ends)
       apply(target)
+    end
+    if hands_over then
+      note_handed_over(ledger, name, target.key, true)
     end
     return 'Done'
   end

@@ -39,6 +39,19 @@ internal sealed class CollectionReader(IEntryStore store, SessionKey key, PageLi
     /// <summary>Whether all parts are of one version.</summary>
     public bool IsExact { get; private set; } = true;
 
+    /// <summary>The number of items below a root. It reads no page.</summary>
+    public int CountOf(EntryKind kind, ReadOnlyMemory<byte> root)
+    {
+        try
+        {
+            return new StoredCollection(key, kind, root, new(new PageCalls(store), this, limits)).Value.Count;
+        }
+        catch (DamagedValueException)
+        {
+            throw Damaged();
+        }
+    }
+
     public async IAsyncEnumerable<CollectionValue> ReadAsync()
     {
         while (!IsComplete && await ReadPartAsync() is { } part)
@@ -120,7 +133,7 @@ internal sealed class CollectionReader(IEntryStore store, SessionKey key, PageLi
             }
         );
         Root = root with { Value = null!, Version = _cursor == 0 ? root.Version : Root.Version };
-        (_cursor, IsComplete, IsExact) = (next, next == 0, root.Version == Root.Version);
+        (_cursor, IsComplete, IsExact) = (next, next == 0, IsExact && root.Version == Root.Version);
         return part;
     }
 

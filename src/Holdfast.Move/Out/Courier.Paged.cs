@@ -82,7 +82,8 @@ internal sealed partial class Courier
         var handsOver = terms is not null;
         await CheckIfRepairedAsync(root);
         Draft draft = new(redis, ledger, root.Key, terms);
-        await draft.BeginAsync(root.Basis);
+        CollectionReader reader = new(store, root.Key, intake.Pages!) { IsFrozen = handsOver };
+        await draft.BeginAsync(root.Basis, reader.CountOf(root.EntryKind, root.Value.First));
         if (draft.State != DraftState.Open)
         {
             return draft.State;
@@ -91,7 +92,6 @@ internal sealed partial class Courier
         try
         {
             var items = 0;
-            CollectionReader reader = new(store, root.Key, intake.Pages!) { IsFrozen = handsOver };
             await foreach (var part in reader.ReadAsync().ReadAheadAsync().TakeWhile(_ => draft.State == DraftState.Open))
             {
                 redis.Copies.NoteCollection(items += part.Count);
@@ -100,7 +100,8 @@ internal sealed partial class Courier
 
             if (draft.State == DraftState.Open && reader.IsComplete && (reader.IsExact || !handsOver))
             {
-                await draft.PublishAsync(reader.Root);
+                // Parts of several versions must not pass for the first one, which a failover could bring back.
+                await draft.PublishAsync(reader.IsExact ? reader.Root : reader.Root with { Version = 0 });
             }
 
             return draft.State;

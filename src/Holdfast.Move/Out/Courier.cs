@@ -88,6 +88,7 @@ internal sealed partial class Courier(
         bool isForWrite = false
     )
     {
+        Invariant.Check(record.Current.Phase > DeparturePhase.Armed);
         List<SessionKey> held = [];
         List<(SessionKey Key, WriteResult Damage)> unreadable = [];
         await foreach (var (database, stored) in ReadAsync(keys, NoteDamage))

@@ -261,6 +261,7 @@ internal sealed class Departure : IAsyncDisposable
             await Task.Delay(s_armingPause, _context.Time, cancellationToken);
         }
 
+        Invariant.Check(_record.Current.Phase != DeparturePhase.Mirroring); // all instances look for the fence
         await _record.FenceAsync();
         await _record.HasSwitchedAsync();
     }

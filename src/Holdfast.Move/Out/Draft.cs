@@ -34,8 +34,8 @@ internal sealed class Draft(OldStore redis, Ledger ledger, SessionKey key, HandO
 
     public DraftState State { get; private set; }
 
-    /// <summary>A mirror of the version that Redis has already only sets the expiry.</summary>
-    public Task BeginAsync(Entry root) => SendAsync("Begin", root, part: null);
+    /// <summary>If Redis has a mirror of this version, that becomes the copy, and only gets the expiry.</summary>
+    public Task BeginAsync(Entry root, int items) => SendAsync("Begin", root, part: null, items);
 
     public Task AddAsync(CollectionValue part) => SendAsync(_steps == 1 ? "First" : "Add", default, part);
 
@@ -46,8 +46,9 @@ internal sealed class Draft(OldStore redis, Ledger ledger, SessionKey key, HandO
         await SendAsync("Discard", default, part: null).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>The claim counts the steps, so a Redis that has lost one refuses the next.</summary>
-    private async Task SendAsync(string step, Entry root, CollectionValue? part)
+    private async Task SendAsync(string step, Entry root, CollectionValue? part, int items = 0)
     {
+        Invariant.Check(State == DraftState.Open);
         var (draft, claim) = ($":{Convert.ToHexStringLower(_name)}", $":{Convert.ToHexStringLower(_name)}:claim");
         Change[] changes =
         [
@@ -73,6 +74,7 @@ internal sealed class Draft(OldStore redis, Ledger ledger, SessionKey key, HandO
                     ~(root.Version & VersionMask),
                     $"{_holder}/{_steps}",
                     $"{_holder}/{_steps + 1}",
+                    items,
                 ]
             )
         );

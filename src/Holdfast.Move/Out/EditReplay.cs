@@ -1,6 +1,9 @@
 using Holdfast.Move.Old;
+using Holdfast.Move.Remote;
 using Holdfast.Pages;
 using Holdfast.Sessions;
+using Holdfast.Telemetry;
+using Holdfast.Transactions;
 using Holdfast.Transactions.Running;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -9,39 +12,48 @@ namespace Holdfast.Move.Out;
 
 /// <summary>
 /// Repeats those forwarded edits of a large collection that can be logouts on the store's copy: removals by name, and new values of
-/// fields. A second hand-over then undoes none. Thread-safe.
+/// fields. A second hand-over then undoes none.
 /// </summary>
 /// <remarks>A Redis that loses the hand-over loses all other edits.</remarks>
-internal sealed class EditReplay(IEntryStore store)
+/// <param name="store">The engine's own. That of the service leads to Redis.</param>
+internal sealed class EditReplay(SessionService service, IEntryStore store, SessionKey key, List<OldStep> edits)
+    : SingleRequest(service)
 {
-    private const int MaxAttempts = 32;
+    /// <summary>The request that waits for the replay may hold the lock of the key itself. No key of a client begins with this byte.</summary>
+    private readonly SessionKey[] _lockName = [new((byte[])[0xFE, .. key.Utf8.Span])];
 
-    private readonly KeyLocks _locks = new();
+    /// <summary>The version of the root in the last attempt. If it is unchanged, a page that does not fit is damaged.</summary>
+    private long? _version;
 
-    /// <summary>Redis has the edits already, so a failure of the store fails no request. The engine reports it.</summary>
-    public async Task RunAsync(SessionKey key, IEnumerable<OldStep> edits)
+    /// <summary>Redis has the edits already, so a failure of the store fails no request. The runner reports it.</summary>
+    public static async Task ReplayAsync(IEntryStore store, SessionKey key, RemoteEntry edited)
     {
-        var logouts = edits.Where(edit => edit.Command is "HDEL" or "HSET" or "SREM" or "ZREM" or "LREM").ToList();
-        if (logouts.Count == 0)
+        var logouts = edited.Edits.Where(edit => edit.Command is "HDEL" or "HSET" or "SREM" or "ZREM" or "LREM").ToList();
+        if (logouts.Count > 0)
         {
-            return;
-        }
-
-        using KeyLocks.Ticket ticket = new(_locks, [key]);
-        await ticket.WhenGrantedAsync();
-        for (var (attempts, hasConflict) = (0, true); hasConflict && attempts < MaxAttempts; attempts++)
-        {
-            PageCalls calls = new(store);
-            try
-            {
-                hasConflict = (await CommitAsync(key, logouts, calls)).IsConflict();
-            }
-            catch (Exception failure) when (failure is StoreFailedException or DamagedValueException)
-            {
-                hasConflict = calls.HasMetStalePage;
-            }
+            using EditReplay replay = new(edited.Transaction.Service, store, key, logouts);
+            await replay.Runner.LockAsync(replay._lockName);
+            await replay.ServeAsync();
         }
     }
+
+    public override async ValueTask RunAsync()
+    {
+        var (calls, earlier) = (new PageCalls(store), _version);
+        try
+        {
+            if (await CommitAsync(calls) is { Status: not StoreStatus.Ok } result)
+            {
+                throw result.IsConflict() ? Conflict() : new(new Attempt.Refused(new(StoreOperation.Write, result, key)));
+            }
+        }
+        catch (StoreFailedException) when (calls.HasMetStalePage)
+        {
+            throw _version == earlier ? new DamagedValueException() : Conflict();
+        }
+    }
+
+    private AttemptException Conflict() => new(new Attempt.Conflict(_lockName));
 
     private static ValueTask<int> ApplyAsync(EntryValue value, OldStep edit)
     {
@@ -61,16 +73,16 @@ internal sealed class EditReplay(IEntryStore store)
         };
     }
 
-    private async Task<WriteResult> CommitAsync(SessionKey key, List<OldStep> edits, PageCalls calls)
+    private async Task<WriteResult> CommitAsync(PageCalls calls)
     {
-        var read = await store.ReadAsync(key, CancellationToken.None);
-        using var bytes = read.Entry?.Value;
-        if (read.Entry is not { Kind: not EntryKind.Bytes } entry)
+        var read = (await calls.ReadAsync([key]))[0];
+        using var bytes = read?.Value;
+        if (read is not { Kind: not EntryKind.Bytes } entry)
         {
             return WriteResult.Ok;
         }
 
-        await Task.Yield(); // an answer comes on a thread that serves clients
+        _version = entry.Version;
         StoredCollection? stored = entry.Kind.IsPaged()
             ? new(key, entry.Kind, entry.Value.ToMemory(), new(calls, IMemoryMeter.None, PageLimits.Default))
             : null;

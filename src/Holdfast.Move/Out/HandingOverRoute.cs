@@ -8,8 +8,6 @@ namespace Holdfast.Move.Out;
 /// <remarks>The store gets the changes of the keys that it has. So if Redis loses a hand-over, the second one undoes no logout.</remarks>
 internal sealed class HandingOverRoute(IEntryStore store, Courier courier, DepartureRecord record, ForwardingRoute redis) : IRoute
 {
-    private readonly EditReplay _replay = new(store);
-
     public RouteKind Kind => RouteKind.Forwarding;
 
     public OldStore Remote => redis.Remote;
@@ -71,7 +69,7 @@ internal sealed class HandingOverRoute(IEntryStore store, Courier courier, Depar
             await Task.WhenAll(
                 puts.Select(put =>
                     put.Edited is RemoteEntry remote
-                        ? _replay.RunAsync(put.Key, remote.Edits)
+                        ? EditReplay.ReplayAsync(store, put.Key, remote)
                         : store
                             .CommitAsync(
                                 new[] { put with { Condition = Condition.Present, Basis = default, LastCheck = null } },

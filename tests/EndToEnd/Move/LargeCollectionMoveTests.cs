@@ -73,6 +73,33 @@ public sealed class LargeCollectionMoveTests : IDisposable
     }
 
     [Fact]
+    public async Task The_hand_over_keeps_a_current_mirror_and_replaces_an_outdated_one()
+    {
+        await using var holdfast = await StartEmbeddedAsync(
+            _folder,
+            from: null,
+            s_tinyPages,
+            MovesOut.Listing(_folder),
+            HoldfastProcess.LongMoveTimeout
+        );
+        await new IndexedSite(100, 8).FillAsync(holdfast.Redis!);
+        using var redis = await RealRedis.StartAsync();
+        await holdfast.MoveOutAsync(redis);
+        await redis.Address.UntilReplyAsync(":4\r\n", "EXISTS h s z l");
+
+        // The list cannot be copied again, and the set not before the switch.
+        await redis.Address.AskAsync("ACL SETUSER default -rpush -sadd", "ZADD z 1 foreign");
+        await holdfast.Redis!.AskAsync("SREM s 00000001", "EXPIRE l 5000");
+        await holdfast.MoveAsync(75, "finish", "--wait", "0s");
+        await redis.Address.AskAsync("ACL SETUSER default +sadd");
+        await holdfast.FinishAsync();
+
+        Assert.Equal((99, 100), (await redis.Address.AskNumberAsync("SCARD s"), await redis.Address.AskNumberAsync("LLEN l")));
+        Assert.InRange(await redis.Address.AskNumberAsync("TTL l"), 4000, 5001);
+        Assert.Equal(100, await redis.Address.AskNumberAsync("ZCARD z"));
+    }
+
+    [Fact]
     public async Task The_mirror_follows_and_an_unlisted_index_is_handed_over_once()
     {
         await using var holdfast = await StartEmbeddedAsync(_folder, from: null, s_tinyPages, HoldfastProcess.LongMoveTimeout);

@@ -162,6 +162,8 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
 
         foreach (var slot in slots)
         {
+            Invariant.Check(slot.Change != ChangeKind.Renew || slot.Basis is not null);
+            Invariant.Check(slot.Change != ChangeKind.Delete || slot.DroppedBy is null); // only a write is ever dropped
             changes[count++] = slot.ToChange(service.Store.Supports(slot.Key, Need.Conditions));
         }
 

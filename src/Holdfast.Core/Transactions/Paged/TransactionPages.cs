@@ -53,6 +53,7 @@ internal sealed class TransactionPages(SessionService service, Runner runner, Tr
         {
             if (slot is { Paged: { } put, Stores: true })
             {
+                Invariant.Check(slot.Change == ChangeKind.Put); // pages never go without their root
                 changes.AddRange(put.Changes);
             }
 

@@ -1,3 +1,5 @@
+using Holdfast.Sessions;
+
 namespace Holdfast.Values.Paging;
 
 /// <summary>Loads the pages of one collection for one transaction, counts their memory, and collects the edited pages for the commit.</summary>
@@ -113,6 +115,7 @@ internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits l
         Array.ForEach(tops, top => AddEditedBelow(top, edited));
         foreach (var page in edited)
         {
+            Invariant.Check(page.IsLoaded);
             page.Lineage ??= stamp & PageFormat.MaxLineage;
             var bytes = PageFormat.Encode(page, stamp);
             page.Unload(); // the bytes take the place of the content in the budget
