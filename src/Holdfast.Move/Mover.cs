@@ -64,6 +64,9 @@ internal sealed class Mover : IAsyncDisposable
     /// <inheritdoc cref="MoveContext.ReadInstances"/>
     public Func<IReadOnlyList<(string Id, string Name)>> ReadInstances { get; set; } = static () => [];
 
+    /// <inheritdoc cref="Departures.Begun"/>
+    public Task MoveOutBegun => _departures.Begun;
+
     /// <inheritdoc cref="RouteChoice.SwitchedOut"/>
     public Task SwitchedOut => _routes.SwitchedOut;
 
@@ -102,9 +105,15 @@ internal sealed class Mover : IAsyncDisposable
         return MoveReport.Describe(move, _old?.Url, Health.Reason ?? copyProblem, _time.GetUtcNow());
     }
 
-    /// <summary>They last as long as the service.</summary>
+    /// <summary>Without <c>move.from</c>, one loop only watches for a move that another instance begins.</summary>
     public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
-        [("move", WatchAsync), ("copy", CopyAsync), ("old primary", FollowSentinelsAsync), .. _departures.Loops()];
+        _old is null
+            ? [("move", WatchAsync)]
+            : [("move", WatchAsync), ("copy", CopyAsync), ("old primary", FollowSentinelsAsync)];
+
+    /// <summary>Start them after <see cref="MoveOutBegun"/>.</summary>
+    public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> LoopsOfMoveOut(Broker broker) =>
+        [.. _departures.Loops(), ("new bus", stopping => broker.FollowMoveOutAsync(SwitchedOut, stopping))];
 
     /// <inheritdoc cref="Departures.BeginAsync"/>
     public Task MoveOutAsync(string secretUrl, bool replaces, CancellationToken cancellationToken) =>
@@ -153,7 +162,8 @@ internal sealed class Mover : IAsyncDisposable
     /// <summary>Copies whenever the state asks for it, until the service stops.</summary>
     public async Task CopyAsync(CancellationToken stopping)
     {
-        while (_copier is not null)
+        Invariant.Check(_copier is not null);
+        while (true)
         {
             try
             {
@@ -176,8 +186,6 @@ internal sealed class Mover : IAsyncDisposable
 
             await Task.Delay(s_shortInterval, _time, stopping);
         }
-
-        await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping);
     }
 
     /// <summary>Makes the new store the truth for all instances, if it is not yet. The copy follows by itself.</summary>

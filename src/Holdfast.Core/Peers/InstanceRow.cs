@@ -19,6 +19,9 @@ internal sealed record InstanceRow(
     IReadOnlyDictionary<string, string> Settings
 )
 {
+    public const string PagesFormat = "pages";
+    public const string HistoryFormat = "history";
+
     public const string DatabasesSetting = "redis.databases";
     public const string PagesSetting = "redis.page_bytes";
     public const string SecretSetting = "listing.key_file";
@@ -26,6 +29,13 @@ internal sealed record InstanceRow(
 
     /// <summary>Ends the name of a secret's second digest, which ignores line ends as its cipher does. Version 0.4 lacks it.</summary>
     public const string AsText = " as text";
+
+    /// <summary>The <see cref="Formats"/> of this release. Add each new kind of entry, and write it only when all peers list it.</summary>
+    public static IReadOnlyList<string> OwnFormats { get; } = [PagesFormat, HistoryFormat];
+
+    /// <summary>The kinds of entries that the instance reads and maintains.</summary>
+    /// <remarks>Null up to version 0.5. Such a peer also drops it from all rows, until their owners renew them.</remarks>
+    public IReadOnlyList<string>? Formats { get; init; }
 
     /// <summary>When the instance last renewed the row, by the store's clock.</summary>
     public long NotedMs { get; init; }
@@ -36,11 +46,11 @@ internal sealed record InstanceRow(
 
     /// <summary>False for version 0.4, whose deletes leave no record.</summary>
     [JsonIgnore]
-    public bool KeepsHistory => Settings.ContainsKey("sessions.history");
+    public bool KeepsHistory => Formats?.Contains(HistoryFormat) ?? Settings.ContainsKey("sessions.history");
 
     /// <summary>False for version 0.4, which takes a paged collection for damaged.</summary>
     [JsonIgnore]
-    public bool ReadsPages => Settings.ContainsKey(PagesSetting);
+    public bool ReadsPages => Formats?.Contains(PagesFormat) ?? Settings.ContainsKey(PagesSetting);
 
     /// <summary>An instance of another version may not tell all settings. Version 0.4 always has 16 databases.</summary>
     public bool AgreesWith(InstanceRow other, string setting) =>

@@ -24,6 +24,9 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
     /// <summary>Null without a move out.</summary>
     public Departure? Current => _current.Task is { IsCompleted: true, Result: var departure } ? departure : null;
 
+    /// <summary>Completes once a move out is under way.</summary>
+    public Task Begun => _current.Task;
+
     /// <summary>Why the copy waits.</summary>
     public string? Problem =>
         _unusable

@@ -15,7 +15,6 @@ using Holdfast.Peers;
 using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
-using Holdfast.Telemetry.Logging;
 
 namespace Holdfast.Hosting;
 
@@ -29,14 +28,10 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private readonly IEngine _engine;
     private readonly TimeProvider _time;
     private readonly IReadOnlyList<AdminEndpoint> _adminEndpoints;
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly RecentEvents _events;
-    private readonly ConsoleLogWriter _logQueue;
-    private readonly ConsoleLoggerProvider _log;
     private readonly FileWatch _files;
     private readonly AccessControl? _access;
     private readonly KestrelConfiguration _kestrel;
-    private readonly WebApplication _app;
+    private readonly ServerHost _host;
     private readonly ILogger _logger;
     private readonly DateTimeOffset _started;
     private readonly Depooling _depooling;
@@ -49,7 +44,6 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private PeerWatch? _peers;
     private NameUpkeep? _names;
     private SelfReport? _report;
-    private Task _background = Task.CompletedTask;
 
     /// <param name="engine">Opens the store, once at start. <see cref="StartAsync"/> does not catch its exceptions. The
     /// server closes the store.</param>
@@ -65,15 +59,12 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _engine = engine;
         _time = time;
         _adminEndpoints = adminEndpoints ?? [];
-        _events = new RecentEvents(time);
-        _logQueue = new ConsoleLogWriter(logOutput, time);
-        _log = WebHostSetup.CreateLog(options.Service, _logQueue, time);
         _files = new FileWatch(time);
         WatchFiles();
         _access = AccessControl.Create(options.Access, time);
         _kestrel = new KestrelConfiguration(options, time);
-        _app = WebHostSetup.Build(options, _kestrel, _log, _events, () => _logger!);
-        _logger = _app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Holdfast");
+        _host = new ServerHost(options, _kestrel, time, logOutput);
+        _logger = _host.Logger;
         _started = time.GetUtcNow();
         _depooling = new Depooling(Path.Combine(options.Admin.StateFolder, $"holdfast-depooled-{options.Service.ListenPort}"));
         _health = new ServiceHealth(options.RequireBackend, _depooling, time, _logger);
@@ -112,23 +103,18 @@ internal sealed class HoldfastServer : IAsyncDisposable
     /// </remarks>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        OpenFileLimit.Apply(_options.Limits, _logger);
-        OpenFileLimit.LoadAssemblies();
-        _app.Run(_gate.HandleAsync);
-        await _app.StartAsync(cancellationToken);
+        await _host.StartAsync(_gate.HandleAsync, filesPerConnection: 1, cancellationToken);
         _kestrel.Problems.ForEach(_logger.NoAdminListener);
-        InheritedSockets.FindUnused(_kestrel.EndPoints).ToList().ForEach(unused => _logger.UnusedSocket(unused.ToString()!));
         if (_depooling.Current is { } depooled)
         {
             _logger.Depooled(depooled.Reason);
         }
 
-        var meters = _app.Services.GetRequiredService<IMeterFactory>();
-        _store = _engine.Open(_app.Services.GetRequiredService<ILoggerFactory>(), meters);
+        var meters = _host.Meters;
+        _store = _engine.Open(_host.Loggers, meters);
         _kestrel.SocketOpened = () => AdminSocket.Note(_kestrel.SocketPath, _engine.Capabilities.DataFolder, _logger);
         _kestrel.SocketOpened();
-        ServiceMetrics.Register(meters, _health, _log, _kestrel.Certificate, _engine.Capabilities.ReadExpiries);
-        BackgroundLoops loops = new(meters, _time, _logger);
+        ServiceMetrics.Register(meters, _health, _host.Log, _kestrel.Certificate, _engine.Capabilities.ReadExpiries);
 
         _options.Move.ReadPassword = _options.ReaderOf("move.password");
         _options.Move.ReadSentinelPassword = _options.ReaderOf("move.sentinel_password");
@@ -136,12 +122,12 @@ internal sealed class HoldfastServer : IAsyncDisposable
         var intake = Intake.Of(_options.Limits, _options.Redis, _store.WhyUnsupported) with { WhyNoNewPages = () => pages!.WhyNoNewPages };
         var mover = _mover = new Mover(_options.Move, intake, _store, _time, _logger);
         _health.Probe.ReadMove = () => mover.Health;
-        _health.Probe.Use(_store, _stopping.Token);
+        _health.Probe.Use(_store, _host.Stopping);
         _endpoints.Peers = _peers = _engine.Capabilities.IsShared ? WatchPeers(mover.Store, meters) : null;
         mover.ReadInstances = () =>
             [.. from peer in _peers?.Read() ?? [] select (peer.Row.Id, $"{peer.Row.Machine} ({peer.Row.Address})")];
         _names = NameUpkeep.For(_store.Capabilities, () => _peers is null ? [] : _peers.ReadRows(), _time, _logger);
-        var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _stopping.Token);
+        var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _host.Stopping);
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background);
         pages = doors.Sessions.Pages;
         doors.Sessions.Users.HadPeerSince = sinceMs => _peers?.HadPeerSince(sinceMs) is true;
@@ -159,30 +145,12 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _kestrel.ServeRedis(doors.Redis);
         _kestrel.Redis.OpenSentinel(_health.WantsClientsAsync, doors.Sessions.Refusals, _logger);
         _gate.Open(router.HandleAsync);
-        StoredSockets.Current?.HandOver(_logger);
+        _host.NoteServing(_kestrel.EndPoints);
         _logger.Serving(
             _options.Service.ServesHttp ? $"{Address}{_options.Service.BaseUri.TrimStart('/')}" : Address.OriginalString,
             string.Join(' ', new[] { _kestrel.HttpAddress, AdminAddress }.OfType<Uri>().Concat(RedisAddresses).Concat(HttpAddresses.Skip(1))));
         AccessControl.LogCallers(_access, _kestrel.SessionEndPoints, _logger);
-        (string Name, Func<CancellationToken, Task> RunAsync)[] background =
-        [
-            .. mover.Loops(),
-            ("new bus", stopping => doors.Broker.FollowMoveOutAsync(mover.SwitchedOut, stopping)),
-            ("readiness", _health.WatchAsync),
-            ("metrics", stopping => SumUpAsync(doors.Metrics, stopping)),
-            ("history", history.RunAsync),
-            ("files", _files.RunAsync),
-            ("connections", doors.RedisConnections.WatchAsync),
-            ("tombstones", doors.Sessions.Tombstones.Unsaved.RunAsync),
-            .. doors.Broker.Loops(),
-            .. doors.Sessions.Users.Loops(),
-            .. _peers?.Loops() ?? [],
-            .. _names?.Loops() ?? [],
-            .. sweeper?.Loops(meters) ?? [],
-            .. StoreChecks(_store, meters),
-            .. BackupLoop(),
-        ];
-        _background = Task.WhenAll(background.Select(loop => loops.RunAsync(loop.Name, loop.RunAsync, _stopping.Token)));
+        StartBackgroundTasks(_store, mover, doors, history, sweeper);
     }
 
     /// <summary>Waits up to one second until the storage can serve. Returns the reason if it cannot, or else null.</summary>
@@ -228,58 +196,60 @@ internal sealed class HoldfastServer : IAsyncDisposable
     /// <param name="forceStop">Ends the drain and aborts running requests.</param>
     public async Task LeaveAsync(bool drain, CancellationToken forceStop)
     {
-        if (_health.BeginDraining() && drain && _options.Shutdown.Drain > TimeSpan.Zero)
+        if (_health.BeginDraining() && drain)
         {
-            _kestrel.BeginDraining();
-            _gate.BeginDraining();
-            _engine.Capabilities.PrepareToStop?.Invoke(_options.Shutdown.Drain);
-            _logger.Draining(_options.Shutdown.Drain.TotalSeconds);
-            await Task.Delay(_options.Shutdown.Drain, _time, forceStop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _host.DrainAsync(BeginDrain, forceStop);
         }
 
-        await StopAsync(forceStop);
+        await _host.StopAsync(CloseStoreAsync, forceStop);
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        _health.BeginDraining();
-        await StopAsync(CancellationToken.None);
-        await _app.DisposeAsync();
+        await LeaveAsync(drain: false, CancellationToken.None);
+        await _host.DisposeAsync();
         _kestrel.CloseUnused();
         _peers?.Dispose();
-        _stopping.Dispose();
     }
 
-    private async Task StopAsync(CancellationToken forceStop)
+    /// <summary>All background tasks of an instance. Each name is a label of <c>holdfast_background_failures_total</c>.</summary>
+    /// <param name="store">The engine's own, which has Holdfast's records in each phase of a move.</param>
+    private void StartBackgroundTasks(IEntryStore store, Mover mover, Doors doors, StatusHistory history, PageSweeper? sweeper)
     {
-        if (_stopping.IsCancellationRequested)
-        {
-            return;
-        }
+        _host.Run(mover.Loops());
+        _host.Run(mover.LoopsOfMoveOut(doors.Broker), after: mover.MoveOutBegun);
+        _host.Run("readiness", _health.WatchAsync);
+        _host.Repeat("metrics", TimeSpan.FromSeconds(1), doors.Metrics.Flush);
+        _host.Run("history", history.RunAsync);
+        _host.Run("files", _files.RunAsync);
+        _host.Run("connections", doors.RedisConnections.WatchAsync);
+        _host.Repeat("tombstones", TimeSpan.FromSeconds(1), doors.Sessions.Tombstones.Unsaved.SaveAsync);
+        _host.Run(doors.Broker.Loops());
+        _host.Run(doors.Sessions.Users.Loops());
+        _host.Run(_peers?.Loops() ?? []);
+        _host.Run(_names?.Loops() ?? []);
+        _host.Run(sweeper?.Loops(_host.Meters) ?? []);
+        _host.Run(StoreChecks(store, _host.Meters));
+        _host.Run(BackupLoop());
+    }
 
-        if (_store is not null)
-        {
-            _logger.Stopping(_options.Shutdown.Timeout.TotalSeconds);
-        }
+    private void BeginDrain()
+    {
+        _kestrel.BeginDraining();
+        _gate.BeginDraining();
+        _engine.Capabilities.PrepareToStop?.Invoke(_options.Shutdown.Drain);
+    }
 
-        using var patience = new CancellationTokenSource(_options.Shutdown.Timeout, _time);
-        using var cut = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, forceStop);
-        await _app.StopAsync(cut.Token);
-        await _stopping.CancelAsync();
-        await _background;
+    private async Task CloseStoreAsync()
+    {
         await (_report?.FindingId ?? Task.CompletedTask);
         await (_peers?.SignOffAsync() ?? Task.CompletedTask);
-        await OtlpExport.ShutdownAsync(_app.Services); // the last export reads the store's metrics, so the store must still be open
         await (_mover?.DisposeAsync() ?? default);
         if (_store is not null)
         {
             await _engine.CloseAsync();
-            _logger.Stopped();
         }
-
-        _log.Dispose();
-        await _logQueue.DisposeAsync();
     }
 
     private void WatchFiles()
@@ -308,7 +278,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private PeerWatch WatchPeers(IEntryStore entries, IMeterFactory meters)
     {
         var own = OwnRow.Create(_options, _kestrel.EndPointForPeers, _kestrel.AdminEndPoint, _started);
-        _health.Probe.ReadForPool(_options.Move.From is null ? null : new(entries, Mover.ProbeKey, _time, _stopping.Token));
+        _health.Probe.ReadForPool(_options.Move.From is null ? null : new(entries, Mover.ProbeKey, _time, _host.Stopping));
         return new PeerWatch(own, _options.LeavesPool, entries, _health, meters, _time, _logger);
     }
 
@@ -370,26 +340,15 @@ internal sealed class HoldfastServer : IAsyncDisposable
         InstanceGuard instanceGuard = new(Address, _kestrel.HttpAddress?.Port ?? _options.Service.ListenPort, _engine.Capabilities.DataFolder?.Folder);
         var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions, mover)).Concat(MoveEndpoints.Create(mover))
             .Append(ExpireUnlistedEndpoint.Create(doors.Sessions, () => (mover.SwitchedOut.IsCompleted ? _store! : mover.Store).Capabilities, _names));
-        return endpoints.Concat(PageEndpoints.Create(StatusEndpoints.StatusPath, history, _events)).Select(instanceGuard.Protect).Select(guard.Protect);
+        return endpoints.Concat(PageEndpoints.Create(StatusEndpoints.StatusPath, history, _host.Events)).Select(instanceGuard.Protect).Select(guard.Protect);
     }
 
     private Dictionary<string, RequestDelegate> Operators(SessionCounter sessions) => new()
     {
         ["/healthz"] = _endpoints.HealthAsync,
         ["/readyz"] = _endpoints.ReadyAsync,
-        ["/metrics"] = SessionMetrics.CountBefore(ScrapeEndpoint.Create(_app.Services, context => _kestrel.IsAdmin(context)), sessions),
+        ["/metrics"] = SessionMetrics.CountBefore(ScrapeEndpoint.Create(_host.Services, context => _kestrel.IsAdmin(context)), sessions),
         ["/openapi"] = _endpoints.DescriptionAsync,
         ["/openapi.json"] = _endpoints.DescriptionAsJsonAsync,
     };
-
-    /// <summary>Logs how many repeated lines were suppressed, and records the request durations, once a second.</summary>
-    private async Task SumUpAsync(RequestMetrics metrics, CancellationToken stopping)
-    {
-        using var second = new PeriodicTimer(TimeSpan.FromSeconds(1), _time);
-        while (await second.WaitForNextTickAsync(stopping))
-        {
-            _log.Summarise();
-            metrics.Flush();
-        }
-    }
 }

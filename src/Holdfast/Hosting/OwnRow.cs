@@ -47,7 +47,10 @@ internal static class OwnRow
             BuildInfo.Version,
             started,
             DigestSettings(options)
-        );
+        )
+        {
+            Formats = InstanceRow.OwnFormats,
+        };
     }
 
     /// <summary>Digests, because the storage need not learn the values.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Admin;
@@ -9,7 +8,6 @@ using Holdfast.Proxy;
 using Holdfast.Proxy.Links;
 using Holdfast.Redis.Commands;
 using Holdfast.Telemetry;
-using Holdfast.Telemetry.Logging;
 
 namespace Holdfast.Proxying;
 
@@ -21,14 +19,9 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly FileWatch _files;
     private readonly SocketNetwork _network;
     private readonly ProxyListeners _listeners;
-    private readonly ConsoleLogWriter _logQueue;
-    private readonly ConsoleLoggerProvider _log;
-    private readonly RecentEvents _events;
-    private readonly WebApplication _app;
+    private readonly ServerHost _host;
     private readonly ILogger _logger;
-    private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource<RequestDelegate> _admin = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task _background = Task.CompletedTask;
     private volatile (string Setting, DateTime Expiry)[] _linkExpiries;
     private volatile bool _isDraining;
 
@@ -42,11 +35,8 @@ internal sealed class ProxyServer : IAsyncDisposable
         _network = new SocketNetwork(options.Proxy);
         _linkExpiries = ReadLinkExpiries(options.Proxy);
         _listeners = new ProxyListeners(options, time);
-        _logQueue = new ConsoleLogWriter(logOutput, time);
-        _log = WebHostSetup.CreateLog(options.Service, _logQueue, time);
-        _events = new RecentEvents(time);
-        _app = WebHostSetup.Build(options, _listeners, _log, _events, () => _logger!);
-        _logger = _app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Holdfast");
+        _host = new ServerHost(options, _listeners, time, logOutput);
+        _logger = _host.Logger;
     }
 
     /// <inheritdoc cref="RedisListeners.Addresses"/>
@@ -61,10 +51,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     /// <summary>Binds the ports, and serves. It does not wait for the instances: commands do.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        OpenFileLimit.Apply(_options.Limits, _logger, filesPerConnection: 2);
-        OpenFileLimit.LoadAssemblies();
-        _app.Run(async context => await (await _admin.Task)(context));
-        await _app.StartAsync(cancellationToken);
+        await _host.StartAsync(async context => await (await _admin.Task)(context), filesPerConnection: 2, cancellationToken);
         if (_listeners.AdminProblem is { } problem)
         {
             _logger.ProxyWarning(
@@ -72,8 +59,7 @@ internal sealed class ProxyServer : IAsyncDisposable
             );
         }
 
-        InheritedSockets.FindUnused(_listeners.EndPoints).ToList().ForEach(unused => _logger.UnusedSocket(unused.ToString()!));
-        var (meters, started) = (_app.Services.GetRequiredService<IMeterFactory>(), _time.GetUtcNow());
+        var (meters, started) = (_host.Meters, _time.GetUtcNow());
         ProxyServices services = new(
             _options.Proxy,
             _options.Redis,
@@ -84,41 +70,37 @@ internal sealed class ProxyServer : IAsyncDisposable
             _time,
             _logger
         );
-        ServiceMetrics.RegisterProcess(meters, _log, () => _linkExpiries.Concat(_listeners.Certificate?.Expiries ?? []));
+        ServiceMetrics.RegisterProcess(meters, _host.Log, () => _linkExpiries.Concat(_listeners.Certificate?.Expiries ?? []));
         List<string> addresses = [.. Addresses.Select(address => address.OriginalString)];
         _listeners.Serve(services);
         _listeners.ForClients.OpenSentinel(() => new(true), services.Refusals, _logger); // without an instance, commands wait here
         var history = ProxyHistory.Create(services);
         ProxyEndpoints endpoints = new(
             _options.Admin.ListenAddress,
-            ScrapeEndpoint.Create(_app.Services, isAdmin: _ => true),
+            ScrapeEndpoint.Create(_host.Services, isAdmin: _ => true),
             () =>
                 ProxyStatus.Read(services, addresses, started, _listeners.FindLockout(), _files.Findings) with
                 {
                     Ports = _listeners.ForClients.ReadUsage(),
                 },
-            PageEndpoints.Create(ProxyStatus.Path, history, _events),
+            PageEndpoints.Create(ProxyStatus.Path, history, _host.Events),
             () => _isDraining
         );
         _admin.SetResult(endpoints.HandleAsync);
-        StoredSockets.Current?.HandOver(_logger);
-        _ = ServiceManager.Find()?.NotifyReady(); // HandOver logs a manager that cannot be reached
+        _host.NoteServing(_listeners.EndPoints);
+        _ = ServiceManager.Find()?.NotifyReady(); // NoteServing logs a manager that cannot be reached
         _logger.Proxying(
             string.Join(" and ", addresses),
             string.Join(", ", _options.Proxy.To),
             string.Join(' ', [.. addresses, AdminAddress]).Trim()
         );
 
-        BackgroundLoops loops = new(meters, _time, _logger);
-        _background = Task.WhenAll(
-            loops.RunAsync("instances", services.Pool.RunAsync, _stopping.Token),
-            loops.RunAsync("connections", services.WatchAsync, _stopping.Token),
-            loops.RunAsync("fences", services.Abandoned.RunAsync, _stopping.Token),
-            loops.RunAsync("files", _files.RunAsync, _stopping.Token),
-            loops.RunAsync("history", history.RunAsync, _stopping.Token),
-            loops.RunAsync("memory", stopping => MemoryReturn.RunAsync(_time, stopping), _stopping.Token),
-            loops.RunAsync("log", SumUpAsync, _stopping.Token)
-        );
+        _host.Run("instances", services.Pool.RunAsync);
+        _host.Run("connections", services.WatchAsync);
+        _host.Run("fences", services.Abandoned.RunAsync);
+        _host.Run("files", _files.RunAsync);
+        _host.Run("history", history.RunAsync);
+        _host.Run("memory", stopping => MemoryReturn.RunAsync(_time, stopping));
     }
 
     /// <summary>Reads the certificates again. After an error, the old ones stay in use.</summary>
@@ -134,27 +116,15 @@ internal sealed class ProxyServer : IAsyncDisposable
     public async Task LeaveAsync(bool drain, CancellationToken forceStop)
     {
         _isDraining = true;
-        if (drain && _options.Shutdown.Drain > TimeSpan.Zero)
+        if (drain)
         {
-            _logger.Draining(_options.Shutdown.Drain.TotalSeconds);
-            await Task.Delay(_options.Shutdown.Drain, _time, forceStop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _host.DrainAsync(begin: null, forceStop);
         }
 
-        _logger.Stopping(_options.Shutdown.Timeout.TotalSeconds);
-        await StopAsync(forceStop);
-        _logger.Stopped();
+        await _host.StopAsync(close: null, forceStop);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync(CancellationToken.None);
-        await OtlpExport.ShutdownAsync(_app.Services);
-        _log.Dispose();
-        await _logQueue.DisposeAsync();
-        await _app.DisposeAsync();
-        _events.Dispose();
-        _stopping.Dispose();
-    }
+    public ValueTask DisposeAsync() => _host.DisposeAsync();
 
     /// <summary>When the certificates of <c>proxy.tls</c> expire, by setting.</summary>
     private static (string Setting, DateTime Expiry)[] ReadLinkExpiries(ProxyOptions proxy)
@@ -191,27 +161,5 @@ internal sealed class ProxyServer : IAsyncDisposable
     {
         _network.Reload();
         _linkExpiries = ReadLinkExpiries(_options.Proxy);
-    }
-
-    private async Task StopAsync(CancellationToken forceStop)
-    {
-        if (!_stopping.IsCancellationRequested)
-        {
-            using CancellationTokenSource timeout = new(_options.Shutdown.Timeout, _time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, forceStop);
-            await _app.StopAsync(either.Token);
-            await _stopping.CancelAsync();
-            await _background;
-        }
-    }
-
-    /// <summary>Logs how many repeated lines were suppressed, once a second.</summary>
-    private async Task SumUpAsync(CancellationToken stopping)
-    {
-        while (true)
-        {
-            await Task.Delay(TimeSpan.FromSeconds(1), _time, stopping);
-            _log.Summarise();
-        }
     }
 }

@@ -29,7 +29,7 @@ internal sealed class Tombstones
         _finalPrefixes = [.. options.FinalLogout.Prefixes.Select(prefix => Encoding.UTF8.GetBytes(prefix))];
         (FinalTtl, _hasRedisClients) = (options.FinalLogout.Time, options.Redis.HasListener);
         (_store, _logger, _afterFinalLine, _missingLine) = (store, logger, new(time), new(time));
-        Unsaved = new(store, time);
+        Unsaved = new(store);
         var meter = meters.Create(RequestMetrics.MeterName);
         _afterFinal = meter.CreateCounter<long>(
             "holdfast_logout_dropped_writes_total",

@@ -6,12 +6,10 @@ namespace Holdfast.Transactions.Logouts;
 
 /// <summary>Keeps the final tombstones that a full disk has refused, and stores them when it has room. Thread-safe.</summary>
 /// <remarks>PostgreSQL and Cassandra have no reserve. While a tombstone does not fit, a late write through another instance hardly does.</remarks>
-internal sealed class UnsavedTombstones(IEntryStore store, TimeProvider time)
+internal sealed class UnsavedTombstones(IEntryStore store)
 {
     private const int MaxCount = 100_000;
     private const int PerCommit = 100;
-
-    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
     private readonly RecordStore _records = new(store);
     private readonly ConcurrentDictionary<SessionKey, long> _expiriesMs = [];
@@ -28,15 +26,6 @@ internal sealed class UnsavedTombstones(IEntryStore store, TimeProvider time)
         _expiriesMs.TryGetValue(tombstone, out var expiresAtMs) && expiresAtMs > store.NowMs;
 
     public void Remove(SessionKey tombstone) => _expiriesMs.TryRemove(tombstone, out _);
-
-    public async Task RunAsync(CancellationToken stopping)
-    {
-        while (true)
-        {
-            await Task.Delay(s_interval, time, stopping);
-            await SaveAsync(stopping);
-        }
-    }
 
     /// <summary>After a failure, the rest stays for the next call.</summary>
     public async Task SaveAsync(CancellationToken cancellationToken)
