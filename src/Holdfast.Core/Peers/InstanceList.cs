@@ -11,6 +11,7 @@ internal sealed class InstanceList(IEntryStore store)
     public const int MaxRows = 256;
     public const long ForgetAfterMs = 10 * TimeSpan.MillisecondsPerMinute;
 
+    private const int RemovalAttempts = 8;
     private const long RenewAfterMs = 30_000;
     private const long OutdatedAfterMs = 3 * RenewAfterMs;
     private const long MissedAfterMs = RenewAfterMs + 10_000;
@@ -61,8 +62,20 @@ internal sealed class InstanceList(IEntryStore store)
         }
     }
 
-    public Task RemoveAsync(string id, CancellationToken cancellationToken) =>
-        UpdateAsync(rows => rows.Exists(row => row.Id == id) ? rows.FindAll(row => row.Id != id) : null, cancellationToken);
+    /// <summary>Removes a row. Tries again if the write fails, because a row that stays holds up a move out.</summary>
+    public async Task RemoveAsync(string id, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < RemovalAttempts; attempt++)
+        {
+            var listed = await UpdateAsync(rows => HasRow(rows) ? rows.FindAll(row => row.Id != id) : null, cancellationToken);
+            if (listed is null || !HasRow(listed))
+            {
+                return;
+            }
+        }
+
+        bool HasRow(List<InstanceRow> rows) => rows.Exists(row => row.Id == id);
+    }
 
     private Change PutOf(List<InstanceRow> rows, OwnRecord record) =>
         record.Replace(

@@ -101,21 +101,28 @@ internal sealed class PeerWatch : IDisposable
     public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops() =>
         [
             ("pool", stopping => RepeatAsync(Judge, () => s_tick, stopping)),
-            ("instance list", stopping => RepeatAsync(ListAsync, () => _isListed ? s_listInterval : s_tick, stopping)),
+            ("instance list", StayListedAsync),
             ("peers", stopping =>
                 RepeatAsync(AskAsync, () => CanRead() && _firstRound.Task.IsCompleted ? s_askInterval : s_tick, stopping)
             ),
         ];
 
-    /// <summary>Removes this instance's row, if the storage answers soon. Call this after the loops have ended.</summary>
-    public async Task SignOffAsync()
-    {
-        using CancellationTokenSource timeout = new(s_signOffTimeout, _time);
-        var removing = _list.RemoveAsync(_own.Id, timeout.Token);
-        await removing.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
     public void Dispose() => _client.Dispose();
+
+    /// <summary>When the service stops, this removes the instance's row, if the storage answers soon.</summary>
+    private async Task StayListedAsync(CancellationToken stopping)
+    {
+        try
+        {
+            await RepeatAsync(ListAsync, () => _isListed ? s_listInterval : s_tick, stopping);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            using CancellationTokenSource timeout = new(s_signOffTimeout, _time);
+            var removing = _list.RemoveAsync(_own.Id, timeout.Token);
+            await removing.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     private async Task RepeatAsync(Func<CancellationToken, Task> step, Func<TimeSpan> pause, CancellationToken stopping)
     {

@@ -244,7 +244,6 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private async Task CloseStoreAsync()
     {
         await (_report?.FindingId ?? Task.CompletedTask);
-        await (_peers?.SignOffAsync() ?? Task.CompletedTask);
         await (_mover?.DisposeAsync() ?? default);
         if (_store is not null)
         {
