@@ -29,7 +29,4 @@ internal readonly record struct KeyUse(KeyRead Read, KeyWrite Write, long Expire
 {
     /// <summary>The commands of one pipeline can miss a key several times, and after its delete.</summary>
     public int Misses { get; init; } = Read == KeyRead.Miss ? 1 : 0;
-
-    public static KeyUse OfRead(in EntryResult read) =>
-        new(read.Entry is null ? KeyRead.Miss : KeyRead.Hit, KeyWrite.None, read.Entry?.EndsAtMs ?? 0, read.Expired);
 }
