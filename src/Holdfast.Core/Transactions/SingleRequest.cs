@@ -120,6 +120,11 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
     {
         public override ValueTask RunAsync()
         {
+            if (Runner.HadConflict)
+            {
+                return default; // the entry was replaced or deleted
+            }
+
             var slot = Transaction.SlotOf(key);
             slot.Borrow(served);
             Transaction.Renew(key, ttl.EndFrom(Transaction.NowMs), isOptional: true);

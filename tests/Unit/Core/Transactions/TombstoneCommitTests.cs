@@ -186,6 +186,21 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
         Assert.Equal(2, store.Calls);
     }
 
+    [Fact]
+    public async Task The_renewal_of_a_GET_ends_after_one_commit_if_a_logout_has_come_first()
+    {
+        var (other, (service, store)) = (Instance(isPlain: false).Service, Instance(isPlain: false));
+        await WriteAsync(other);
+        var served = (await other.ReadAsync(s_key, default)).Entry!.Value;
+        await other.DeleteAsync(s_key, Condition.Always, "a test");
+        var calls = 0;
+        store.Before = _ => Task.FromResult(++calls == 1 ? WriteResult.Ok : WriteResult.Permanent("a second call"));
+
+        await service.RenewServedAsync(s_key, served, new(7));
+
+        Assert.Equal((1, false), (calls, await ExistsAsync(other)));
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_embedded is not null)
