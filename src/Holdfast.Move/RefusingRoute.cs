@@ -1,4 +1,3 @@
-using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;

@@ -1,7 +1,5 @@
 using Holdfast.Sessions;
 using Holdfast.Threading;
-using Holdfast.Transactions;
-using Holdfast.Transactions.Logouts;
 
 namespace Holdfast.Health;
 

@@ -1,4 +1,3 @@
-using Holdfast.Configuration;
 using Holdfast.Sessions;
 
 namespace Holdfast.Records;

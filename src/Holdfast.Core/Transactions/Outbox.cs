@@ -1,4 +1,3 @@
-using Holdfast.Configuration;
 using Holdfast.Messaging;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move.Out;

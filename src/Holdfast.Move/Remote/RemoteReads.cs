@@ -1,4 +1,3 @@
-using Holdfast.Configuration;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;

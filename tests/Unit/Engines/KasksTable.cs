@@ -1,5 +1,4 @@
 using Holdfast.Cassandra;
-using Holdfast.Resp.Commands;
 using Holdfast.Sessions;
 
 namespace Holdfast.Tests.Engines;

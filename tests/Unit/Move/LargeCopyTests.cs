@@ -2,7 +2,6 @@ using System.Text;
 using Holdfast.Embedded;
 using Holdfast.Embedded.Tests;
 using Holdfast.Move;
-using Holdfast.Move.Old;
 using Holdfast.Move.Out;
 using Holdfast.Pages;
 using Holdfast.Sessions;
