@@ -17,7 +17,7 @@ public sealed class DamagedMoveOutTests
         await using var postgres = await RealPostgres.StartPrimaryAsync();
         await using var holdfast = await Moves.StartOnPostgresAsync(
             RealPostgres.UrlOf(postgres.Address),
-            [.. Moves.Settings(from: null), MovesOut.Listing(folder)]
+            [.. Moves.Settings(from: null), MovesOut.Listing(folder), HoldfastProcess.LongMoveTimeout]
         );
         await holdfast.MoveOutAsync(redis);
         await holdfast.UntilMoveAsync("left", "0");
