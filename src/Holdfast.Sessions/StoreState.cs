@@ -1,6 +1,6 @@
 namespace Holdfast.Sessions;
 
-/// <summary>What a store has found at its start, and what it measures while it runs.</summary>
+/// <summary>The findings of a store at its start, and its running measurements.</summary>
 internal sealed record StoreState
 {
     public static StoreState Default { get; } = new();

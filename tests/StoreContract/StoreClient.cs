@@ -24,7 +24,7 @@ internal static class StoreClient
         HoldfastOptions options = new() { Redis = { MaxValueBytes = MaxValueBytes } };
         ServiceHealth health = new(requireBackend: false, new Depooling("no such file"), time, logger);
         health.Probe.Use(store, default);
-        SelfReport report = new(store, health, readIds: null, time, CancellationToken.None);
+        SelfReport report = new(store, health, readIds: null, time, NullLogger.Instance, CancellationToken.None);
         Doors doors = new(
             options,
             store,

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Sessions;
+using Holdfast.Telemetry;
 
 namespace Holdfast.Health;
 
@@ -28,7 +29,7 @@ internal sealed record ReadEvidence
 }
 
 /// <summary>Reads one key for the <see cref="StorageProbe"/>. All callers share one read at a time. Thread-safe.</summary>
-internal sealed class ProbeRead(IEntryStore store, SessionKey key, TimeProvider time, CancellationToken stopping)
+internal sealed class ProbeRead(IEntryStore store, SessionKey key, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
     private readonly Lock _lock = new();
     private readonly UsualLatency _latency = new();
@@ -69,8 +70,13 @@ internal sealed class ProbeRead(IEntryStore store, SessionKey key, TimeProvider 
                 Value = value is null ? next.Value : Encoding.ASCII.GetString(value.Copy()),
             };
         }
-        catch (Exception) // the canaries log the faults of a store
+        catch (Exception fault)
         {
+            if (!stopping.IsCancellationRequested)
+            {
+                logger.StoreFault(fault, StoreOperation.Read, Log.NoRequestId);
+            }
+
             next = next with { Status = StoreStatus.Unavailable };
         }
 

@@ -13,7 +13,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     /// <summary>As last logged.</summary>
     private bool _wasStorageReady;
 
-    public StorageProbe Probe { get; } = new(time);
+    public StorageProbe Probe { get; } = new(time, logger);
 
     /// <summary>It only moves forward.</summary>
     public ServicePhase Phase => _phase;

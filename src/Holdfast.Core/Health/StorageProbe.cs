@@ -5,11 +5,11 @@ namespace Holdfast.Health;
 
 /// <summary>Decides whether this instance can read its storage, for readiness, the pool, proxies and the status. Thread-safe.</summary>
 /// <remarks>
-/// The evidence is the engine's verdict, a read of the storage's id, the reads of clients, and the state of a move. An engine can believe in
-/// its hosts for seconds after it has lost them, so the pool and proxies go by reads. One unreachable key must not keep an instance from
-/// starting, so readiness and the status go by the verdict.
+/// The evidence is the engine's verdict, a read of the storage's id, the reads of clients, and the state of a move. On PostgreSQL, the verdict
+/// is a read too. On Cassandra, the verdict notices lost nodes seconds later than a read, so the pool and proxies go by reads. One
+/// unreachable key must not keep an instance from starting, so readiness and the status go by the verdict.
 /// </remarks>
-internal sealed class StorageProbe(TimeProvider time)
+internal sealed class StorageProbe(TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan s_startingTick = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(500);
@@ -55,7 +55,7 @@ internal sealed class StorageProbe(TimeProvider time)
     /// <summary>Call this before the first request.</summary>
     /// <param name="store">The engine's own, also during a move.</param>
     public void Use(IEntryStore store, CancellationToken stopping) =>
-        (_idRead, _store) = (new(store, RecordFamilies.StorageId.Key, time, stopping), store);
+        (_idRead, _store) = (new(store, RecordFamilies.StorageId.Key, time, logger, stopping), store);
 
     /// <summary>Makes <see cref="RunAsync"/> read at each tick.</summary>
     /// <param name="routed">In a move in, a read that takes the route of clients; otherwise null.</param>
@@ -137,7 +137,10 @@ internal sealed class StorageProbe(TimeProvider time)
         {
             var health = await CheckAsync(stopping);
             isStarting &= !health.CanRead;
-            judge(health);
+            if (!stopping.IsCancellationRequested)
+            {
+                judge(health);
+            }
         }
     }
 

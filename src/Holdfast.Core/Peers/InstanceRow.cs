@@ -34,7 +34,7 @@ internal sealed record InstanceRow(
     public static IReadOnlyList<string> OwnFormats { get; } = [PagesFormat, HistoryFormat];
 
     /// <summary>The kinds of entries that the instance reads and maintains.</summary>
-    /// <remarks>Null up to version 0.5. Such a peer also drops it from all rows, until their owners renew them.</remarks>
+    /// <remarks>Null up to version 0.5. When such a peer writes the list, each row loses this field until its next renewal.</remarks>
     public IReadOnlyList<string>? Formats { get; init; }
 
     /// <summary>When the instance last renewed the row, by the store's clock.</summary>

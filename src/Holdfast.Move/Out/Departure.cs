@@ -78,6 +78,7 @@ internal sealed class Departure : IAsyncDisposable
     /// <summary>Why Redis has not answered the last look; null if it has.</summary>
     public string? Outage { get; private set; }
 
+    /// <remarks>An abandoned move keeps its route only until <see cref="RouteChoice"/> has read that phase.</remarks>
     public IRoute Route =>
         _record.Current.Phase switch
         {

@@ -3,6 +3,7 @@ using System.Text;
 using Holdfast.Health;
 using Holdfast.Resp.Proxying;
 using Holdfast.Sessions;
+using Holdfast.Telemetry;
 using Holdfast.Threading;
 
 namespace Holdfast.Redis.Proxies;
@@ -17,6 +18,7 @@ internal sealed class SelfReport(
     ServiceHealth health,
     Func<Peers.ListedIds>? readIds,
     TimeProvider time,
+    ILogger logger,
     CancellationToken stopping
 )
 {
@@ -113,8 +115,13 @@ internal sealed class SelfReport(
         {
             return (await store.CommitOneAsync(create, stopping)).Status is StoreStatus.Ok or StoreStatus.Exists;
         }
-        catch (Exception) // the canaries log the faults of a store
+        catch (Exception fault)
         {
+            if (!stopping.IsCancellationRequested)
+            {
+                logger.StoreFault(fault, StoreOperation.Write, Log.NoRequestId);
+            }
+
             return false;
         }
     }

@@ -127,7 +127,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         mover.ReadInstances = () =>
             [.. from peer in _peers?.Read() ?? [] select (peer.Row.Id, $"{peer.Row.Machine} ({peer.Row.Address})")];
         _names = NameUpkeep.For(_store.Capabilities, () => _peers is null ? [] : _peers.ReadRows(), _time, _logger);
-        var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _host.Stopping);
+        var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _logger, _host.Stopping);
         Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background);
         pages = doors.Sessions.Pages;
         doors.Sessions.Users.HadPeerSince = sinceMs => _peers?.HadPeerSince(sinceMs) is true;
@@ -277,7 +277,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private PeerWatch WatchPeers(IEntryStore entries, IMeterFactory meters)
     {
         var own = OwnRow.Create(_options, _kestrel.EndPointForPeers, _kestrel.AdminEndPoint, _started);
-        _health.Probe.ReadForPool(_options.Move.From is null ? null : new(entries, Mover.ProbeKey, _time, _host.Stopping));
+        _health.Probe.ReadForPool(_options.Move.From is null ? null : new(entries, Mover.ProbeKey, _time, _logger, _host.Stopping));
         return new PeerWatch(own, _options.LeavesPool, entries, _health, meters, _time, _logger);
     }
 

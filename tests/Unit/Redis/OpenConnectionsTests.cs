@@ -29,7 +29,7 @@ public sealed class OpenConnectionsTests : IDisposable
         KasksTable store = new(new MemoryStore(_time), _time);
         _health = new(requireBackend: false, new(_folder.Combine("depooled")), _time, NullLogger.Instance);
         _health.Probe.Use(store, default);
-        SelfReport report = new(store, _health, null, _time, _stopping.Token);
+        SelfReport report = new(store, _health, null, _time, NullLogger.Instance, _stopping.Token);
         _doors = new(TestServer.Options(), store, access: null, _health, report, _meters, _time, NullLogger.Instance);
         _ = _doors.RedisConnections.WatchAsync(_stopping.Token);
     }

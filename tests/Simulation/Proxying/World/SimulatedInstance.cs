@@ -83,6 +83,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
             health,
             peers is null ? null : () => new(id, [.. peers.Except([id])], peers.Contains(id), IsRecent: true),
             process.Time,
+            logger,
             default
         );
         Doors doors = new(

@@ -10,6 +10,20 @@ namespace Holdfast.Tests.Health;
 public sealed class StorageProbeTests
 {
     private readonly FakeTimeProvider _time = new();
+    private readonly RecordingLog _log = new();
+
+    [Fact]
+    public async Task A_read_that_throws_is_logged_and_counts_as_a_failure()
+    {
+        await using ScriptedStore store = new();
+        var probe = await StartAsync(store);
+        store.OnGet = _ => throw new InvalidOperationException();
+
+        await probe.RefreshAsync(isOutdated: true);
+
+        Assert.False(probe.CanReadPromptly);
+        Assert.Contains("a fault of this program", Assert.Single(_log.Lines).Text, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task The_pool_and_proxies_share_one_read_and_both_see_it_hang()
@@ -55,7 +69,7 @@ public sealed class StorageProbeTests
         store.OnSet = _ => new(creation.Task);
         ServiceHealth health = new(requireBackend: false, new("no such file"), _time, NullLogger.Instance);
         health.Probe.Use(store, default);
-        SelfReport report = new(store, health, readIds: null, TimeProvider.System, default);
+        SelfReport report = new(store, health, readIds: null, TimeProvider.System, _log, default);
         await health.Probe.RefreshAsync();
 
         Assert.False((await report.ReadAsync()).CanRead);
@@ -66,7 +80,7 @@ public sealed class StorageProbeTests
 
     private async Task<StorageProbe> StartAsync(ScriptedStore store)
     {
-        StorageProbe probe = new(_time);
+        StorageProbe probe = new(_time, _log);
         probe.Use(store, default);
         probe.ReadForPool();
         await probe.RefreshAsync();
