@@ -102,7 +102,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
                 .Select(number => new PrimaryLink(Hosts, metrics, time) { Writes = number >= options.Connections }),
         ];
         _reads = new(
-            _links[..options.Connections].Select(link => new Reader(link, Vacuum, metrics, () => NowMs)),
+            _links[..options.Connections].Select(link => new Reader(link, Vacuum, metrics, _writeHealth, () => NowMs)),
             options.CompletesInline,
             time,
             options.EndOfRound
@@ -137,7 +137,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     string[] IEntryStore.MessageSecrets =>
         _ids is null ? [] : Messages.DeriveSecrets(_options.PreviousListingSecret, _options.ListingSecret);
 
-    internal StoreTraits Traits { get; } = new() { MayReadUnconfirmed = true, KeepsExpired = true };
+    internal StoreTraits Traits => field ??= new() { MayReadUnconfirmed = true, KeepsExpired = true, RenewalSlack = new((long)_options.RenewalSlack.TotalMilliseconds) };
 
     internal Capabilities Capabilities { get; }
 

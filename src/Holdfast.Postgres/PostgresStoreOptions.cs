@@ -35,4 +35,7 @@ public sealed class PostgresStoreOptions
 
     /// <summary>True if clients may use databases above 15.</summary>
     internal bool HasHighDatabases { get; set; }
+
+    /// <summary><c>sessions.renewal_slack</c>.</summary>
+internal TimeSpan RenewalSlack { get; set; }
 }

@@ -52,7 +52,10 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether the last renewal has named a time, and not a TTL.</summary>
     public bool IsExpiryAbsolute { get; set; }
 
-    public ChangeKind Change { get; set; } = ChangeKind.Check;
+    /// <summary>Whether its last command has only asked for a TTL, which <see cref="SlackRenewals"/> may lengthen.</summary>
+public bool AllowsSlack { get; set; }
+
+public ChangeKind Change { get; set; } = ChangeKind.Check;
 
     /// <summary>The size of the value that is put, as the budget has counted it.</summary>
     public long WrittenBytes { get; set; }

@@ -128,7 +128,8 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
             var slot = Transaction.SlotOf(key);
             slot.Borrow(served);
             Transaction.Renew(key, ttl.EndFrom(Transaction.NowMs), isOptional: true);
-            slot.Dependency = Dependency.Value; // another renewal is no conflict
+            Transaction.AllowSlack(key);
+slot.Dependency = Dependency.Value; // another renewal is no conflict
             return default;
         }
     }
@@ -155,8 +156,8 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
                     key,
                     value,
                     ttl.EndFrom(Transaction.NowMs),
-                    condition == Condition.Absent ? Intent.Create : Intent.Save
-                );
+                    condition == Condition.Absent ? Intent.Create : Intent.Save);
+Transaction.AllowSlack(key);
             }
         }
     }

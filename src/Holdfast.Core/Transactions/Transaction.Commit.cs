@@ -113,7 +113,9 @@ internal sealed partial class Transaction
             return new(Conflict());
         }
 
-        if (_outbox is { HasPublished: true } && Changes <= Changes.OptionalRenewals && runner.Work.NeedsReceipts)
+        if (_allowsSlack) { return SkipOrCommitAsync(); }
+
+if (_outbox is { HasPublished: true } && Changes <= Changes.OptionalRenewals && runner.Work.NeedsReceipts)
         {
             OnlyPublishes = true;
             Require(Changes.Deletes);
@@ -134,7 +136,18 @@ internal sealed partial class Transaction
         return TransactionPages.MustSave(slots, service.Pages) ? SavePagesAndSendAsync(slots) : SendAsync(slots);
     }
 
-    private async ValueTask<Attempt> CheckReadsAndCommitAsync() =>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+private async ValueTask<Attempt> SkipOrCommitAsync()
+{
+_allowsSlack = false;
+SlackRenewals renewals = new(this);
+if (_flushes is null && _outbox is not { HasPublished: true } && await renewals.TrySkipAsync()) { return Attempt.Done.Instance; }
+
+renewals.AddSlack();
+return await CommitAsync();
+}
+
+private async ValueTask<Attempt> CheckReadsAndCommitAsync() =>
         await CheckReadsAsync() is Attempt.Conflict conflict ? conflict : await CommitAsync();
 
     private bool HasTooOldSave(KeySlot[] slots)

@@ -311,7 +311,7 @@ internal sealed class CommitBatch(
     {
         (SessionKey id, long endsAtMs) = (change.Key, change.EndsAtMs);
         (EntryState earlier, ReadOnlySequence<byte>? value, bool isWritten, _) = _entries[id];
-        long storedEndMs = endsAtMs > nowMs && !change.IsAbsolute ? Renewal.WithMargin(endsAtMs, nowMs) : endsAtMs;
+        long storedEndMs = endsAtMs > nowMs && !change.IsAbsolute ? RenewalSlack.TenthOfTtl.AddTo(endsAtMs, nowMs) : endsAtMs;
         EntryState state = PutAndCache(id, earlier.Kind, value!.Value, storedEndMs, change.TtlSecondsAt(nowMs), isImmutable: !isWritten);
         if (endsAtMs > nowMs)
         {

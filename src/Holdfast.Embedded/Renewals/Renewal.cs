@@ -30,10 +30,6 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
 
     public int CostBytes => key.Utf8.Length + OverheadBytes;
 
-    /// <summary>The latest end that the disk may have for an exact end.</summary>
-    public static long WithMargin(long endsAtMs, long nowMs) =>
-        endsAtMs + Math.Min((endsAtMs - nowMs) / 10, long.MaxValue - endsAtMs);
-
     /// <summary>Applies a commit in memory, whole or not at all. False if it needs the disk, or if a condition does not hold.</summary>
     /// <remarks>A write that has replaced a basis since it was read either froze the renewal, or did not depend on it.</remarks>
     public static bool TryApply(ReadOnlySpan<Change> changes, long nowMs)
@@ -91,7 +87,7 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
     public bool Covers(in Change change, long nowMs)
     {
         long end = change.EndsAtMs;
-        bool isNear = change.IsAbsolute ? end == storedEndMs : end >= _endsAtMs || WithMargin(end, nowMs) >= storedEndMs;
+        bool isNear = change.IsAbsolute ? end == storedEndMs : end >= _endsAtMs || RenewalSlack.TenthOfTtl.Covers(storedEndMs, end, nowMs);
         return _endsAtMs > nowMs && end > nowMs && end <= storedEndMs && isNear && change.Accepts(version, _endsAtMs);
     }
 }

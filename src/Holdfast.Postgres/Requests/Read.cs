@@ -33,6 +33,9 @@ internal sealed class Read : Request<Snapshot>
 
     public byte[][] RowKeys { get; }
 
+/// <inheritdoc cref="Entry.MayBeLost"/>
+public bool MayBeLost { get; set; }
+
     /// <summary>Call this before each statement. The rows of one that has failed are those of another moment.</summary>
     public void Restart()
     {
@@ -93,14 +96,14 @@ internal sealed class Read : Request<Snapshot>
         _ids?.NoteRead(_keys[index], DigestAt(index), entry[header.SealedId]);
         if (!_wantsValue(index, length))
         {
-            return new Entry(header.Kind, BytesValue.Omitted, endsAtMs, version);
+            return new Entry(header.Kind, BytesValue.Omitted, endsAtMs, version) { MayBeLost = MayBeLost };
         }
 
         byte[] value = GC.AllocateUninitializedArray<byte>(length);
         return new EntrySeal(DigestAt(index)).TryDecrypt(entry, value)
             ? new BytesValue(header.Kind, value, endsAtMs, version, nowMs).Entry with
             {
-                TtlSeconds = header.TtlSecondsIn(entry),
+                TtlSeconds = header.TtlSecondsIn(entry), MayBeLost = MayBeLost,
             }
             : null;
     }

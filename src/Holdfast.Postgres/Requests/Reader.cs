@@ -9,7 +9,7 @@ namespace Holdfast.Postgres.Requests;
 
 /// <summary>Sends batches of reads on one connection.</summary>
 /// <param name="nowMs">The time by which entries end.</param>
-internal sealed class Reader(PrimaryLink link, VacuumWatch vacuum, StoreMetrics metrics, Func<long> nowMs) : ISender<Read>
+internal sealed class Reader(PrimaryLink link, VacuumWatch vacuum, StoreMetrics metrics, WriteHealth health, Func<long> nowMs) : ISender<Read>
 {
     /// <summary>Does the work of <see cref="Primary.Guard"/> itself, because a second statement costs the server a fifth more.</summary>
     /// <remarks>With the time 0, the function returns expired rows too.</remarks>
@@ -35,11 +35,12 @@ internal sealed class Reader(PrimaryLink link, VacuumWatch vacuum, StoreMetrics 
     /// <summary>Each row is handed on as it arrives, so a batch of large values is never in memory as a whole.</summary>
     private async Task ReadAsync(NpgsqlConnection connection, Primary primary, List<Read> batch)
     {
-        long now = nowMs();
+        (long now, bool mayBeLost) = (nowMs(), health.MayShowUnconfirmed(primary.Answer));
         List<(Read Read, int Index)> places = new(batch.Count);
         foreach (Read read in batch)
         {
             read.Restart();
+read.MayBeLost = mayBeLost;
             for (int index = 0; index < read.Keys; index++)
             {
                 places.Add((read, index));

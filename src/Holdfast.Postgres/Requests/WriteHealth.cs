@@ -19,6 +19,7 @@ internal sealed class WriteHealth(HostWatch hosts)
 
     private volatile string? _lastFailure;
     private long _fullUntilTicks;
+private volatile HostAnswer? _confirmedBy;
 
     public bool IsDiskFull => hosts.Now.Ticks < Volatile.Read(ref _fullUntilTicks);
 
@@ -36,7 +37,12 @@ internal sealed class WriteHealth(HostWatch hosts)
         }
     }
 
-    public string? FindProblem() =>
+    public void NoteConfirmed(HostAnswer primary) => _confirmedBy = primary;
+
+/// <summary>A restart makes the commits visible that have waited for a standby. The next confirmed commit confirms them too.</summary>
+public bool MayShowUnconfirmed(HostAnswer primary) => _confirmedBy?.StartedAt != primary.StartedAt || _confirmedBy.Timeline != primary.Timeline || primary.Replication.LacksStandby;
+
+public string? FindProblem() =>
         hosts.PrimaryAnswer switch
         {
             { IsReadOnly: true } => ReadOnly,

@@ -244,7 +244,10 @@ internal sealed class Writer(
             connection.Notice -= NoteCancelledWait;
         }
 
-        return isUnconfirmed ? throw new IOException("the wait for the synchronous standby was cancelled") : answer;
+        if (isUnconfirmed) { throw new IOException("the wait for the synchronous standby was cancelled"); }
+
+health.NoteConfirmed(primary.Answer);
+return answer;
     }
 
     /// <summary>In the order of the parameters of <c>holdfast_commit</c>.</summary>

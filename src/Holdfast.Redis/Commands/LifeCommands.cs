@@ -69,6 +69,9 @@ internal static class LifeCommands
         }
 
         transaction.Renew(call.Key, end, isAbsolute: !unit.IsFromNow);
+if (unit.IsFromNow && options is null) { transaction.AllowSlack(call.Key); }
+
+
         return Reply.Integer(1);
     }
 

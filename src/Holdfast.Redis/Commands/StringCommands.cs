@@ -61,6 +61,7 @@ internal static class StringCommands
         )
         {
             call.Transaction.Renew(call.Key, end, isOptional: true, isAbsolute: options.Unit is { IsFromNow: false });
+AllowSlack(call, options);
         }
 
         return Reply.StringOrNull(value?.Bytes);
@@ -140,8 +141,8 @@ internal static class StringCommands
                 key,
                 call.Arguments[2],
                 end ?? (options.KeepsEnd && exists ? call.Transaction.ExpiryOf(key) : Lives.DefaultEnd(call)),
-                options.IfAbsent ? Intent.Create : intent
-            );
+                options.IfAbsent ? Intent.Create : intent);
+AllowSlack(call, options);
         }
 
         if (options.ReturnsOld)
@@ -152,9 +153,12 @@ internal static class StringCommands
         return isWritten ? Reply.Ok : Reply.Null;
     }
 
-    private static Reply SetEx(Call call, TimeUnit unit)
+    private static void AllowSlack(Call call, StringOptions options) { if (options.Unit is { IsFromNow: true }) { call.Transaction.AllowSlack(call.Key); } }
+
+private static Reply SetEx(Call call, TimeUnit unit)
     {
         call.Transaction.Put(call.Key, call.Arguments[3], Lives.EndAt(call, 2, unit, mustBePositive: true), Intent.Save);
+call.Transaction.AllowSlack(call.Key);
         return Reply.Ok;
     }
 

@@ -1,0 +1,16 @@
+namespace Holdfast.Sessions;
+
+/// <summary>A renewal stores a later expiry than its client asks for, so that the next renewals need no write.</summary>
+/// <param name="MaxMs">The longest slack. It is never more than a tenth of the TTL.</param>
+internal readonly record struct RenewalSlack(long MaxMs)
+{
+    public static RenewalSlack TenthOfTtl => new(long.MaxValue);
+
+    public bool IsOn => MaxMs > 0;
+
+    /// <summary>The latest expiry that may be stored for an exact one in the future.</summary>
+    public long AddTo(long exactMs, long nowMs) => exactMs + Math.Min(Math.Min(MaxMs, (exactMs - nowMs) / 10), long.MaxValue - exactMs);
+
+    /// <summary>Whether a stored expiry is neither too early nor too late for an exact one.</summary>
+    public bool Covers(long storedMs, long exactMs, long nowMs) => exactMs <= storedMs && storedMs <= AddTo(exactMs, nowMs);
+}
