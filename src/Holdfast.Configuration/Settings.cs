@@ -264,6 +264,8 @@ internal static class Settings
             "How long a read or a write waits for a primary and its answer."),
         Create("postgres.connections", Integer(1, 32), o => o.Storage.Postgres.Connections, (o, v) => o.Storage.Postgres.Connections = v,
             "Connections for reads; writes have as many. Each carries many requests at a time."),
+        Create("postgres.standby_reads", Boolean(), o => o.Storage.Postgres.ReadsStandbys, (o, v) => o.Storage.Postgres.ReadsStandbys = v,
+            "Whether [the standbys answer reads](../storage/postgres.md#read-while-the-primary-is-silent) while the primary is silent. Every commit must wait for a standby in `url`."),
     ];
 
     private static IEnumerable<Setting> KaskCassandraKeys() =>

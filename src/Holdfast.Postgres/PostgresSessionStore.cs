@@ -1,10 +1,10 @@
 using System.Diagnostics.Metrics;
 using System.Net;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
 using Holdfast.Postgres.Requests;
+using Holdfast.Postgres.Standbys;
 using Holdfast.Postgres.Tables;
 using Holdfast.Postgres.Vacuum;
 using Holdfast.Sealing;
@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Postgres;
 
 /// <summary>Stores sessions on the primary of a PostgreSQL, which any number of instances can share. Each read asks the server.</summary>
-public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISealedImport
+public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISealedImport
 {
     /// <summary>A flush deletes row by row.</summary>
     private static readonly TimeSpan s_flushPatience = TimeSpan.FromMinutes(10);
@@ -60,15 +60,8 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         (_options, _time, _expiryClock) = (options, time, expiryClock);
         _ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret, options.PreviousListingSecret);
         Destination destination = Destination.Parse(options.Url ?? "");
-        Hosts = new HostWatch(
-            destination.Hosts.Select(host => new Server(
-                host,
-                destination.SettingsFor(host, options.Password),
-                options.ReadPassword,
-                Dns.GetHostAddressesAsync,
-                time
-            )),
-            connections: (2 * options.Connections) + 1, // readers, writers, and the chores
+        Server[] servers = [.. destination.Hosts.Select(host => new Server(host, destination.SettingsFor(host, options.Password), options.ReadPassword, Dns.GetHostAddressesAsync, time))];
+Hosts = new HostWatch(servers, connections: (2 * options.Connections) + 1, // readers, writers, and the chores
             time,
             logger
         );
@@ -101,8 +94,10 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
                 .Range(0, 2 * options.Connections)
                 .Select(number => new PrimaryLink(Hosts, metrics, time) { Writes = number >= options.Connections }),
         ];
-        _reads = new(
-            _links[..options.Connections].Select(link => new Reader(link, Vacuum, metrics, _writeHealth, () => NowMs)),
+        ReadStatement statement = new(Vacuum, () => NowMs);
+StandbyReads = options.ReadsStandbys ? new(Hosts, servers, statement, metrics, options.Timeout, time) : null;
+_reads = new(
+            _links[..options.Connections].Select(link => new Reader(link, statement, metrics, _writeHealth)),
             options.CompletesInline,
             time,
             options.EndOfRound
@@ -132,7 +127,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
 
     StoreTraits IEntryStore.Traits => Traits;
 
-    StoreState IEntryStore.State => field ??= new() { ClockErrorMs = () => Hosts.Clock.ErrorMs };
+    StoreState IEntryStore.State => field ??= new() { ClockErrorMs = () => Hosts.Clock.ErrorMs, LacksPrimary = () => !Hosts.HasPrimary };
 
     string[] IEntryStore.MessageSecrets =>
         _ids is null ? [] : Messages.DeriveSecrets(_options.PreviousListingSecret, _options.ListingSecret);
@@ -148,6 +143,9 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     internal VacuumWatch Vacuum { get; }
 
     internal Sweeper Sweeper { get; }
+
+/// <summary>Null if they are off.</summary>
+internal StandbyReads? StandbyReads { get; }
 
     /// <inheritdoc/>
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
@@ -229,7 +227,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         cancellationToken.ThrowIfCancellationRequested();
 
         // With a primary, a short obstacle is a wait that requests survive too.
-        bool isHopeless = !_opening.IsDone || Hosts.Replication is null;
+        bool isHopeless = !_opening.IsDone || !(Hosts.HasPrimary || (StandbyReads is { } standbys && standbys.FindProblem() is null));
         string? readProblem = isHopeless ? _opening.FindObstacle() : null;
         readProblem ??= (await ReadAsync(s_readinessKey, cancellationToken).ConfigureAwait(false)).Reason;
         if (readProblem is not null)
@@ -237,7 +235,8 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
             return StoreHealth.Unhealthy(readProblem);
         }
 
-        return _writeHealth.FindProblem() is { } writeProblem ? StoreHealth.Degraded(writeProblem) : StoreHealth.Healthy;
+        string? writeProblem = Hosts.HasPrimary ? _writeHealth.FindProblem() : Hosts.FindObstacle();
+return writeProblem is null ? StoreHealth.Healthy : StoreHealth.Degraded(writeProblem);
     }
 
     /// <summary>Finishes the requests that wait, and closes the connections.</summary>
@@ -246,7 +245,7 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
         Task draining = Task.WhenAll(_reads.CloseAsync(), _commits.CloseAsync(), _standbys.CloseAsync());
         await draining.WaitAsync(_options.Timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Hosts.DisposeAsync().ConfigureAwait(false);
-        await Task.WhenAll(draining, _background).ConfigureAwait(false);
+        await Task.WhenAll(draining, _background, StandbyReads?.CloseAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         await _chores.DisposeAsync().ConfigureAwait(false);
         _metrics.Dispose();
     }
@@ -255,129 +254,10 @@ public sealed class PostgresSessionStore : SessionStoreAdapter, IEntryStore, ISe
     internal Task<string?> WaitForPrimaryAsync(CancellationToken cancellationToken) =>
         _opening.WaitForPrimaryAsync(cancellationToken);
 
-    private static EntryResult SingleEntry(Snapshot read) =>
-        read.Entries is [var entry]
-            ? new EntryResult(entry is null ? StoreStatus.NotFound : StoreStatus.Ok, entry) { Expired = read.Expired?[0] }
-            : EntryResult.Failed(read.Result);
-
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<T> SendAsync<T>(Read read, Func<Snapshot, T> select, CancellationToken cancellationToken)
-    {
-        if (await EnqueueAsync(_reads, read, cancellationToken).ConfigureAwait(false) is { } obstacle)
-        {
-            return select(Snapshot.Failed(WriteResult.Unavailable(obstacle)));
-        }
-
-        await WaitAsync(read.Task, read.Waiting, cancellationToken);
-
-        // A request that is complete is not sent any more.
-        if (!read.Task.IsCompleted && read.TrySetResult(Snapshot.Failed(WriteResult.Unavailable(ExplainWait(isWrite: false)))))
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-        }
-
-        Snapshot snapshot = await read.Task.ConfigureAwait(false);
-        long nowMs = NowMs;
-        for (int index = 0; index < snapshot.Entries.Length; index++)
-        {
-            _recent.Remember(read.RowKeys[index], snapshot.Entries[index], nowMs);
-        }
-
-        return select(snapshot);
-    }
-
-    private ValueTask<WriteResult> CommitAsync(RowChange[] rows, bool callerWaits, CancellationToken cancellationToken)
-    {
-        TimeSpan patience = rows is [{ Kind: ChangeKind.Flush }, ..] ? s_flushPatience : _options.Timeout;
-        Commit commit = new(rows, WaitingFor(patience, rows.Length)) { CallerWaits = callerWaits };
-        return callerWaits && commit.LocksDatabases
-            ? new(_lockWaits.SendLockingAsync(commit, cancellationToken))
-            : SendAsync(commit, cancellationToken);
-    }
-
-    /// <summary>A bulk delete or a removal of many items has thousands of rows, and gets more time.</summary>
-    private Waiting WaitingFor(TimeSpan patience, int rows = 1) =>
-        new(Hosts.Now, patience + TimeSpan.FromSeconds(rows / 1000), _options.CompletesInline);
-
     private async Task OpenAndSweepAsync()
     {
         await _opening.RunAsync().ConfigureAwait(false);
         await Sweeper.RunAsync().ConfigureAwait(false);
     }
 
-    private async ValueTask<WriteResult> SendAsync(Commit commit, CancellationToken cancellationToken)
-    {
-        if (await EnqueueAsync(_commits, commit, cancellationToken).ConfigureAwait(false) is { } obstacle)
-        {
-            return WriteResult.Unavailable(obstacle);
-        }
-
-        await WaitAsync(commit.Task, commit.Waiting, cancellationToken);
-        if (!commit.Task.IsCompleted)
-        {
-            commit.Withdraw();
-            if (commit.Sent is not null)
-            {
-                // PostgreSQL can apply it until its deadline. After an earlier error, it could undo the logout that follows.
-                await WaitAsync(commit.Task, commit.Waiting, CancellationToken.None);
-            }
-
-            if (commit.TrySetResult(WriteResult.Unavailable(ExplainWait(isWrite: true))))
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-            }
-        }
-
-        WriteResult result = await commit.Task.ConfigureAwait(false);
-        if (result == LockedDatabase.Result && !commit.WasBlocked)
-        {
-            return await _lockWaits.ResendWhileBlockedAsync(commit, cancellationToken).ConfigureAwait(false);
-        }
-
-        _recent.NoteCommit(commit.Changes, result, NowMs);
-        return result.IsOutage() && commit.Sent is var (batch, place) ? ResultOf(batch, place, result) : result;
-    }
-
-    /// <summary>The result of a commit that was sent: what its receipt says, or else a doubt.</summary>
-    private WriteResult ResultOf(SentBatch batch, int place, WriteResult failure) =>
-        batch.IsResolved
-            ? batch.ResultAt(place)
-            : failure.InDoubt(async cancellationToken =>
-            {
-                Commit question = new([], WaitingFor(_options.Timeout)) { Resolves = batch };
-                return ResultOf(batch, place, await SendAsync(question, cancellationToken).ConfigureAwait(false));
-            });
-
-    /// <summary>Returns why the request is not in the queue, or null.</summary>
-    private async ValueTask<string?> EnqueueAsync<TRequest, TResult>(
-        Gatherer<TRequest, TResult> queue,
-        TRequest request,
-        CancellationToken cancellationToken
-    )
-        where TRequest : Request<TResult>
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        if (!_opening.IsDone && await _opening.AdmitEarlyAsync(cancellationToken).ConfigureAwait(false) is { } obstacle)
-        {
-            return obstacle;
-        }
-
-        return queue.TryAdd(request) ? null : $"too many requests wait: {ExplainWait(request is Commit)}";
-    }
-
-    /// <summary>Ends with the request, at its deadline, or when the caller gives up. It throws nothing.</summary>
-    private ConfiguredTaskAwaitable WaitAsync(Task request, Waiting waiting, CancellationToken cancellationToken)
-    {
-        TimeSpan left = waiting.Deadline - Hosts.Now;
-        return request
-            .WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _time, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    private string ExplainWait(bool isWrite) =>
-        Hosts.FindObstacle()
-        ?? (isWrite ? _writeHealth.FindProblem() : null)
-        ?? Hosts.Refusal
-        ?? _links.Select(link => link.LastFailure).FirstOrDefault(failure => failure is not null)
-        ?? "PostgreSQL did not answer within postgres.timeout";
 }

@@ -38,4 +38,7 @@ public sealed class PostgresStoreOptions
 
     /// <summary><c>sessions.renewal_slack</c>.</summary>
 internal TimeSpan RenewalSlack { get; set; }
+
+    /// <summary><c>postgres.standby_reads</c>.</summary>
+internal bool ReadsStandbys { get; set; }
 }

@@ -13,4 +13,7 @@ internal sealed record StoreState
 
     /// <summary>How far <see cref="IEntryStore.NowMs"/> can be from the clock that all instances share.</summary>
     public Func<long> ClockErrorMs { get; init; } = static () => 0;
+
+    /// <summary>True while this instance reaches no server that takes writes. Standbys may still answer its reads.</summary>
+public Func<bool> LacksPrimary { get; init; } = static () => false;
 }

@@ -67,10 +67,12 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     {
         var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
         var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, time.GetUtcNow() - Store.Hosts.Now);
-        string?[] warnings = [Store.Hosts.Loss, Store.Vacuum.Warning];
+        var standbyProblem = Store.StandbyReads?.FindProblem();
+string?[] warnings = [Store.Hosts.Loss, Store.Vacuum.Warning, standbyProblem is null ? null : $"Standby reads are not ready, so reads wait for a silent primary: {standbyProblem}."];
         return status with
         {
             MayHostStop = mayHostStop,
+Copies = Store.StandbyReads is not null && standbyProblem is null ? $"{status.Copies} Standby reads are ready.".TrimStart() : status.Copies,
             Warnings =
             [
                 .. status.Warnings,

@@ -44,6 +44,9 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
 
     public IReadOnlyList<HostReport> Hosts => _hosts;
 
+/// <summary>The host that was last in the state <see cref="HostState.Primary"/>.</summary>
+public int LastPrimary { get; private set; }
+
     /// <param name="askedAt">The answer may be as old as its question.</param>
     public void Answered(int host, HostAnswer answer, TimeSpan askedAt, TimeSpan now)
     {
@@ -56,7 +59,7 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
             return;
         }
 
-        _hosts[host] = _hosts[host] with { Answer = answer };
+        _hosts[host] = _hosts[host] with { Answer = answer, StandbyName = answer.Replication.OwnName ?? _hosts[host].StandbyName };
         _knownAt[host] = askedAt;
         Saw(answer, now);
     }
@@ -169,7 +172,8 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
                 _ when contenders.Count > 1 => (HostState.Rival, null),
                 _ => (objection is null ? HostState.Primary : HostState.Behind, objection),
             };
-            Enter(host, state, problem, now);
+Enter(host, state, problem, now);
+LastPrimary = state == HostState.Primary ? host : LastPrimary;
         }
 
         string Advise(HostAnswer old) =>

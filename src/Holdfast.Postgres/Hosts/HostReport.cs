@@ -8,7 +8,10 @@ namespace Holdfast.Postgres.Hosts;
 /// <param name="Problem">Why the host gives no answer, or the advice for an unused primary.</param>
 internal sealed record HostReport(HostAddress Address, HostState State, TimeSpan Since, HostAnswer? Answer, string? Problem)
 {
-    public bool IsInOrder => State is HostState.Primary or HostState.Standby;
+    /// <summary>The name under which it was last seen to stream; null for never.</summary>
+public string? StandbyName { get; init; }
+
+public bool IsInOrder => State is HostState.Primary or HostState.Standby;
 
     public bool IsReadOnlyPrimary => this is { State: HostState.Primary, Answer.IsReadOnly: true };
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Postgres.Connecting;
 using Npgsql;
 
@@ -21,25 +20,21 @@ internal readonly record struct Primary(HostAddress Address, HostAnswer Answer, 
     /// server must end the wait.
     /// </summary>
     public NpgsqlBatchCommand Guard() =>
-        Commands.Statement("SELECT pg_postmaster_start_time(), set_config('statement_timeout', $1, true)", TimeoutParameter());
-
-    /// <summary><see cref="StatementTimeout"/> for <c>set_config</c>.</summary>
-    public NpgsqlParameter TimeoutParameter() =>
-        Commands.Value(((long)StatementTimeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
+        Commands.Statement("SELECT pg_postmaster_start_time(), set_config('statement_timeout', $1, true)", Commands.Milliseconds(StatementTimeout));
 
     /// <summary>Reads the result of <see cref="Guard"/>, and moves on to the next one.</summary>
     /// <exception cref="IOException">Another server has answered.</exception>
     public async Task ConfirmAsync(NpgsqlDataReader results)
     {
         await results.ReadAsync().ConfigureAwait(false);
-        Confirm(results.GetDateTime(0));
+        Confirm(results.GetDateTime(0), Answer.StartedAt);
         await results.NextResultAsync().ConfigureAwait(false);
     }
 
     /// <exception cref="IOException">Another server has answered.</exception>
-    public void Confirm(DateTime startedAt)
+    public static void Confirm(DateTime startedAt, DateTimeOffset expected)
     {
-        if (startedAt != Answer.StartedAt)
+        if (startedAt != expected)
         {
             throw new IOException(OtherServer);
         }

@@ -27,7 +27,10 @@ internal sealed partial record Replication
     /// <summary>How many standbys are sure to have an acknowledged commit.</summary>
     public int Guaranteed => Math.Max(Required - OthersConfirming, 0);
 
-    /// <summary>True if a commit has waited for a standby for more than a second.</summary>
+    /// <summary>The position in the WAL up to which a synchronous standby has flushed; 0 for unknown.</summary>
+public long Confirmed { get; init; }
+
+/// <summary>True if a commit has waited for a standby for more than a second.</summary>
     public bool CommitsWait { get; init; }
 
     /// <summary>On a standby: the connection string by which it streams. Null if it does not, or the user may not see it.</summary>

@@ -26,7 +26,11 @@ internal static class WalReceivers
         coalesce(array_agg(application_name) FILTER (WHERE NOT is_standby AND coalesce(sync_state, 'sync') IN ('sync', 'quorum')), '{}')
         """;
 
-    public const string Sql = $"SELECT {ColumnsSql} FROM {TableSql}";
+    /// <summary>Its last column is <see cref="Replication.Confirmed"/>.</summary>
+    public const string Sql = $"""
+        SELECT {ColumnsSql}, coalesce(max(flush_lsn - '0/0') FILTER (WHERE sync_state IN ('sync', 'quorum')), 0)::bigint
+        FROM {TableSql}
+        """;
 
     public static Replication Read(NpgsqlDataReader row, Replication settings) =>
         settings with

@@ -31,12 +31,21 @@ internal sealed class Read : Request<Snapshot>
         }
     }
 
-    public byte[][] RowKeys { get; }
+    private Read(Read original) : base(original.Waiting, original.Keys, original.Bytes)
+{
+(_digests, _wantsValue, _entries) = (original._digests, original._wantsValue, new Entry?[original.Keys]);
+(_ids, _keys, RowKeys) = (original._ids, original._keys, original.RowKeys);
+}
+
+public byte[][] RowKeys { get; }
 
 /// <inheritdoc cref="Entry.MayBeLost"/>
 public bool MayBeLost { get; set; }
 
-    /// <summary>Call this before each statement. The rows of one that has failed are those of another moment.</summary>
+    /// <summary>The same request, with a result of its own.</summary>
+public Read Copy() => new(this);
+
+/// <summary>Call this before each statement. The rows of one that has failed are those of another moment.</summary>
     public void Restart()
     {
         if (!Task.IsCompleted)

@@ -1,23 +1,12 @@
-using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
-using Holdfast.Postgres.Vacuum;
 using Holdfast.Sessions;
 using Npgsql;
-using static Holdfast.Postgres.Connecting.Commands;
 
 namespace Holdfast.Postgres.Requests;
 
-/// <summary>Sends batches of reads on one connection.</summary>
-/// <param name="nowMs">The time by which entries end.</param>
-internal sealed class Reader(PrimaryLink link, VacuumWatch vacuum, StoreMetrics metrics, WriteHealth health, Func<long> nowMs) : ISender<Read>
+/// <summary>Sends batches of reads to the primary, on one connection.</summary>
+internal sealed class Reader(PrimaryLink link, ReadStatement statement, StoreMetrics metrics, WriteHealth health) : ISender<Read>
 {
-    /// <summary>Does the work of <see cref="Primary.Guard"/> itself, because a second statement costs the server a fifth more.</summary>
-    /// <remarks>With the time 0, the function returns expired rows too.</remarks>
-    private const string ReadSql = """
-        SELECT *, pg_postmaster_start_time()
-        FROM holdfast_read($1, CASE WHEN set_config('lock_timeout', $2, true) IS NOT NULL THEN 0 END)
-        """;
-
     public async Task SendAsync(List<Read> batch)
     {
         metrics.CountBatch("read", batch.Count);
@@ -32,42 +21,12 @@ internal sealed class Reader(PrimaryLink link, VacuumWatch vacuum, StoreMetrics 
         batch.ForEach(read => read.Complete(sent));
     }
 
-    /// <summary>Each row is handed on as it arrives, so a batch of large values is never in memory as a whole.</summary>
-    private async Task ReadAsync(NpgsqlConnection connection, Primary primary, List<Read> batch)
-    {
-        (long now, bool mayBeLost) = (nowMs(), health.MayShowUnconfirmed(primary.Answer));
-        List<(Read Read, int Index)> places = new(batch.Count);
-        foreach (Read read in batch)
-        {
-            read.Restart();
-read.MayBeLost = mayBeLost;
-            for (int index = 0; index < read.Keys; index++)
-            {
-                places.Add((read, index));
-            }
-        }
+private Task ReadAsync(NpgsqlConnection connection, Primary primary, List<Read> batch)
+{
+bool mayBeLost = health.MayShowUnconfirmed(primary.Answer);
+foreach (Read read in batch) { read.MayBeLost = mayBeLost; }
 
-        byte[][] keys = [.. places.Select(place => place.Read.RowKeys[place.Index])];
-        NpgsqlBatchCommand statement = Statement(ReadSql, Value(keys), primary.TimeoutParameter());
-
-        // The predicate locks of a serializable read stay in shared memory until all older serializable transactions have ended.
-        await using NpgsqlBatch command =
-            vacuum.ListHints() is [_, ..] hints ? connection.Transaction([.. hints, statement])
-            : primary.Answer.IsSerializable ? connection.Batch(statement)
-            : connection.Alone(statement);
-        if (primary.IsDirect)
-        {
-            await command.PrepareAsync().ConfigureAwait(false); // only the first call on a connection reaches the server
-        }
-
-        await using NpgsqlDataReader rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
-        await rows.ReadAsync().ConfigureAwait(false); // the first row is that of no key
-        primary.Confirm(startedAt: rows.GetDateTime(4));
-        while (await rows.ReadAsync().ConfigureAwait(false))
-        {
-            primary.Replaced.ThrowIfCancellationRequested();
-            (Read read, int index) = places[rows.GetInt32(0) - 1];
-            read.Accept(index, rows.GetFieldValue<byte[]>(3), rows.GetInt64(1), rows.GetInt64(2), now);
-        }
-    }
+ReadTarget target = new(primary.Answer.StartedAt, primary.StatementTimeout, primary.IsDirect, primary.Answer.IsSerializable, primary.Replaced);
+return statement.RunAsync(connection, target, batch);
+}
 }

@@ -1,0 +1,48 @@
+using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Requests;
+using Holdfast.Sessions;
+
+namespace Holdfast.Postgres.Standbys;
+
+/// <summary><c>postgres.standby_reads</c>: a read that the primary leaves waiting also goes to the other hosts. Thread-safe.</summary>
+internal sealed class StandbyReads
+{
+    /// <summary>Rails waits for a second. A proxy may have used a third of that to leave an instance on the lost machine.</summary>
+    private static readonly TimeSpan s_hedgeAfter = TimeSpan.FromMilliseconds(100);
+
+    private readonly HostWatch _hosts;
+    private readonly TimeProvider _time;
+    private readonly StandbyWatch _watch;
+    private readonly Gatherer<Read, Snapshot> _queue;
+    private readonly Task _watching;
+
+    public StandbyReads(HostWatch hosts, IEnumerable<Server> servers, ReadStatement statement, StoreMetrics metrics, TimeSpan timeout, TimeProvider time)
+    {
+        (_hosts, _time) = (hosts, time);
+        _watch = new(hosts, [.. servers.Select(server => new StandbyLink(server, timeout / 2, time, hosts.Stopping))], time);
+        _queue = new(Enumerable.Repeat(new StandbyReader(hosts, _watch, statement, metrics, time), StandbyLink.Connections), completesInline: false, time);
+        _watching = _watch.RunAsync();
+        metrics.WatchStandbyReads(() => FindProblem() is null);
+    }
+
+    /// <inheritdoc cref="StandbyWatch.FindProblem"/>
+    public string? FindProblem() => _watch.FindProblem();
+
+    /// <summary>Completes with the read, or once the read is in the queue of the standbys. It throws nothing.</summary>
+    public async ValueTask HedgeAsync(Read read, CancellationToken cancellationToken)
+    {
+        if (_hosts.HasPrimary)
+        {
+            await ((Task)read.Task).WaitAsync(s_hedgeAfter, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (!read.Task.IsCompleted)
+        {
+            _queue.TryAdd(read);
+        }
+    }
+
+    /// <summary>Call this after the hosts have stopped.</summary>
+    public Task CloseAsync() => Task.WhenAll(_queue.CloseAsync(), _watching);
+}
