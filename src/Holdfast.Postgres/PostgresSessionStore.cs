@@ -127,7 +127,7 @@ _reads = new(
 
     StoreTraits IEntryStore.Traits => Traits;
 
-    StoreState IEntryStore.State => field ??= new() { ClockErrorMs = () => Hosts.Clock.ErrorMs, LacksPrimary = () => !Hosts.HasPrimary };
+    StoreState IEntryStore.State => field ??= new() { ClockErrorMs = () => Hosts.Clock.ErrorMs, LacksPrimary = () => !Hosts.HasPrimary, MayLackOneMachine = () => Hosts.Read().Count(host => host.Answer is null) <= 1 };
 
     string[] IEntryStore.MessageSecrets =>
         _ids is null ? [] : Messages.DeriveSecrets(_options.PreviousListingSecret, _options.ListingSecret);

@@ -16,4 +16,7 @@ internal sealed record StoreState
 
     /// <summary>True while this instance reaches no server that takes writes. Standbys may still answer its reads.</summary>
 public Func<bool> LacksPrimary { get; init; } = static () => false;
+
+    /// <summary>True if the loss of one machine would explain why the storage does not answer.</summary>
+public Func<bool> MayLackOneMachine { get; init; } = static () => false;
 }

@@ -42,7 +42,7 @@ internal sealed class RedisOptions
     /// <summary>The life of a string that is written without a time. Null to let the store decide.</summary>
     public SessionTtl? DefaultTtl;
 
-    public TimeSpan StorageWait = TimeSpan.FromSeconds(30);
+    public TimeSpan StorageWait = TimeSpan.FromSeconds(150);
 
     public int DatabaseCount = Databases.Count;
 

@@ -168,7 +168,7 @@ internal sealed class PeerWatch : IDisposable
                 _rule.ReadBegan(_now);
             }
 
-            _rule.Judge(_now += s_tick);
+            _rule.Judge(_now += s_tick, _store.State.MayLackOneMachine());
             reason = _mayLeave ? _rule.Reason : null;
         }
 

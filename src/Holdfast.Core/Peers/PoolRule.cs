@@ -33,6 +33,7 @@ internal sealed class PoolRule
     private TimeSpan? _peerServesSince;
     private bool _isAnyPeerAnswering;
     private bool _isOutageShared;
+private int _peersOfLastAnswer;
 
     /// <summary>Why the instance is out of the pool; null while it is in.</summary>
     public string? Reason { get; private set; }
@@ -50,8 +51,8 @@ internal sealed class PoolRule
         _isAnyPeerAnswering = states.Any(state => state is not (PeerState.Unreachable or PeerState.Gone));
         if (_isAnyPeerAnswering || states.Count == 0)
         {
-            var staysUp = states.Any(state => state is not (PeerState.Unreachable or PeerState.Gone or PeerState.Stopping));
-            _peerAnsweredAt = staysUp ? now : null;
+            _peersOfLastAnswer = states.Count(state => state is not (PeerState.Unreachable or PeerState.Gone or PeerState.Stopping));
+            _peerAnsweredAt = _peersOfLastAnswer > 0 ? now : null;
         }
 
         var isAnyServing = states.Contains(PeerState.Serving);
@@ -64,7 +65,8 @@ internal sealed class PoolRule
     }
 
     /// <summary>Updates <see cref="Reason"/>.</summary>
-    public void Judge(TimeSpan now)
+    /// <param name="mayLackOneMachine">As <see cref="Sessions.StoreState.MayLackOneMachine"/>. A sole peer may have run on that machine.</param>
+public void Judge(TimeSpan now, bool mayLackOneMachine = false)
     {
         if (_unreadSince is not { } since || now - since < s_leaveAfter)
         {
@@ -83,7 +85,7 @@ internal sealed class PoolRule
         else
         {
             var isCutOff = !_isAnyPeerAnswering && !_isOutageShared && (_peerAnsweredAt - since)?.Duration() <= s_sameTime;
-            Reason = isCutOff ? CutOff : null;
+            Reason = isCutOff && !(mayLackOneMachine && _peersOfLastAnswer == 1) ? CutOff : null;
         }
     }
 }
