@@ -87,7 +87,7 @@ internal static class ConfigurationRules
             ("move.tls.cert", "move.tls.key"), ("move.tls.key", "move.tls.cert"),
             ("proxy.tls.cert", "proxy.tls.key"), ("proxy.tls.key", "proxy.tls.cert"), ("redis.socket_group", "redis.socket"),
             ("redis.sentinel_port", "redis.listen_port"), ("redis.sentinel_tls_port", "redis.tls_port"),
-            ("redis.tls_port", "tls.cert"), ("http.tls_port", "tls.cert"),
+            ("redis.tls_port", "tls.cert"), ("http.tls_port", "tls.cert"), ("proxy.metrics_port", "proxy.tls.cert"),
         ];
         foreach (var (one, needed) in needs.Where(pair => IsSet(pair.One) && !IsSet(pair.Needed)))
         {

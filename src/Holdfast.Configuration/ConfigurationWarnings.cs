@@ -101,7 +101,7 @@ internal static class ConfigurationWarnings
         if (engine != StorageEngine.Postgres)
         {
             unused.Add(("postgres", $"{place}: set postgres.url, and storage.engine to postgres, to use PostgreSQL"));
-unused.Add(("sessions.renewal_slack", "only PostgreSQL uses it: remove it"));
+            unused.Add(("sessions.renewal_slack", "only PostgreSQL uses it: remove it"));
         }
 
         if (engine != StorageEngine.Embedded)

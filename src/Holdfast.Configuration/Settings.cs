@@ -220,6 +220,8 @@ internal static class Settings
     [
         Create("proxy.to", List("one or more addresses as HOST:PORT", text => ProxyOptions.Parse(text) is not null), o => ref o.Proxy.To,
             "The Redis ports of the instances behind the [proxy](../operate/proxy.md). A name stands for all its addresses. Without a port, it is 6379."),
+        Create("proxy.metrics_port", OptionalInteger(1, 65_535), o => ref o.Proxy.MetricsPort,
+            "A port on all addresses that serves only `/metrics`, over HTTPS with `proxy.tls.cert`. The admin port can then stay on loopback."),
         Create("proxy.tls.enabled", Boolean(), o => ref o.Proxy.UsesTls,
             "Whether the proxy uses TLS towards the instances. When it is not set: true if another setting of `proxy.tls` is."),
         Create("proxy.tls.ca", NonEmptyText("a PEM file's path").AsPath(), o => ref o.Proxy.TlsCaPath,

@@ -66,7 +66,8 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
             PageOwners = store.Capabilities.PageOwners,
         };
 
-    private StoreTraits TraitsDuringMove => field ??= store.Traits with { KeepsExpired = false, HasOtherWriters = true, RenewalSlack = default };
+    private StoreTraits TraitsDuringMove =>
+        field ??= store.Traits with { KeepsExpired = false, HasOtherWriters = true, RenewalSlack = default };
 
     private StoreTraits TraitsWhileForwarding =>
         field ??= TraitsDuringMove with { TakesLargeCollectionsWhole = store.Capabilities.PageOwners is not null };

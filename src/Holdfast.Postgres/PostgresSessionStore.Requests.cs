@@ -20,9 +20,12 @@ public sealed partial class PostgresSessionStore
             return select(Snapshot.Failed(WriteResult.Unavailable(obstacle)));
         }
 
-        if (StandbyReads is not null) { await StandbyReads.HedgeAsync(read, cancellationToken).ConfigureAwait(false); }
+        if (StandbyReads is not null)
+        {
+            await StandbyReads.HedgeAsync(read, cancellationToken).ConfigureAwait(false);
+        }
 
-await WaitAsync(read.Task, read.Waiting, cancellationToken);
+        await WaitAsync(read.Task, read.Waiting, cancellationToken);
 
         // A request that is complete is not sent any more.
         if (!read.Task.IsCompleted && read.TrySetResult(Snapshot.Failed(WriteResult.Unavailable(ExplainWait(isWrite: false)))))

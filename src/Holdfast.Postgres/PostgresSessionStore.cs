@@ -60,8 +60,19 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
         (_options, _time, _expiryClock) = (options, time, expiryClock);
         _ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret, options.PreviousListingSecret);
         Destination destination = Destination.Parse(options.Url ?? "");
-        Server[] servers = [.. destination.Hosts.Select(host => new Server(host, destination.SettingsFor(host, options.Password), options.ReadPassword, Dns.GetHostAddressesAsync, time))];
-Hosts = new HostWatch(servers, connections: (2 * options.Connections) + 1, // readers, writers, and the chores
+        Server[] servers =
+        [
+            .. destination.Hosts.Select(host => new Server(
+                host,
+                destination.SettingsFor(host, options.Password),
+                options.ReadPassword,
+                Dns.GetHostAddressesAsync,
+                time
+            )),
+        ];
+        Hosts = new HostWatch(
+            servers,
+            connections: (2 * options.Connections) + 1, // readers, writers, and the chores
             time,
             logger
         );
@@ -95,8 +106,8 @@ Hosts = new HostWatch(servers, connections: (2 * options.Connections) + 1, // re
                 .Select(number => new PrimaryLink(Hosts, metrics, time) { Writes = number >= options.Connections }),
         ];
         ReadStatement statement = new(Vacuum, () => NowMs);
-StandbyReads = options.ReadsStandbys ? new(Hosts, servers, statement, metrics, options.Timeout, time) : null;
-_reads = new(
+        StandbyReads = options.ReadsStandbys ? new(Hosts, servers, statement, metrics, options.Timeout, time) : null;
+        _reads = new(
             _links[..options.Connections].Select(link => new Reader(link, statement, metrics, _writeHealth)),
             options.CompletesInline,
             time,
@@ -127,12 +138,25 @@ _reads = new(
 
     StoreTraits IEntryStore.Traits => Traits;
 
-    StoreState IEntryStore.State => field ??= new() { ClockErrorMs = () => Hosts.Clock.ErrorMs, LacksPrimary = () => !Hosts.HasPrimary, MayLackOneMachine = () => Hosts.Read().Count(host => host.Answer is null) <= 1 };
+    StoreState IEntryStore.State =>
+        field ??= new()
+        {
+            ClockErrorMs = () => Hosts.Clock.ErrorMs,
+            HasReadStandbySince = timeMs => StandbyReads?.HasAnsweredSince(timeMs) is true,
+            LacksPrimary = () => !Hosts.HasPrimary,
+            MayLackOneMachine = () => Hosts.Read().Count(host => host.Answer is null) <= 1,
+        };
 
     string[] IEntryStore.MessageSecrets =>
         _ids is null ? [] : Messages.DeriveSecrets(_options.PreviousListingSecret, _options.ListingSecret);
 
-    internal StoreTraits Traits => field ??= new() { MayReadUnconfirmed = true, KeepsExpired = true, RenewalSlack = new((long)_options.RenewalSlack.TotalMilliseconds) };
+    internal StoreTraits Traits =>
+        field ??= new()
+        {
+            MayReadUnconfirmed = true,
+            KeepsExpired = true,
+            RenewalSlack = new((long)_options.RenewalSlack.TotalMilliseconds),
+        };
 
     internal Capabilities Capabilities { get; }
 
@@ -144,8 +168,8 @@ _reads = new(
 
     internal Sweeper Sweeper { get; }
 
-/// <summary>Null if they are off.</summary>
-internal StandbyReads? StandbyReads { get; }
+    /// <summary>Null if they are off.</summary>
+    internal StandbyReads? StandbyReads { get; }
 
     /// <inheritdoc/>
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
@@ -227,7 +251,8 @@ internal StandbyReads? StandbyReads { get; }
         cancellationToken.ThrowIfCancellationRequested();
 
         // With a primary, a short obstacle is a wait that requests survive too.
-        bool isHopeless = !_opening.IsDone || !(Hosts.HasPrimary || (StandbyReads is { } standbys && standbys.FindProblem() is null));
+        bool isHopeless =
+            !_opening.IsDone || !(Hosts.HasPrimary || (StandbyReads is { } standbys && standbys.FindProblem() is null));
         string? readProblem = isHopeless ? _opening.FindObstacle() : null;
         readProblem ??= (await ReadAsync(s_readinessKey, cancellationToken).ConfigureAwait(false)).Reason;
         if (readProblem is not null)
@@ -236,7 +261,7 @@ internal StandbyReads? StandbyReads { get; }
         }
 
         string? writeProblem = Hosts.HasPrimary ? _writeHealth.FindProblem() : Hosts.FindObstacle();
-return writeProblem is null ? StoreHealth.Healthy : StoreHealth.Degraded(writeProblem);
+        return writeProblem is null ? StoreHealth.Healthy : StoreHealth.Degraded(writeProblem);
     }
 
     /// <summary>Finishes the requests that wait, and closes the connections.</summary>
@@ -259,5 +284,4 @@ return writeProblem is null ? StoreHealth.Healthy : StoreHealth.Degraded(writePr
         await _opening.RunAsync().ConfigureAwait(false);
         await Sweeper.RunAsync().ConfigureAwait(false);
     }
-
 }

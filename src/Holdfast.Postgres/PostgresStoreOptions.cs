@@ -37,8 +37,8 @@ public sealed class PostgresStoreOptions
     internal bool HasHighDatabases { get; set; }
 
     /// <summary><c>sessions.renewal_slack</c>.</summary>
-internal TimeSpan RenewalSlack { get; set; }
+    internal TimeSpan RenewalSlack { get; set; }
 
     /// <summary><c>postgres.standby_reads</c>.</summary>
-internal bool ReadsStandbys { get; set; }
+    internal bool ReadsStandbys { get; set; }
 }

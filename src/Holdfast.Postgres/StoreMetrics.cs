@@ -13,8 +13,8 @@ internal sealed class StoreMetrics : IDisposable
     private readonly Counter<long> _requests;
     private readonly Counter<long> _retries;
     private readonly Counter<long> _removed;
-private readonly Counter<long> _standbyReads;
-private Func<bool>? _areStandbyReadsReady;
+    private readonly Counter<long> _standbyReads;
+    private Func<bool>? _areStandbyReadsReady;
 
     /// <param name="meters">If null, the store creates a meter.</param>
     public StoreMetrics(IMeterFactory? meters, HostWatch hosts)
@@ -24,9 +24,16 @@ private Func<bool>? _areStandbyReadsReady;
         _requests = Counter("requests", "Reads or writes that were sent to PostgreSQL");
         _retries = Counter("retries", "Attempts that failed, and were repeated if time was left");
         _removed = Counter("removed_entries", "Expired entries that this instance has removed");
-        _standbyReads = Counter("standby_reads", "Reads that postgres.standby_reads has answered while they waited for the primary");
-meter.CreateObservableGauge("holdfast_postgres_standby_reads_unready", () => _areStandbyReadsReady?.Invoke() is false ? 1 : 0, description: "1 if postgres.standby_reads is on, but reads would wait for a silent primary");
-meter.CreateObservableCounter(
+        _standbyReads = Counter(
+            "standby_reads",
+            "Reads that postgres.standby_reads has answered while they waited for the primary"
+        );
+        meter.CreateObservableGauge(
+            "holdfast_postgres_standby_reads_unready",
+            () => _areStandbyReadsReady?.Invoke() is false ? 1 : 0,
+            description: "1 if postgres.standby_reads is on, but reads would wait for a silent primary"
+        );
+        meter.CreateObservableCounter(
             "holdfast_postgres_promotions",
             () => hosts.Promotions,
             description: "Times that this instance saw a new primary take over"
@@ -49,7 +56,7 @@ meter.CreateObservableCounter(
 
         _retries.Add(0);
         _removed.Add(0);
-_standbyReads.Add(0);
+        _standbyReads.Add(0);
 
         Counter<long> Counter(string name, string help) =>
             meter.CreateCounter<long>($"holdfast_postgres_{name}", description: help);
@@ -77,9 +84,9 @@ _standbyReads.Add(0);
 
     public void WatchStandbyReads(Func<bool> areReady) => _areStandbyReadsReady = areReady;
 
-public void CountStandbyRead() => _standbyReads.Add(1);
+    public void CountStandbyRead() => _standbyReads.Add(1);
 
-public void CountRetry() => _retries.Add(1);
+    public void CountRetry() => _retries.Add(1);
 
     public void CountRemoved(long entries) => _removed.Add(entries);
 

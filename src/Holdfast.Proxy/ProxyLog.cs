@@ -22,8 +22,11 @@ internal static partial class ProxyLog
     public static partial void Proxying(this ILogger logger, string address, string instances, string addresses);
 #pragma warning restore SYSLIB1015
 
-    [LoggerMessage(1202, LogLevel.Information, "The instance {Address} has left its name, and gets no more commands")]
+    [LoggerMessage(1202, LogLevel.Information, "The instance {Address} has left its name or proxy.to, and gets no more commands")]
     public static partial void InstanceRemoved(this ILogger logger, InstanceAddress address);
+
+    [LoggerMessage(1208, LogLevel.Information, "proxy.to is now {Instances}")]
+    public static partial void InstancesReplaced(this ILogger logger, string instances);
 
     [LoggerMessage(1203, LogLevel.Warning, "{Warning}")]
     public static partial void ProxyWarning(this ILogger logger, string warning);

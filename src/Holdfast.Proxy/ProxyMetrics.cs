@@ -21,7 +21,7 @@ internal sealed class ProxyMetrics
         );
         _ = meter.CreateObservableGauge(
             "holdfast_proxy_unresolved_names",
-            () => proxy.Pool.NameProblems.Count(),
+            () => proxy.Pool.Names.Problems.Count(),
             null,
             "Names in proxy.to whose last lookup has failed."
         );

@@ -72,7 +72,7 @@ internal sealed class OpenConnections(ConnectedClients clients, ServiceHealth he
     /// <summary>Their first attempts are still in the store. If that is only slow, they go on: one of them may be a logout.</summary>
     private async Task StopIfStorageIsAwayAsync(List<Client> closed)
     {
-        if (!(await health.Probe.CheckAsync()).CanRead)
+        if (health.Probe.LacksPrimary || !(await health.Probe.CheckAsync()).CanRead)
         {
             closed.ForEach(client => client.Waiting.Stop());
         }

@@ -41,8 +41,8 @@ public readonly record struct Entry(EntryKind Kind, SessionValue Value, long End
     /// <summary>The TTL from which its expiry was computed, rounded; 0 if the store does not know. It only informs operators.</summary>
     internal int TtlSeconds { get; init; }
 
-/// <summary>True if the store has reason to fear that a failover would lose this state. It then cannot stand in for a write.</summary>
-internal bool MayBeLost { get; init; }
+    /// <summary>True if the store has reason to fear that a failover would lose this state. It then cannot stand in for a write.</summary>
+    internal bool MayBeLost { get; init; }
 
     /// <summary>The entry as a <see cref="Snapshot"/> has it. Disposes of a value that is not wanted.</summary>
     internal Entry KeepValueIf(WantsValue wantsValue, int index)

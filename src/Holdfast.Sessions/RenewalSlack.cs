@@ -9,7 +9,8 @@ internal readonly record struct RenewalSlack(long MaxMs)
     public bool IsOn => MaxMs > 0;
 
     /// <summary>The latest expiry that may be stored for an exact one in the future.</summary>
-    public long AddTo(long exactMs, long nowMs) => exactMs + Math.Min(Math.Min(MaxMs, (exactMs - nowMs) / 10), long.MaxValue - exactMs);
+    public long AddTo(long exactMs, long nowMs) =>
+        exactMs + Math.Min(Math.Min(MaxMs, (exactMs - nowMs) / 10), long.MaxValue - exactMs);
 
     /// <summary>Whether a stored expiry is neither too early nor too late for an exact one.</summary>
     public bool Covers(long storedMs, long exactMs, long nowMs) => exactMs <= storedMs && storedMs <= AddTo(exactMs, nowMs);

@@ -15,8 +15,11 @@ internal sealed record StoreState
     public Func<long> ClockErrorMs { get; init; } = static () => 0;
 
     /// <summary>True while this instance reaches no server that takes writes. Standbys may still answer its reads.</summary>
-public Func<bool> LacksPrimary { get; init; } = static () => false;
+    public Func<bool> LacksPrimary { get; init; } = static () => false;
 
     /// <summary>True if the loss of one machine would explain why the storage does not answer.</summary>
-public Func<bool> MayLackOneMachine { get; init; } = static () => false;
+    public Func<bool> MayLackOneMachine { get; init; } = static () => false;
+
+    /// <summary>Whether a standby may have answered a read since a time. A failover can lose what such a read has seen.</summary>
+    public Func<long, bool> HasReadStandbySince { get; init; } = static _ => false;
 }

@@ -39,5 +39,5 @@ internal sealed record StoreTraits
     public bool TakesLargeCollectionsWhole { get; init; }
 
     /// <summary><c>sessions.renewal_slack</c>. It is off for a store that saves the writes of renewals by itself.</summary>
-public RenewalSlack RenewalSlack { get; init; }
+    public RenewalSlack RenewalSlack { get; init; }
 }

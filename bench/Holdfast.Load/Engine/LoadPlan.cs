@@ -25,7 +25,10 @@ internal sealed record LoadPlan(int Port, Dialect Dialect, Operation Operation, 
     /// <summary>Which of the sessions are asked for, in which order.</summary>
     public ulong DrawSeed { get; init; } = 1;
 
+    /// <inheritdoc cref="RedisScript.WaitsForReplica"/>
+    public bool WaitsForReplica { get; init; }
+
     public IScript NewScript(TimeProvider time) => Dialect == Dialect.Redis
-        ? new RedisScript(Operation, Sessions, Batch, time)
+        ? new RedisScript(Operation, Sessions, Batch, time) { WaitsForReplica = WaitsForReplica }
         : new HttpScript(RequestTemplate.For(Dialect, Operation, BasePath, Sessions.ValueBytes), Sessions);
 }

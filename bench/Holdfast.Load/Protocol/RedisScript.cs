@@ -20,7 +20,12 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
     // Servers return the fields of a hash in different orders.
     private bool _anyOrder;
 
-    public int Steps =>
+    /// <summary>Whether each page ends with <c>WAIT 1</c>.</summary>
+    public bool WaitsForReplica { get; init; }
+
+    public int Steps => OwnSteps + (WaitsForReplica ? 1 : 0);
+
+    private int OwnSteps =>
         operation switch
         {
             Operation.Page or Operation.RenewalPage or Operation.WritePage or Operation.MemberChange => 2,
@@ -47,6 +52,10 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
         _prepared++;
         switch (operation, step)
         {
+            case var _ when step == OwnSteps:
+                _request.Array(3).Text("WAIT"u8).Text(1).Text(0);
+                _reply.Integer(1);
+                break;
             case (Operation.GetHit, _) or (Operation.LockedPage, 1):
             case (Operation.Page or Operation.RenewalPage or Operation.WritePage, 0):
                 _request.Array(2).Text("GET"u8).Text(Key(session));

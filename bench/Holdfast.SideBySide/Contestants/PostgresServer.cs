@@ -52,8 +52,8 @@ internal sealed partial class PostgresServer : IDisposable
         return $"postgres://bench@127.0.0.1:{Port}/{name}";
     }
 
-    /// <summary>Runs a script as a prepared statement from 32 clients. The sample has only its rate.</summary>
-    public Sample Bench(string script, TimeSpan length)
+    /// <summary>Runs a script as prepared statements. The sample has only its rate.</summary>
+    public Sample Bench(string script, TimeSpan length, int clients = 32)
     {
         var file = Path.Combine(_folder, "script.sql");
         File.WriteAllText(file, script);
@@ -64,7 +64,7 @@ internal sealed partial class PostgresServer : IDisposable
             "-M",
             "prepared",
             "-c",
-            "32",
+            $"{clients}",
             "-T",
             seconds,
             "-f",

@@ -10,6 +10,7 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
     public const string Bare = "bare Kestrel";
     public const string Webdis = "webdis";
     public const string Redis = "Redis";
+    public const string ReplicatedRedis = "Redis with WAIT";
     public const string Haproxy = "haproxy";
 
     private static readonly TimeSpan s_loadPatience = TimeSpan.FromMinutes(10);
@@ -92,6 +93,16 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
             """
         );
         return await AnsweringAsync(Haproxy, Start(Haproxy, Haproxy, "-db", "-f", configuration), port);
+    }
+
+    /// <summary>A primary with one replica, behind haproxy.</summary>
+    public async Task<Contestant> ReplicatedRedisAsync()
+    {
+        var (primary, replica) = (await RedisAsync("primary", "redis-server"), await RedisAsync("replica", "redis-server"));
+        Tool.Run("redis-cli", "-p", $"{replica.Port}", "REPLICAOF", "127.0.0.1", $"{primary.Port}");
+        Tool.Run("redis-cli", "-p", $"{primary.Port}", "WAIT", "1", "60000");
+        var haproxy = await HaproxyAsync(primary);
+        return new Contestant(ReplicatedRedis, Dialect.Redis, haproxy.Port, []).With([haproxy, primary, replica]);
     }
 
     public Task<Contestant> GarnetAsync(string name, string program)

@@ -21,7 +21,7 @@ internal sealed class Document
     {
         _text.Append(CultureInfo.InvariantCulture, $"\n## {title}\n\n");
         _text.Append("| server | requests/s | least–greatest | CPU µs/request | p50 ms | p99 ms |\n|---|---:|---:|---:|---:|---:|\n");
-        foreach (var name in rounds.Names)
+        foreach (var name in rounds.Names.Where(name => rounds[name][0].Requests > 0)) // pgbench gives only a rate
         {
             var rate = rounds.Figures(name, sample => sample.Rate);
             _text.Append(
@@ -53,7 +53,8 @@ internal sealed class Document
             loads.Select(load => $"{load.Title} | {string.Join(" | ", names.Select(name => Cell(load.Rounds, name)))}"));
 
         string Cell(PairedRounds rounds, string name) => rounds.Names.Contains(name)
-            ? $"{Share(rounds, name, yardstick)}, {rounds.Figures(name, sample => sample.ProcessorUs).Median:N0} µs"
+            ? $"{Share(rounds, name, yardstick)}"
+                + (rounds[name][0].Requests == 0 ? "" : $", {rounds.Figures(name, sample => sample.ProcessorUs).Median:N0} µs")
             : "–";
     }
 

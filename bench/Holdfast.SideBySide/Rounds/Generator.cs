@@ -24,6 +24,7 @@ internal static class Generator
             {
                 Connections = clients,
                 Rate = rate,
+                WaitsForReplica = contestant.Name == Starter.ReplicatedRedis,
                 RequestsPerConnection = requestsPerConnection,
                 DrawSeed = SessionSet.Mix((ulong)round),
             };

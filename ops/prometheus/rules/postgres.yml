@@ -7,7 +7,7 @@ groups:
         for: 30s
         labels: { severity: page }
         annotations:
-          summary: 'Instance {{ $labels.instance }} finds no primary of PostgreSQL: it serves no session'
+          summary: 'Instance {{ $labels.instance }} finds no primary of PostgreSQL: it stores no session'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/fix/README.md#postgresnoprimary
       - alert: PostgresCommitsWaiting
@@ -44,3 +44,11 @@ groups:
           summary: 'No commit waits for a standby: a failover would lose the newest sessions'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/fix/README.md#postgresnosynchronousstandby
+      - alert: PostgresStandbyReadsUnready
+        expr: holdfast_postgres_standby_reads_unready == 1
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Instance {{ $labels.instance }} could not read from the standbys if the primary fell silent'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/fix/README.md#postgresstandbyreadsunready

@@ -61,3 +61,14 @@ tests:
         expr: ALERTS{alertname="PostgresNoSynchronousStandby", alertstate="firing"}
         exp_samples:
           - { labels: 'ALERTS{alertname="PostgresNoSynchronousStandby", alertstate="firing", job="holdfast", severity="ticket"}', value: 1 }
+
+  - name: standby reads that stay unready are a ticket
+    interval: 15s
+    input_series:
+      - { series: 'holdfast_postgres_standby_reads_unready{job="holdfast", instance="a"}', values: "0x8 1x140" }
+    promql_expr_test:
+      - { eval_time: 20m, expr: 'ALERTS{alertname="PostgresStandbyReadsUnready", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 35m
+        expr: ALERTS{alertname="PostgresStandbyReadsUnready", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="PostgresStandbyReadsUnready", alertstate="firing", instance="a", job="holdfast", severity="ticket"}', value: 1 }

@@ -18,6 +18,7 @@ internal sealed class ProxyOptions
     public string? TlsCertificatePath;
     public string? TlsKeyPath;
     public string? TlsServerName;
+    public int? MetricsPort;
 
     /// <summary>Whether this is the configuration of a proxy.</summary>
     public bool IsSet => To.Count > 0;

@@ -36,6 +36,9 @@ internal sealed class StorageProbe(TimeProvider time, ILogger logger)
     /// <summary>The last verdict. Its reason is for operators only, because it names hosts.</summary>
     public StoreHealth Health => _verdict.Health;
 
+    /// <inheritdoc cref="StoreState.LacksPrimary"/>
+    public bool LacksPrimary => _store?.State.LacksPrimary() is true;
+
     /// <summary>The reads of <see cref="RecordFamilies.StorageId"/>.</summary>
     public ReadEvidence Reads => _idRead.Evidence;
 
@@ -81,9 +84,9 @@ internal sealed class StorageProbe(TimeProvider time, ILogger logger)
 
         // In a move, the copied sessions can be read although the old store is lost.
         var hasServed = Interlocked.Exchange(ref _hasServedRead, false) && move.IsHealthy;
-        
-// Reads from standbys do not count. If a peer reaches the primary, the clients are better off there.
-return _store!.State.LacksPrimary() ? (false, true) : (hasAnswer || hasServed, reads.IsPending || !reads.IsAnswered || !move.CanRead);
+
+        // Reads from standbys do not count. If a peer reaches the primary, the clients are better off there.
+        return LacksPrimary ? (false, true) : (hasAnswer || hasServed, reads.IsPending || !reads.IsAnswered || !move.CanRead);
     }
 
     /// <summary>Whether the storage has answered since the start. Until then, each call asks it.</summary>

@@ -33,7 +33,7 @@ internal sealed class PoolRule
     private TimeSpan? _peerServesSince;
     private bool _isAnyPeerAnswering;
     private bool _isOutageShared;
-private int _peersOfLastAnswer;
+    private int _peersOfLastAnswer;
 
     /// <summary>Why the instance is out of the pool; null while it is in.</summary>
     public string? Reason { get; private set; }
@@ -51,7 +51,9 @@ private int _peersOfLastAnswer;
         _isAnyPeerAnswering = states.Any(state => state is not (PeerState.Unreachable or PeerState.Gone));
         if (_isAnyPeerAnswering || states.Count == 0)
         {
-            _peersOfLastAnswer = states.Count(state => state is not (PeerState.Unreachable or PeerState.Gone or PeerState.Stopping));
+            _peersOfLastAnswer = states.Count(state =>
+                state is not (PeerState.Unreachable or PeerState.Gone or PeerState.Stopping)
+            );
             _peerAnsweredAt = _peersOfLastAnswer > 0 ? now : null;
         }
 
@@ -66,7 +68,7 @@ private int _peersOfLastAnswer;
 
     /// <summary>Updates <see cref="Reason"/>.</summary>
     /// <param name="mayLackOneMachine">As <see cref="Sessions.StoreState.MayLackOneMachine"/>. A sole peer may have run on that machine.</param>
-public void Judge(TimeSpan now, bool mayLackOneMachine = false)
+    public void Judge(TimeSpan now, bool mayLackOneMachine)
     {
         if (_unreadSince is not { } since || now - since < s_leaveAfter)
         {

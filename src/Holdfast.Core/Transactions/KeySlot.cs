@@ -53,9 +53,9 @@ internal sealed class KeySlot(SessionKey key)
     public bool IsExpiryAbsolute { get; set; }
 
     /// <summary>Whether its last command has only asked for a TTL, which <see cref="SlackRenewals"/> may lengthen.</summary>
-public bool AllowsSlack { get; set; }
+    public bool AllowsSlack { get; set; }
 
-public ChangeKind Change { get; set; } = ChangeKind.Check;
+    public ChangeKind Change { get; set; } = ChangeKind.Check;
 
     /// <summary>The size of the value that is put, as the budget has counted it.</summary>
     public long WrittenBytes { get; set; }

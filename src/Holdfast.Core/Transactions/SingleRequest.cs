@@ -129,7 +129,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
             slot.Borrow(served);
             Transaction.Renew(key, ttl.EndFrom(Transaction.NowMs), isOptional: true);
             Transaction.AllowSlack(key);
-slot.Dependency = Dependency.Value; // another renewal is no conflict
+            slot.Dependency = Dependency.Value; // another renewal is no conflict
             return default;
         }
     }
@@ -156,8 +156,9 @@ slot.Dependency = Dependency.Value; // another renewal is no conflict
                     key,
                     value,
                     ttl.EndFrom(Transaction.NowMs),
-                    condition == Condition.Absent ? Intent.Create : Intent.Save);
-Transaction.AllowSlack(key);
+                    condition == Condition.Absent ? Intent.Create : Intent.Save
+                );
+                Transaction.AllowSlack(key);
             }
         }
     }

@@ -32,7 +32,10 @@ internal sealed class SlackRenewals
         }
 
         var mustRead = _transaction.HasUncheckedReads || _transaction.Moments > 1 || Array.Exists(_slots, IsPut);
-        if ((mustRead && !await TryReadAsync()) || !All((slot, entry) => slot.HoldsFor(entry) && NeedsNoWrite(slot, entry) && entry?.MayBeLost != true))
+        if (
+            (mustRead && !await TryReadAsync())
+            || !All((slot, entry) => slot.HoldsFor(entry) && NeedsNoWrite(slot, entry) && entry?.MayBeLost != true)
+        )
         {
             return false;
         }
@@ -62,8 +65,12 @@ internal sealed class SlackRenewals
 
     /// <summary>A lock is created on a condition, and is extended by a script or MULTI that has looked at it. Both leave an intent.</summary>
     private static bool MayRenew(KeySlot slot) =>
-        slot is { AllowsSlack: true, ExpiresAtMs: > 0 }
-            and ({ Change: ChangeKind.Renew, Intent: Intent.None } or { Change: ChangeKind.Put, Intent: Intent.Save, Value: null or StringValue });
+        slot
+            is { AllowsSlack: true, ExpiresAtMs: > 0 }
+                and (
+                    { Change: ChangeKind.Renew, Intent: Intent.None }
+                    or { Change: ChangeKind.Put, Intent: Intent.Save, Value: null or StringValue }
+                );
 
     private static ReadOnlySequence<byte> BytesOf(KeySlot put) => put.Value is StringValue value ? new(value.Bytes) : put.Body;
 
@@ -87,7 +94,11 @@ internal sealed class SlackRenewals
         var lengths = Array.ConvertAll(_slots, slot => IsPut(slot) ? BytesOf(slot).Length : -1);
         try
         {
-            _stored = (await _transaction.Calls.ReadManyAsync([.. _slots.Select(slot => slot.Key)], (index, length) => length == lengths[index])).Entries;
+            _stored = (
+                await _transaction.Calls.ReadManyAsync([.. _slots.Select(slot => slot.Key)], (index, length) =>
+                    length == lengths[index]
+                )
+            ).Entries;
         }
         catch (AttemptException failure) when (failure.Attempt is Attempt.Refused)
         {

@@ -113,9 +113,19 @@ internal sealed partial class Transaction
             return new(Conflict());
         }
 
-        if (_allowsSlack) { return SkipOrCommitAsync(); }
+        // A write that finds nothing to do, as a repeated HDEL, must have the primary confirm that.
+        if (_hasReadToWrite && service.Store.State.HasReadStandbySince(NowMs))
+        {
+            _allowsSlack = false;
+            Require(Changes.Deletes);
+        }
 
-if (_outbox is { HasPublished: true } && Changes <= Changes.OptionalRenewals && runner.Work.NeedsReceipts)
+        if (_allowsSlack)
+        {
+            return SkipOrCommitAsync();
+        }
+
+        if (_outbox is { HasPublished: true } && Changes <= Changes.OptionalRenewals && runner.Work.NeedsReceipts)
         {
             OnlyPublishes = true;
             Require(Changes.Deletes);
@@ -137,17 +147,20 @@ if (_outbox is { HasPublished: true } && Changes <= Changes.OptionalRenewals && 
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-private async ValueTask<Attempt> SkipOrCommitAsync()
-{
-_allowsSlack = false;
-SlackRenewals renewals = new(this);
-if (_flushes is null && _outbox is not { HasPublished: true } && await renewals.TrySkipAsync()) { return Attempt.Done.Instance; }
+    private async ValueTask<Attempt> SkipOrCommitAsync()
+    {
+        _allowsSlack = false;
+        SlackRenewals renewals = new(this);
+        if (_flushes is null && _outbox is not { HasPublished: true } && await renewals.TrySkipAsync())
+        {
+            return Attempt.Done.Instance;
+        }
 
-renewals.AddSlack();
-return await CommitAsync();
-}
+        renewals.AddSlack();
+        return await CommitAsync();
+    }
 
-private async ValueTask<Attempt> CheckReadsAndCommitAsync() =>
+    private async ValueTask<Attempt> CheckReadsAndCommitAsync() =>
         await CheckReadsAsync() is Attempt.Conflict conflict ? conflict : await CommitAsync();
 
     private bool HasTooOldSave(KeySlot[] slots)

@@ -19,6 +19,7 @@ internal sealed partial class Transaction
 
     /// <summary>Whether a second answer about a key has contradicted what a command has seen.</summary>
     private bool _isStale;
+    private bool _hasReadToWrite;
 
     /// <summary>Counts the replicas that have all acknowledged writes. In an outage, the transaction waits as for a read.</summary>
     public ValueTask<ReplicaCount> CountReplicasAsync(IReplicas replicas) =>
@@ -122,6 +123,7 @@ internal sealed partial class Transaction
     private async ValueTask<T> FindAsync<T>(SessionKey key, Reads reads, Func<KeySlot?, T> select)
     {
         _effect.Done |= Operation.Read;
+        _hasReadToWrite |= !LooksUp;
         var slot = IsTooLong(key) ? null : SlotOf(key);
         if (slot is not null && !IsFlushed(slot))
         {

@@ -34,7 +34,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private Deletion? _deletion;
     private TransactionPages? _pages;
     private Outbox? _outbox;
-private bool _allowsSlack;
+    private bool _allowsSlack;
 
     public SessionService Service => service;
 
@@ -141,12 +141,15 @@ private bool _allowsSlack;
     }
 
     /// <summary>Call this after a put or a renewal whose client has named a TTL, and not a time.</summary>
-public void AllowSlack(SessionKey key)
-{
-if (service.Store.Traits.RenewalSlack.IsOn) { _allowsSlack = SlotOf(key).AllowsSlack = true; }
-}
+    public void AllowSlack(SessionKey key)
+    {
+        if (service.Store.Traits.RenewalSlack.IsOn)
+        {
+            _allowsSlack = SlotOf(key).AllowsSlack = true;
+        }
+    }
 
-public IEnumerable<KeySlot> SlotsIn(int database) =>
+    public IEnumerable<KeySlot> SlotsIn(int database) =>
         _slots.All.ToArray().Where(slot => Databases.DatabaseOf(slot.Key.Utf8.Span) == database);
 
     /// <summary>Call this before a large value is built.</summary>
@@ -266,7 +269,7 @@ public IEnumerable<KeySlot> SlotsIn(int database) =>
             : (kind, value, expiresAtMs);
         slot.DeletedBy = slot.Change == ChangeKind.Delete ? _deletion ??= new(Requester.Origin) : null;
         slot.DeletedBy?.Keys += 1;
-slot.AllowsSlack = false;
+        slot.AllowsSlack = false;
         var writtenBytes = slot.Change == ChangeKind.Put ? value?.Size ?? 0 : 0;
         _writtenBytes += writtenBytes - slot.WrittenBytes;
         slot.WrittenBytes = writtenBytes;
@@ -287,7 +290,7 @@ slot.AllowsSlack = false;
         _pages?.Clear();
         (_flushes, _heldBytes, _writtenBytes, _replyBytes, Moments) = (null, 0, 0, 0, 0);
         (_outbox, LazyReads, _commit, Changes) = (null, null, null, Changes.None);
-        _isStale = _allowsSlack = OnlyPublishes = HasUncheckedReads = CreatesWithoutCondition = false;
+        _isStale = _hasReadToWrite = _allowsSlack = OnlyPublishes = HasUncheckedReads = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }
 }

@@ -87,7 +87,9 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
     public bool Covers(in Change change, long nowMs)
     {
         long end = change.EndsAtMs;
-        bool isNear = change.IsAbsolute ? end == storedEndMs : end >= _endsAtMs || RenewalSlack.TenthOfTtl.Covers(storedEndMs, end, nowMs);
+        bool isNear = change.IsAbsolute
+            ? end == storedEndMs
+            : end >= _endsAtMs || RenewalSlack.TenthOfTtl.Covers(storedEndMs, end, nowMs);
         return _endsAtMs > nowMs && end > nowMs && end <= storedEndMs && isNear && change.Accepts(version, _endsAtMs);
     }
 }

@@ -68,11 +68,28 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
         var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, time.GetUtcNow() - Store.Hosts.Now);
         var standbyProblem = Store.StandbyReads?.FindProblem();
-string?[] warnings = [Store.Hosts.Loss, Store.Vacuum.Warning, standbyProblem is null ? null : $"Standby reads are not ready, so reads wait for a silent primary: {standbyProblem}."];
+        string?[] warnings =
+        [
+            Store.Hosts.Loss,
+            Store.Vacuum.Warning,
+            standbyProblem is null ? null : $"Standby reads are not ready, so reads wait for a silent primary: {standbyProblem}.",
+        ];
+        if (standbyProblem is not null && status.Health == StatusHealth.Healthy)
+        {
+            status = status with
+            {
+                Health = StatusHealth.Degraded,
+                Summary = "All sessions are served, but standby reads are not ready.",
+            };
+        }
+
         return status with
         {
             MayHostStop = mayHostStop,
-Copies = Store.StandbyReads is not null && standbyProblem is null ? $"{status.Copies} Standby reads are ready.".TrimStart() : status.Copies,
+            Copies =
+                Store.StandbyReads is not null && standbyProblem is null
+                    ? $"{status.Copies} Standby reads are ready.".TrimStart()
+                    : status.Copies,
             Warnings =
             [
                 .. status.Warnings,

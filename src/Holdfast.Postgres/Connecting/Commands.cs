@@ -14,8 +14,9 @@ internal static class Commands
 
     public static NpgsqlParameter Value<T>(T value) => new NpgsqlParameter<T> { TypedValue = value };
 
-/// <summary>A timeout for <c>set_config</c>.</summary>
-public static NpgsqlParameter Milliseconds(TimeSpan time) => Value(((long)time.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
+    /// <summary>A timeout for <c>set_config</c>.</summary>
+    public static NpgsqlParameter Milliseconds(TimeSpan time) =>
+        Value(((long)time.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
 
     /// <param name="values">For <c>$1</c>, <c>$2</c> and so on.</param>
     public static NpgsqlCommand Command(this NpgsqlConnection connection, string sql, params NpgsqlParameter[] values)

@@ -44,8 +44,8 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
 
     public IReadOnlyList<HostReport> Hosts => _hosts;
 
-/// <summary>The host that was last in the state <see cref="HostState.Primary"/>.</summary>
-public int LastPrimary { get; private set; }
+    /// <summary>The host that was last in the state <see cref="HostState.Primary"/>.</summary>
+    public int LastPrimary { get; private set; }
 
     /// <param name="askedAt">The answer may be as old as its question.</param>
     public void Answered(int host, HostAnswer answer, TimeSpan askedAt, TimeSpan now)
@@ -59,7 +59,11 @@ public int LastPrimary { get; private set; }
             return;
         }
 
-        _hosts[host] = _hosts[host] with { Answer = answer, StandbyName = answer.Replication.OwnName ?? _hosts[host].StandbyName };
+        _hosts[host] = _hosts[host] with
+        {
+            Answer = answer,
+            StandbyName = answer.Replication.OwnName ?? _hosts[host].StandbyName,
+        };
         _knownAt[host] = askedAt;
         Saw(answer, now);
     }
@@ -172,8 +176,8 @@ public int LastPrimary { get; private set; }
                 _ when contenders.Count > 1 => (HostState.Rival, null),
                 _ => (objection is null ? HostState.Primary : HostState.Behind, objection),
             };
-Enter(host, state, problem, now);
-LastPrimary = state == HostState.Primary ? host : LastPrimary;
+            Enter(host, state, problem, now);
+            LastPrimary = state == HostState.Primary ? host : LastPrimary;
         }
 
         string Advise(HostAnswer old) =>

@@ -9,9 +9,9 @@ namespace Holdfast.Postgres.Hosts;
 internal sealed record HostReport(HostAddress Address, HostState State, TimeSpan Since, HostAnswer? Answer, string? Problem)
 {
     /// <summary>The name under which it was last seen to stream; null for never.</summary>
-public string? StandbyName { get; init; }
+    public string? StandbyName { get; init; }
 
-public bool IsInOrder => State is HostState.Primary or HostState.Standby;
+    public bool IsInOrder => State is HostState.Primary or HostState.Standby;
 
     public bool IsReadOnlyPrimary => this is { State: HostState.Primary, Answer.IsReadOnly: true };
 

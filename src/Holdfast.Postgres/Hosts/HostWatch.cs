@@ -55,12 +55,12 @@ internal sealed class HostWatch : IAsyncDisposable
     public HostAnswer? PrimaryAnswer => Read().FirstOrDefault(host => host.State == HostState.Primary)?.Answer;
 
     /// <summary>Whether a primary answers.</summary>
-public bool HasPrimary { get; private set; }
+    public bool HasPrimary { get; private set; }
 
-/// <summary>It stays known while it is silent. The answer is null before the first one.</summary>
-public (int Host, HostAnswer? Answer) LastPrimary => Locked(() => (_election.LastPrimary, _election.Succession.Current));
+    /// <summary>It stays known while it is silent. The answer is null before the first one.</summary>
+    public (int Host, HostAnswer? Answer) LastPrimary => Locked(() => (_election.LastPrimary, _election.Succession.Current));
 
-/// <summary>What the primary says about its standbys; null without a primary.</summary>
+    /// <summary>What the primary says about its standbys; null without a primary.</summary>
     public Replication? Replication => PrimaryAnswer?.Replication;
 
     /// <inheritdoc cref="Succession.LastLogout"/>
@@ -133,7 +133,7 @@ public (int Host, HostAnswer? Answer) LastPrimary => Locked(() => (_election.Las
         {
             (HostReport[] before, HostAnswer? old) = ([.. _election.Hosts], _election.Succession.Current);
             change(_election);
-HasPrimary = _election.Hosts[_election.LastPrimary].State == HostState.Primary;
+            HasPrimary = _election.Hosts[_election.LastPrimary].State == HostState.Primary;
             if (old is not null && !_election.Succession.IsCurrent(old))
             {
                 _ = _replaced.CancelAsync(); // marks the token now, and runs its callbacks outside this lock

@@ -20,7 +20,10 @@ internal readonly record struct Primary(HostAddress Address, HostAnswer Answer, 
     /// server must end the wait.
     /// </summary>
     public NpgsqlBatchCommand Guard() =>
-        Commands.Statement("SELECT pg_postmaster_start_time(), set_config('statement_timeout', $1, true)", Commands.Milliseconds(StatementTimeout));
+        Commands.Statement(
+            "SELECT pg_postmaster_start_time(), set_config('statement_timeout', $1, true)",
+            Commands.Milliseconds(StatementTimeout)
+        );
 
     /// <summary>Reads the result of <see cref="Guard"/>, and moves on to the next one.</summary>
     /// <exception cref="IOException">Another server has answered.</exception>

@@ -96,7 +96,12 @@ internal sealed class Probe
             return (role with { Replication = copies with { Upstream = upstream } }, null);
         }
 
-        Replication? receivers = await AskAsync(connection, WalReceivers.Sql, row => WalReceivers.Read(row, copies) with { Confirmed = row.GetInt64(4) })
+        Replication? receivers = await AskAsync(connection, WalReceivers.Sql, row =>
+                WalReceivers.Read(row, copies) with
+                {
+                    Confirmed = row.GetInt64(4),
+                }
+            )
             .ConfigureAwait(false);
         HostAnswer answer = role with
         {

@@ -28,9 +28,9 @@ internal sealed partial record Replication
     public int Guaranteed => Math.Max(Required - OthersConfirming, 0);
 
     /// <summary>The position in the WAL up to which a synchronous standby has flushed; 0 for unknown.</summary>
-public long Confirmed { get; init; }
+    public long Confirmed { get; init; }
 
-/// <summary>True if a commit has waited for a standby for more than a second.</summary>
+    /// <summary>True if a commit has waited for a standby for more than a second.</summary>
     public bool CommitsWait { get; init; }
 
     /// <summary>On a standby: the connection string by which it streams. Null if it does not, or the user may not see it.</summary>

@@ -60,7 +60,17 @@ internal sealed class Succession
         bool isChange = Current is not null && !IsCurrent(answer);
         ChangedAt = isChange ? now : ChangedAt;
         ReadOnlySince = answer.IsReadOnly ? (isChange ? now : ReadOnlySince ?? now) : null;
-        Current = answer;
+
+        // A primary forgets the position of a standby that disconnects.
+        long confirmed =
+            (answer.Cluster, answer.Timeline) == (Current?.Cluster, Current?.Timeline) ? Current!.Replication.Confirmed : 0;
+        Current =
+            confirmed > answer.Replication.Confirmed
+                ? answer with
+                {
+                    Replication = answer.Replication with { Confirmed = confirmed },
+                }
+                : answer;
     }
 
     /// <summary>Notes a write of this instance.</summary>

@@ -31,21 +31,22 @@ internal sealed class Read : Request<Snapshot>
         }
     }
 
-    private Read(Read original) : base(original.Waiting, original.Keys, original.Bytes)
-{
-(_digests, _wantsValue, _entries) = (original._digests, original._wantsValue, new Entry?[original.Keys]);
-(_ids, _keys, RowKeys) = (original._ids, original._keys, original.RowKeys);
-}
+    private Read(Read original, WantsValue wantsValue)
+        : base(original.Waiting, original.Keys, original.Bytes)
+    {
+        (_digests, _wantsValue, _entries) = (original._digests, wantsValue, new Entry?[original.Keys]);
+        (_ids, _keys, RowKeys) = (original._ids, original._keys, original.RowKeys);
+    }
 
-public byte[][] RowKeys { get; }
+    public byte[][] RowKeys { get; }
 
-/// <inheritdoc cref="Entry.MayBeLost"/>
-public bool MayBeLost { get; set; }
+    /// <inheritdoc cref="Entry.MayBeLost"/>
+    public bool MayBeLost { get; set; }
 
     /// <summary>The same request, with a result of its own.</summary>
-public Read Copy() => new(this);
+    public Read Copy(bool withValues) => new(this, withValues ? _wantsValue : static (_, _) => false);
 
-/// <summary>Call this before each statement. The rows of one that has failed are those of another moment.</summary>
+    /// <summary>Call this before each statement. The rows of one that has failed are those of another moment.</summary>
     public void Restart()
     {
         if (!Task.IsCompleted)
@@ -112,7 +113,8 @@ public Read Copy() => new(this);
         return new EntrySeal(DigestAt(index)).TryDecrypt(entry, value)
             ? new BytesValue(header.Kind, value, endsAtMs, version, nowMs).Entry with
             {
-                TtlSeconds = header.TtlSecondsIn(entry), MayBeLost = MayBeLost,
+                TtlSeconds = header.TtlSecondsIn(entry),
+                MayBeLost = MayBeLost,
             }
             : null;
     }

@@ -5,4 +5,10 @@ namespace Holdfast.Postgres.Requests;
 /// <param name="IsDirect">As <see cref="Connecting.Link.IsDirect"/>.</param>
 /// <param name="MayBeSerializable">Whether that may be the default isolation level.</param>
 /// <param name="Replaced">No row counts after this is cancelled.</param>
-internal readonly record struct ReadTarget(DateTimeOffset StartedAt, TimeSpan LockTimeout, bool IsDirect = false, bool MayBeSerializable = true, CancellationToken Replaced = default);
+internal readonly record struct ReadTarget(
+    DateTimeOffset StartedAt,
+    TimeSpan LockTimeout,
+    bool IsDirect = false,
+    bool MayBeSerializable = true,
+    CancellationToken Replaced = default
+);

@@ -21,12 +21,21 @@ internal sealed class Reader(PrimaryLink link, ReadStatement statement, StoreMet
         batch.ForEach(read => read.Complete(sent));
     }
 
-private Task ReadAsync(NpgsqlConnection connection, Primary primary, List<Read> batch)
-{
-bool mayBeLost = health.MayShowUnconfirmed(primary.Answer);
-foreach (Read read in batch) { read.MayBeLost = mayBeLost; }
+    private Task ReadAsync(NpgsqlConnection connection, Primary primary, List<Read> batch)
+    {
+        bool mayBeLost = health.MayShowUnconfirmed(primary.Answer);
+        foreach (Read read in batch)
+        {
+            read.MayBeLost = mayBeLost;
+        }
 
-ReadTarget target = new(primary.Answer.StartedAt, primary.StatementTimeout, primary.IsDirect, primary.Answer.IsSerializable, primary.Replaced);
-return statement.RunAsync(connection, target, batch);
-}
+        ReadTarget target = new(
+            primary.Answer.StartedAt,
+            primary.StatementTimeout,
+            primary.IsDirect,
+            primary.Answer.IsSerializable,
+            primary.Replaced
+        );
+        return statement.RunAsync(connection, target, batch);
+    }
 }

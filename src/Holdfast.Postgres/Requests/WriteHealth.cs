@@ -19,7 +19,7 @@ internal sealed class WriteHealth(HostWatch hosts)
 
     private volatile string? _lastFailure;
     private long _fullUntilTicks;
-private volatile HostAnswer? _confirmedBy;
+    private volatile HostAnswer? _confirmedBy;
 
     public bool IsDiskFull => hosts.Now.Ticks < Volatile.Read(ref _fullUntilTicks);
 
@@ -39,10 +39,13 @@ private volatile HostAnswer? _confirmedBy;
 
     public void NoteConfirmed(HostAnswer primary) => _confirmedBy = primary;
 
-/// <summary>A restart makes the commits visible that have waited for a standby. The next confirmed commit confirms them too.</summary>
-public bool MayShowUnconfirmed(HostAnswer primary) => _confirmedBy?.StartedAt != primary.StartedAt || _confirmedBy.Timeline != primary.Timeline || primary.Replication.LacksStandby;
+    /// <summary>A restart makes the commits visible that have waited for a standby. The next confirmed commit confirms them too.</summary>
+    public bool MayShowUnconfirmed(HostAnswer primary) =>
+        _confirmedBy?.StartedAt != primary.StartedAt
+        || _confirmedBy.Timeline != primary.Timeline
+        || primary.Replication.LacksStandby;
 
-public string? FindProblem() =>
+    public string? FindProblem() =>
         hosts.PrimaryAnswer switch
         {
             { IsReadOnly: true } => ReadOnly,

@@ -244,10 +244,13 @@ internal sealed class Writer(
             connection.Notice -= NoteCancelledWait;
         }
 
-        if (isUnconfirmed) { throw new IOException("the wait for the synchronous standby was cancelled"); }
+        if (isUnconfirmed)
+        {
+            throw new IOException("the wait for the synchronous standby was cancelled");
+        }
 
-health.NoteConfirmed(primary.Answer);
-return answer;
+        health.NoteConfirmed(primary.Answer);
+        return answer;
     }
 
     /// <summary>In the order of the parameters of <c>holdfast_commit</c>.</summary>

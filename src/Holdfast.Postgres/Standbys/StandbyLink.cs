@@ -16,7 +16,7 @@ internal sealed class StandbyLink(Server server, TimeSpan timeout, TimeProvider 
         SELECT (SELECT ('x' || max(left(name, 8) COLLATE "C"))::bit(32)::bigint FROM pg_ls_waldir() WHERE length(name) = 24),
           (CASE WHEN is_standby THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_lsn() END - '0/0')::bigint,
           (CASE WHEN is_standby THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0')::bigint,
-          is_standby, system_identifier, pg_postmaster_start_time()
+          is_standby, system_identifier, pg_postmaster_start_time(), current_setting('restore_command') <> ''
         FROM pg_is_in_recovery() is_standby, pg_control_system()
         """;
 
@@ -30,7 +30,10 @@ internal sealed class StandbyLink(Server server, TimeSpan timeout, TimeProvider 
     public async Task<WalPosition?> AskPositionAsync(CancellationToken unwanted)
     {
         WalPosition? position = null;
-        if (!await TryRunAsync(async connection => position = await AskAsync(connection).ConfigureAwait(false), unwanted).ConfigureAwait(false))
+        if (
+            !await TryRunAsync(async connection => position = await AskAsync(connection).ConfigureAwait(false), unwanted)
+                .ConfigureAwait(false)
+        )
         {
             return null;
         }
@@ -57,7 +60,9 @@ internal sealed class StandbyLink(Server server, TimeSpan timeout, TimeProvider 
         }
         catch (Exception failure)
         {
-            string remedy = failure is PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege } ? ". Grant Holdfast's user the role pg_monitor" : "";
+            string remedy = failure is PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege }
+                ? ". Grant Holdfast's user the role pg_monitor"
+                : "";
             Problem = $"{server.Address}: {Failures.Explain(failure)}{remedy}";
             _pool.CloseIdle();
             return false;
@@ -83,6 +88,7 @@ internal sealed class StandbyLink(Server server, TimeSpan timeout, TimeProvider 
             IsPrimary = !row.GetBoolean(3),
             Cluster = row.GetInt64(4),
             StartedAt = row.GetDateTime(5),
+            UsesArchive = row.GetBoolean(6),
         };
     }
 }

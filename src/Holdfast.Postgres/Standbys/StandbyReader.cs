@@ -5,7 +5,13 @@ using Holdfast.Sessions;
 namespace Holdfast.Postgres.Standbys;
 
 /// <summary>Answers the reads that wait for the primary, if the <see cref="StandbyRule"/> allows it. It never fails one.</summary>
-internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, ReadStatement statement, StoreMetrics metrics, TimeProvider time) : ISender<Read>
+internal sealed class StandbyReader(
+    HostWatch hosts,
+    StandbyWatch watch,
+    ReadStatement statement,
+    StoreMetrics metrics,
+    TimeProvider time
+) : ISender<Read>
 {
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_replayPause = TimeSpan.FromMilliseconds(2);
@@ -13,15 +19,23 @@ internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, ReadSta
     /// <summary>For the last host's answer, and for a replay. The WAL may end inside a record, and then only a new primary helps.</summary>
     private static readonly TimeSpan s_stepTimeout = TimeSpan.FromMilliseconds(200);
 
+    public long LastAnswerMs { get; private set; }
+
     public async Task SendAsync(List<Read> batch)
     {
-        while (!hosts.Stopping.IsCancellationRequested && watch.FindObstacle() is null && batch.FindAll(read => !read.Task.IsCompleted) is [_, ..] waiting)
+        while (
+            !hosts.Stopping.IsCancellationRequested
+            && watch.FindObstacle() is null
+            && batch.FindAll(read => !read.Task.IsCompleted) is [_, ..] waiting
+        )
         {
             (int primaryHost, HostAnswer? primary) = hosts.LastPrimary;
             WalPosition?[] positions = await AskAllAsync(primary!).ConfigureAwait(false);
-            if (StandbyRule.Choose(positions, primary!) is { } host
+            if (
+                StandbyRule.Choose(positions, primary!) is { } host
                 && await HasReplayedAsync(watch.Links[host], positions[host]!).ConfigureAwait(false)
-                && await TryReadAsync(waiting, positions, host, primaryHost).ConfigureAwait(false))
+                && await TryAnswerAsync(waiting, positions, host, primaryHost).ConfigureAwait(false)
+            )
             {
                 return;
             }
@@ -42,13 +56,13 @@ internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, ReadSta
 
         if (StandbyRule.Choose(Answers(), primary) is null)
         {
-            await ((Task)Task.WhenAll(questions)).WaitAsync(s_stepTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await WaitBrieflyAsync(questions).ConfigureAwait(false);
         }
 
         await enough.CancelAsync().ConfigureAwait(false);
         return Answers();
 
-        WalPosition?[] Answers() => Array.ConvertAll(questions, question => question is { IsCompleted: true, Result: var answer } ? answer : null);
+        WalPosition?[] Answers() => Array.ConvertAll(questions, ResultOf);
     }
 
     private async Task<bool> HasReplayedAsync(StandbyLink link, WalPosition first)
@@ -63,24 +77,40 @@ internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, ReadSta
         return last?.StartedAt == first.StartedAt && last.Replayed >= first.End;
     }
 
-    /// <summary>Reads into copies of the requests, because the primary may answer them at the same time.</summary>
-    private async Task<bool> TryReadAsync(List<Read> batch, WalPosition?[] positions, int host, int primaryHost)
+    private async Task<bool> TryAnswerAsync(List<Read> batch, WalPosition?[] positions, int chosen, int primaryHost)
     {
-        (StandbyLink link, List<Read> copies) = (watch.Links[host], batch.ConvertAll(read => read.Copy()));
-        ReadTarget target = new(positions[host]!.StartedAt, s_stepTimeout);
-        if (!await link.TryRunAsync(connection => statement.RunAsync(connection, target, copies), hosts.Stopping).ConfigureAwait(false))
+        // An entry that every standby shows survives any promotion.
+        Task<Snapshot[]?>[] others =
+        [
+            .. from host in Enumerable.Range(0, positions.Length)
+            where host != chosen && host != primaryHost
+            select TryReadAsync(batch, watch.Links[host], positions[host], withValues: false),
+        ];
+        if (
+            await TryReadAsync(batch, watch.Links[chosen], positions[chosen], withValues: true).ConfigureAwait(false)
+            is not { } found
+        )
         {
             return false;
         }
 
-        WalPosition? seen = await link.AskPositionAsync(hosts.Stopping).ConfigureAwait(false);
-        bool mayBeLost = seen?.StartedAt != target.StartedAt || !StandbyRule.SurvivesFailover(positions, primaryHost, seen);
-        foreach ((Read read, Read copy) in batch.Zip(copies))
+        await WaitBrieflyAsync(others).ConfigureAwait(false);
+        LastAnswerMs = hosts.NowMs;
+        foreach ((int place, Snapshot snapshot) in found.Index())
         {
-            copy.Complete(WriteResult.Ok);
-            Snapshot found = await copy.Task.ConfigureAwait(false);
-            Entry?[] entries = Array.ConvertAll(found.Entries, entry => entry is { } live ? live with { MayBeLost = mayBeLost } : entry);
-            if (found.Result.Status == StoreStatus.Ok && read.TrySetResult(found with { Entries = entries }))
+            Entry?[] entries =
+            [
+                .. snapshot.Entries.Select(
+                    (entry, index) =>
+                        entry is { } live
+                            ? live with
+                            {
+                                MayBeLost = !Array.TrueForAll(others, other => Shows(ResultOf(other)?[place], index, live)),
+                            }
+                            : entry
+                ),
+            ];
+            if (snapshot.Result.Status == StoreStatus.Ok && batch[place].TrySetResult(snapshot with { Entries = entries }))
             {
                 metrics.CountStandbyRead();
             }
@@ -88,4 +118,33 @@ internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, ReadSta
 
         return true;
     }
+
+    /// <summary>Reads into copies of the requests, because the primary may answer them at the same time.</summary>
+    private async Task<Snapshot[]?> TryReadAsync(List<Read> batch, StandbyLink link, WalPosition? server, bool withValues)
+    {
+        List<Read> copies = batch.ConvertAll(read => read.Copy(withValues));
+        if (
+            server is null
+            || !await link.TryRunAsync(
+                    connection => statement.RunAsync(connection, new(server.StartedAt, s_stepTimeout), copies),
+                    hosts.Stopping
+                )
+                .ConfigureAwait(false)
+        )
+        {
+            return null;
+        }
+
+        copies.ForEach(copy => copy.Complete(WriteResult.Ok));
+        return await Task.WhenAll(copies.Select(copy => copy.Task)).ConfigureAwait(false);
+    }
+
+    private async Task WaitBrieflyAsync(IEnumerable<Task> tasks) =>
+        await Task.WhenAll(tasks).WaitAsync(s_stepTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private static T? ResultOf<T>(Task<T?> task) => task is { IsCompleted: true, Result: var result } ? result : default;
+
+    private static bool Shows(Snapshot? snapshot, int index, Entry entry) =>
+        snapshot?.Entries.ElementAtOrDefault(index) is { } shown
+        && (shown.Version, shown.EndsAtMs) == (entry.Version, entry.EndsAtMs);
 }

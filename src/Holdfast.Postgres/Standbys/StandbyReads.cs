@@ -15,13 +15,22 @@ internal sealed class StandbyReads
     private readonly TimeProvider _time;
     private readonly StandbyWatch _watch;
     private readonly Gatherer<Read, Snapshot> _queue;
+    private readonly StandbyReader _reader;
     private readonly Task _watching;
 
-    public StandbyReads(HostWatch hosts, IEnumerable<Server> servers, ReadStatement statement, StoreMetrics metrics, TimeSpan timeout, TimeProvider time)
+    public StandbyReads(
+        HostWatch hosts,
+        IEnumerable<Server> servers,
+        ReadStatement statement,
+        StoreMetrics metrics,
+        TimeSpan timeout,
+        TimeProvider time
+    )
     {
         (_hosts, _time) = (hosts, time);
         _watch = new(hosts, [.. servers.Select(server => new StandbyLink(server, timeout / 2, time, hosts.Stopping))], time);
-        _queue = new(Enumerable.Repeat(new StandbyReader(hosts, _watch, statement, metrics, time), StandbyLink.Connections), completesInline: false, time);
+        _reader = new(hosts, _watch, statement, metrics, time);
+        _queue = new(Enumerable.Repeat(_reader, StandbyLink.Connections), completesInline: false, time);
         _watching = _watch.RunAsync();
         metrics.WatchStandbyReads(() => FindProblem() is null);
     }
@@ -29,12 +38,17 @@ internal sealed class StandbyReads
     /// <inheritdoc cref="StandbyWatch.FindProblem"/>
     public string? FindProblem() => _watch.FindProblem();
 
+    /// <summary>The margin covers a correction of the clock.</summary>
+    public bool HasAnsweredSince(long timeMs) => _reader.LastAnswerMs >= timeMs - TimeSpan.MillisecondsPerSecond;
+
     /// <summary>Completes with the read, or once the read is in the queue of the standbys. It throws nothing.</summary>
     public async ValueTask HedgeAsync(Read read, CancellationToken cancellationToken)
     {
         if (_hosts.HasPrimary)
         {
-            await ((Task)read.Task).WaitAsync(s_hedgeAfter, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)read.Task)
+                .WaitAsync(s_hedgeAfter, _time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         if (!read.Task.IsCompleted)

@@ -19,10 +19,13 @@ internal static class StandbyRule
             null => "this instance has not reached a primary since its start",
             { IsReadOnly: true } => "the primary is read-only, and may have a successor",
             { Cluster: null } => "the primary refuses pg_control_system. Allow that function for Holdfast's user",
-            { Replication.CommitLevel: not ("on" or "remote_apply") } => $"synchronous_commit is {primary.Replication.CommitLevel}. Turn it on for Holdfast's user",
-            { Replication.Required: 0 } => "commits wait for no standby. Set synchronous_standby_names, or Patroni's synchronous_mode_strict",
+            { Replication.CommitLevel: not ("on" or "remote_apply") } =>
+                $"synchronous_commit is {primary.Replication.CommitLevel}. Turn it on for Holdfast's user",
+            { Replication.Required: 0 } =>
+                "commits wait for no standby. Set synchronous_standby_names, or Patroni's synchronous_mode_strict",
             { Replication.Candidates: null } => "Holdfast cannot see the standbys. Grant its user the role pg_monitor",
-            _ when FindUnlisted(primary.Replication, names) is { } name => $"{name} can confirm commits, but is not known as a host of postgres.url. List it there, or remove it from synchronous_standby_names",
+            _ when FindUnlisted(primary.Replication, names) is { } name =>
+                $"{name} can confirm commits, but is not known as a host of postgres.url. List it there, or remove it from synchronous_standby_names",
             _ => null,
         };
 
@@ -31,7 +34,10 @@ internal static class StandbyRule
     /// <param name="primary">The last answer of the last primary.</param>
     public static int? Choose(WalPosition?[] positions, HostAnswer primary)
     {
-        List<WalPosition> known = [.. positions.OfType<WalPosition>().Where(one => one.Received is not null && one.Cluster == primary.Cluster)];
+        List<WalPosition> known =
+        [
+            .. positions.OfType<WalPosition>().Where(one => one.Received is not null && one.Cluster == primary.Cluster),
+        ];
         if (known.Count < positions.Length - 1)
         {
             return null;
@@ -40,20 +46,21 @@ internal static class StandbyRule
         WalPosition longest = known.MaxBy(one => (one.Timeline, one.End, one.Replayed))!;
         int primaries = known.Count(one => one.IsPrimary && one.Timeline == longest.Timeline);
 
-        // A standby can have a file of a new timeline before it has replayed up to the promotion.
-        bool isComparable = primaries == 1 || (primaries == 0 && known.TrueForAll(one => one.Timeline == longest.Timeline));
+        // From an archive, a standby gets a file of a new timeline before it has replayed up to the promotion.
+        bool mayLackOldTimeline = longest.UsesArchive && known.Exists(one => one.End > longest.End);
+        bool isComparable = primaries == 1 || (primaries == 0 && !mayLackOldTimeline);
 
         // A standby that was rebuilt from a backup has lost what it had confirmed.
-        bool hasGoneBack = (longest.Timeline, longest.End).CompareTo((primary.Timeline!.Value, primary.Replication.Confirmed)) < 0;
+        bool hasGoneBack =
+            (longest.Timeline, longest.End).CompareTo((primary.Timeline!.Value, primary.Replication.Confirmed)) < 0;
         return isComparable && !hasGoneBack ? Array.IndexOf(positions, longest) : null;
     }
-
-    /// <summary>Whether each standby has the WAL up to a position, so that no promotion can lose it.</summary>
-    public static bool SurvivesFailover(WalPosition?[] positions, int primaryHost, WalPosition seen) =>
-        positions.Where((_, host) => host != primaryHost).All(one => one?.Timeline == seen.Timeline && one.End >= seen.Replayed);
 
     private static string? FindUnlisted(Replication copies, IReadOnlyList<string?> names) =>
         copies.OtherCandidates is [var other, ..]
             ? other
-            : copies.Candidates!.CountBy(name => name).FirstOrDefault(named => named.Value > names.Count(name => name == named.Key)).Key;
+            : copies
+                .Candidates!.CountBy(name => name)
+                .FirstOrDefault(named => named.Value > names.Count(name => name == named.Key))
+                .Key;
 }

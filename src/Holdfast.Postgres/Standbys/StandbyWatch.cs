@@ -20,7 +20,19 @@ internal sealed class StandbyWatch(HostWatch hosts, StandbyLink[] links, TimePro
 
     /// <summary>Returns why reads would wait if the primary fell silent now, or null.</summary>
     public string? FindProblem() =>
-        FindObstacle() ?? links.Where((_, host) => host != hosts.LastPrimary.Host).Select(link => link.Problem).FirstOrDefault(problem => problem is not null);
+        FindObstacle()
+        ?? links
+            .Where((_, host) => host != hosts.LastPrimary.Host)
+            .Select(link => link.Problem)
+            .FirstOrDefault(problem => problem is not null)
+        ?? FindIdleStandby();
+
+    private string? FindIdleStandby() =>
+        hosts.HasPrimary
+        && hosts.Read().FirstOrDefault(host => host is { State: HostState.Standby, Answer.Replication.Upstream: null })
+            is { } idle
+            ? $"{idle.Address} receives nothing from the primary. If its log says that WAL is missing, rebuild it"
+            : null;
 
     /// <summary>Runs until the store closes.</summary>
     public Task RunAsync() => Task.WhenAll(links.Select(KeepAskingAsync));

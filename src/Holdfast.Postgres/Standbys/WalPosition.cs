@@ -8,6 +8,9 @@ internal sealed record WalPosition(long Timeline, long? Received, long Replayed)
 {
     public bool IsPrimary { get; init; }
 
+    /// <summary>Whether it has a <c>restore_command</c>.</summary>
+    public bool UsesArchive { get; init; }
+
     /// <inheritdoc cref="Hosts.HostAnswer.Cluster"/>
     public long Cluster { get; init; }
 

@@ -10,18 +10,21 @@ internal sealed class InstanceNames(IReadOnlyList<DnsEndPoint> names, INetwork n
     private const int MaxAddresses = 64;
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
 
-    private readonly IPAddress[][] _addresses = [.. names.Select(_ => Array.Empty<IPAddress>())];
-    private readonly NameProblem?[] _problems = new NameProblem?[names.Count];
+    private volatile Name[] _names = [.. names.Select(name => new Name(name))];
 
     /// <summary>The names whose last lookup has failed. Thread-safe.</summary>
-    public IEnumerable<NameProblem> Problems => _problems.OfType<NameProblem>();
+    public IEnumerable<NameProblem> Problems => _names.Select(name => name.Problem).OfType<NameProblem>();
+
+    /// <summary>Takes effect with the next lookup. A name that stays keeps its last addresses.</summary>
+    public void Replace(IEnumerable<DnsEndPoint> wanted) =>
+        _names = [.. wanted.Select(next => Array.Find(_names, name => name.EndPoint.Equals(next)) ?? new(next))];
 
     /// <summary>Returns all addresses, in the order of their names.</summary>
     public async Task<List<InstanceAddress>> ResolveAsync(CancellationToken stopping)
     {
-        await Task.WhenAll(Enumerable.Range(0, names.Count).Select(index => ResolveAsync(index, stopping)));
-        var addresses = Enumerable.Range(0, names.Count).SelectMany(AddressesOf);
-        return [.. addresses.DistinctBy(address => address.EndPoint)];
+        var current = _names;
+        await Task.WhenAll(current.Select(name => ResolveAsync(name, stopping)));
+        return [.. current.SelectMany(name => name.Instances).DistinctBy(address => address.EndPoint)];
     }
 
     /// <summary>A name with both kinds stands for its IPv4 addresses, as <c>listen_address</c> does.</summary>
@@ -32,20 +35,17 @@ internal sealed class InstanceNames(IReadOnlyList<DnsEndPoint> names, INetwork n
         return found.Length > 0 ? [.. ordered.Take(MaxAddresses)] : throw new IOException("it has no address");
     }
 
-    private IEnumerable<InstanceAddress> AddressesOf(int index) =>
-        _addresses[index].Select(address => new InstanceAddress(names[index].Host, new(address, names[index].Port)));
-
-    private async Task ResolveAsync(int index, CancellationToken stopping)
+    private async Task ResolveAsync(Name name, CancellationToken stopping)
     {
-        var host = names[index].Host;
+        var host = name.EndPoint.Host;
         using CancellationTokenSource timeout = new(s_timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
-            _addresses[index] = IPAddress.TryParse(host, out var address)
+            name.Addresses = IPAddress.TryParse(host, out var address)
                 ? [address]
                 : Choose(await network.ResolveAsync(host, either.Token).WaitAsync(either.Token));
-            _problems[index] = null;
+            name.Problem = null;
         }
         catch (Exception failure)
             when (failure is IOException || (failure is OperationCanceledException && !stopping.IsCancellationRequested))
@@ -53,13 +53,25 @@ internal sealed class InstanceNames(IReadOnlyList<DnsEndPoint> names, INetwork n
             var cause = failure is IOException ? failure.Message.TrimEnd('.') : "the name server does not answer";
             var problem =
                 $"{host} cannot be resolved: {cause}. Check proxy.to and the name server. Until then, the name keeps its last addresses.";
-            if (_problems[index] is null)
+            if (name.Problem is null)
             {
                 logger.ProxyWarning(problem);
             }
 
-            var since = _problems[index]?.Since ?? time.GetUtcNow();
-            _problems[index] = new(problem, since, [.. AddressesOf(index).Select(one => one.ToString())]);
+            var since = name.Problem?.Since ?? time.GetUtcNow();
+            name.Problem = new(problem, since, [.. name.Instances.Select(one => one.ToString())]);
         }
+    }
+
+    private sealed class Name(DnsEndPoint endPoint)
+    {
+        public DnsEndPoint EndPoint => endPoint;
+
+        public IPAddress[] Addresses { get; set; } = [];
+
+        public NameProblem? Problem { get; set; }
+
+        public IEnumerable<InstanceAddress> Instances =>
+            Addresses.Select(address => new InstanceAddress(endPoint.Host, new(address, endPoint.Port)));
     }
 }

@@ -28,7 +28,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
 
     public long Ejections => Interlocked.Read(ref _ejections);
 
-    public IEnumerable<NameProblem> NameProblems => names.Problems;
+    public InstanceNames Names => names;
 
     /// <summary>Returns the instance in the best state. The one with fewer clients wins a tie. Null if no instance takes commands.</summary>
     public Instance? Choose(Func<Instance, bool>? isAllowed = null)

@@ -53,7 +53,8 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
             IsOverdue = context.IsOverdue,
             HasFailed = context.Attempts.HasFailed,
             MayTakeLong = link is not null && MayTakeLong(context, underWay),
-            ClientLeftInOutage = !pool.Best.CanServe() && context.HasClosed(),
+            ClientLeftInOutage =
+                pool.Choose(one => one.State.CanServe() && one.Report?.LacksPrimary != true) is null && context.HasClosed(),
         };
         var target = untried ?? instance;
         return (hang with { ExpectedWait = hang.MayTryNewLink ? ExpectedWaitOn(target, waited) : null }, target);

@@ -69,8 +69,10 @@ internal static class LifeCommands
         }
 
         transaction.Renew(call.Key, end, isAbsolute: !unit.IsFromNow);
-if (unit.IsFromNow && options is null) { transaction.AllowSlack(call.Key); }
-
+        if (unit.IsFromNow && options is null)
+        {
+            transaction.AllowSlack(call.Key);
+        }
 
         return Reply.Integer(1);
     }

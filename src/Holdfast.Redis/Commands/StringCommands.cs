@@ -61,7 +61,7 @@ internal static class StringCommands
         )
         {
             call.Transaction.Renew(call.Key, end, isOptional: true, isAbsolute: options.Unit is { IsFromNow: false });
-AllowSlack(call, options);
+            AllowSlack(call, options);
         }
 
         return Reply.StringOrNull(value?.Bytes);
@@ -141,8 +141,9 @@ AllowSlack(call, options);
                 key,
                 call.Arguments[2],
                 end ?? (options.KeepsEnd && exists ? call.Transaction.ExpiryOf(key) : Lives.DefaultEnd(call)),
-                options.IfAbsent ? Intent.Create : intent);
-AllowSlack(call, options);
+                options.IfAbsent ? Intent.Create : intent
+            );
+            AllowSlack(call, options);
         }
 
         if (options.ReturnsOld)
@@ -153,12 +154,18 @@ AllowSlack(call, options);
         return isWritten ? Reply.Ok : Reply.Null;
     }
 
-    private static void AllowSlack(Call call, StringOptions options) { if (options.Unit is { IsFromNow: true }) { call.Transaction.AllowSlack(call.Key); } }
+    private static void AllowSlack(Call call, StringOptions options)
+    {
+        if (options.Unit is { IsFromNow: true })
+        {
+            call.Transaction.AllowSlack(call.Key);
+        }
+    }
 
-private static Reply SetEx(Call call, TimeUnit unit)
+    private static Reply SetEx(Call call, TimeUnit unit)
     {
         call.Transaction.Put(call.Key, call.Arguments[3], Lives.EndAt(call, 2, unit, mustBePositive: true), Intent.Save);
-call.Transaction.AllowSlack(call.Key);
+        call.Transaction.AllowSlack(call.Key);
         return Reply.Ok;
     }
 

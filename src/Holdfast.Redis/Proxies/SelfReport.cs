@@ -72,6 +72,7 @@ internal sealed class SelfReport(
         return new(Process, ReleaseInfo.Version)
         {
             CanRead = (storage is not null || hasTriedId) && probe.CanReadPromptly && health.LeftPool is null,
+            LacksPrimary = probe.LacksPrimary,
             Storage = storage,
             ReadMs = (long)probe.Reads.UsualLatency.TotalMilliseconds,
             Peers = ids?.Others,

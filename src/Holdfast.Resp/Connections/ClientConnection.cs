@@ -226,6 +226,11 @@ internal sealed class ClientConnection : IDisposable
     /// <exception cref="IOException">The client is gone.</exception>
     public async Task SendLastAsync()
     {
+        if (_state == ConnectionState.Closed)
+        {
+            return; // the socket may still be open, and a proxy would take a goodbye for the stop of the instance
+        }
+
         Close();
         using (_time.CreateTimer(_ => Abort(), null, s_closeTimeout, Timeout.InfiniteTimeSpan))
         {

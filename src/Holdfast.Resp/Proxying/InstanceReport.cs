@@ -27,6 +27,9 @@ internal sealed record InstanceReport(string Process, string Version)
 
     public bool CanRead { get; init; }
 
+    /// <inheritdoc cref="Sessions.StoreState.LacksPrimary"/>
+    public bool LacksPrimary { get; init; }
+
     /// <summary>How long a read of its storage usually takes. 0.4.0 does not tell.</summary>
     public long? ReadMs { get; init; }
 

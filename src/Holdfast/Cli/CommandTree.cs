@@ -19,6 +19,7 @@ internal static class CommandTree
         {
             ServeCommand.Create(terminal),
             ProxyCommand.Create(terminal),
+            SetupCommand.Create(terminal),
             ConfigCommand.Create(terminal),
             TokenCommand.Create(terminal),
             ListingKeyCommand.Create(terminal),

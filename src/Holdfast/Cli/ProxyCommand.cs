@@ -42,7 +42,10 @@ internal static class ProxyCommand
         ProxyServer? server = null;
         try
         {
-            server = new ProxyServer(options, TimeProvider.System);
+            server = new ProxyServer(options, TimeProvider.System)
+            {
+                Configuration = new(ConfigCommand.FileOf(parsed), options, () => ConfigCommand.Read(parsed)),
+            };
             signals.Reload = server.Reload;
             await server.StartAsync(cancellation);
         }

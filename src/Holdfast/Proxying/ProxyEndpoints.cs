@@ -38,16 +38,17 @@ internal sealed class ProxyEndpoints
     }
 
     public Task HandleAsync(HttpContext context) =>
-        _byPath.TryGetValue(context.Request.Path.Value ?? "", out var handle)
-            ? handle(context)
-            : AdminHttp.RefuseAsync(
-                context,
-                new(
-                    "Not found",
-                    StatusCodes.Status404NotFound,
-                    $"This is the admin port of a proxy. It has only {string.Join(", ", _byPath.Keys)}."
-                )
-            );
+        context.Request.IsHttps && context.Request.Path != "/metrics"
+            ? AdminHttp.RefuseAsync(context, new("Not found", StatusCodes.Status404NotFound, "This port has only /metrics."))
+        : _byPath.TryGetValue(context.Request.Path.Value ?? "", out var handle) ? handle(context)
+        : AdminHttp.RefuseAsync(
+            context,
+            new(
+                "Not found",
+                StatusCodes.Status404NotFound,
+                $"This is the admin port of a proxy. It has only {string.Join(", ", _byPath.Keys)}."
+            )
+        );
 
     private static Task SayAsync(HttpContext context, int code, string status)
     {

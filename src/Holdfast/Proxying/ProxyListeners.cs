@@ -7,6 +7,7 @@ using Holdfast.Proxy;
 using Holdfast.Resp.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Holdfast.Proxying;
@@ -32,11 +33,19 @@ internal sealed class ProxyListeners : IListeners
             Certificate = new ServerCertificate(certificate, key, clientCaPath: null);
         }
 
+        if (options.Proxy is { MetricsPort: not null, TlsCertificatePath: { } own, TlsKeyPath: { } ownKey })
+        {
+            MetricsCertificate = new ServerCertificate(own, ownKey, clientCaPath: null);
+        }
+
         ForClients = new(options.Redis, Certificate, _clientLimits, time);
     }
 
     /// <summary>Of the port for clients; null without TLS.</summary>
     public ServerCertificate? Certificate { get; }
+
+    /// <summary>Null without <c>proxy.metrics_port</c>.</summary>
+    public ServerCertificate? MetricsCertificate { get; }
 
     /// <summary>Null until the proxy serves. Clients that connect before then wait.</summary>
     public ProxyServices? Services { get; private set; }
@@ -61,6 +70,16 @@ internal sealed class ProxyListeners : IListeners
         ForClients.AddTo(kestrel, ServeAsync);
 
         kestrel.AddServerHeader = false;
+        if (MetricsCertificate is { } certificate)
+        {
+            kestrel.ListenAnyIP(_options.Proxy.MetricsPort!.Value, listen =>
+            {
+                listen.Protocols = HttpProtocols.Http1;
+                listen.Use(_adminLimits.Count);
+                listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(certificate.Options) });
+            });
+        }
+
         var admin = ListenAddress.Resolve(_options.Admin.ListenAddress, _options.Admin.ListenPort);
         (_adminSocket, AdminProblem) = admin.Port == ProxyOptions.DefaultAdminPort ? ListeningSockets.TryListen(admin) : default;
         if (AdminProblem is null)
@@ -74,9 +93,10 @@ internal sealed class ProxyListeners : IListeners
     }
 
     public void Configure(SocketTransportOptions sockets) =>
-        ListeningSockets.Configure(sockets, runsInline: false, endpoint =>
-            ForClients.Includes(endpoint) ? ForClients.BindSocketFile(endpoint) : _adminSocket
-        );
+        ListeningSockets.Configure(sockets, runsInline: false, endpoint => ForClients.Includes(endpoint)
+                ? ForClients.BindSocketFile(endpoint)
+            : endpoint.Equals(_admin?.EndPoint) ? _adminSocket
+            : null);
 
     public IConnectionListenerFactory CreateSockets(IServiceProvider services) =>
         new ClientPortSockets(

@@ -14,6 +14,8 @@ namespace Holdfast.Proxying;
 /// <summary>The running proxy: its start, its loops and its stop. docs/internals/design/failover.md has the reasons for its design.</summary>
 internal sealed class ProxyServer : IAsyncDisposable
 {
+    private const string ConfigurationFile = "the configuration";
+
     private readonly HoldfastOptions _options;
     private readonly TimeProvider _time;
     private readonly FileWatch _files;
@@ -38,6 +40,9 @@ internal sealed class ProxyServer : IAsyncDisposable
         _host = new ServerHost(options, _listeners, time, logOutput);
         _logger = _host.Logger;
     }
+
+    /// <summary>Null if the settings cannot change.</summary>
+    public ProxyConfigurationFile? Configuration { get; init; }
 
     /// <inheritdoc cref="RedisListeners.Addresses"/>
     public IReadOnlyList<Uri> Addresses => _listeners.ForClients.Addresses;
@@ -73,6 +78,10 @@ internal sealed class ProxyServer : IAsyncDisposable
         ServiceMetrics.RegisterProcess(meters, _host.Log, () => _linkExpiries.Concat(_listeners.Certificate?.Expiries ?? []));
         List<string> addresses = [.. Addresses.Select(address => address.OriginalString)];
         _listeners.Serve(services);
+        _files.Watch(
+            ConfigurationFile,
+            new([Configuration?.Path], () => Configuration!.Reload(services.Pool.Names, _logger), wasRead: true)
+        );
         _listeners.ForClients.OpenSentinel(() => new(true), services.Refusals, _logger); // without an instance, commands wait here
         var history = ProxyHistory.Create(services);
         ProxyEndpoints endpoints = new(
@@ -103,11 +112,11 @@ internal sealed class ProxyServer : IAsyncDisposable
         _host.Run("memory", stopping => MemoryReturn.RunAsync(_time, stopping));
     }
 
-    /// <summary>Reads the certificates again. After an error, the old ones stay in use.</summary>
+    /// <summary>Reads the certificates and <c>proxy.to</c> again. After an error, the old ones stay in use.</summary>
     public void Reload()
     {
         _logger.Reloading();
-        _files.Reload(["tls", "proxy.tls"]);
+        _files.Reload(["tls", "proxy.tls", ConfigurationFile]);
     }
 
     /// <summary>Serves on for the time of the drain, in which the application beside it can end its pages. Then it stops.</summary>
@@ -152,7 +161,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         _files.Watch(
             "proxy.tls",
             new(proxy.UsesTls ? [proxy.TlsCaPath, proxy.TlsCertificatePath, proxy.TlsKeyPath] : [], () =>
-                CertificateReload.Run(ReloadLinkCertificates, _logger)
+                CertificateReload.Run(ReloadLinkCertificates, _logger) ?? _listeners.MetricsCertificate?.Reload(_logger)
             )
         );
     }

@@ -62,7 +62,7 @@ internal sealed record ProxyStatus(
         var (health, summary, warnings) = StatusRule.Decide(
             [
                 .. ProxyFindings.OfInstances(instances, proxy.Pool.Best, proxy.Time.GetUtcNow()),
-                .. proxy.Pool.NameProblems.Select(problem => ProxyFindings.OfName(problem, instances, proxy.Time.GetUtcNow())),
+                .. proxy.Pool.Names.Problems.Select(problem => ProxyFindings.OfName(problem, instances, proxy.Time.GetUtcNow())),
                 .. ClientFindings.OfUsers(users),
                 .. ClientFindings.Of(lockout, proxy.Refusals.ReadRecurring()),
                 .. ProxyFindings.OfReports(reports),

@@ -64,13 +64,18 @@ internal sealed class Day(TimeSpan pause) : IDisposable
         using StallWatch watch = new(); // from before the logins, because a stall can leave an instance out of the pool
         await Task.WhenAll(crowds.Values.Select(crowd => crowd.LogInAsync()));
         await store.AfterLoginsAsync();
-        await Task.WhenAll(crowds.Values.Select(crowd => crowd.BrowseAsync()));
+        await Task.WhenAll(crowds.Values.Select(crowd => crowd.BrowseAsync(happening.PageTimeout)));
 
         TimeSpan began = RunClock.Now;
-        await Task.WhenAll(happening.Happen(store), AdmitLatecomersAsync());
+        var fault = happening.Happen(store);
+        await Task.WhenAll([
+            fault,
+            AdmitLatecomersAsync(),
+            .. crowds.Values.Where(_ => happening.HasLogoutsThroughout).Select(crowd => crowd.KeepLoggingOutAsync(fault)),
+        ]);
         await Task.WhenAll(crowds.Values.Select(crowd => crowd.RecoverAsync()));
-        await RunClock.WaitAsync(store.Admins.Length > 0 ? AlarmWait.TotalSeconds : 0);
-        var statuses = await Task.WhenAll(store.Admins.Select(Instance.ReadStatusAsync));
+        await RunClock.WaitAsync((await store.ReadStatusesAsync()).Length > 0 ? AlarmWait.TotalSeconds : 0);
+        var statuses = await store.ReadStatusesAsync();
 
         Outcome[] outcomes = await Task.WhenAll(crowds.Values.Select(crowd => crowd.EndAsync()));
         return new EventResult(happening, began, crowds.Keys.Zip(outcomes).ToDictionary(), watch.Stall)

@@ -1,3 +1,4 @@
+using Holdfast.Acceptance.GameDay.Machines;
 using Holdfast.Acceptance.GameDay.Stores;
 using Xunit;
 using static Holdfast.Acceptance.RealNodes.RunClock;
@@ -32,6 +33,7 @@ internal sealed record Event(string Name, string Title, Func<IStore> CreateStore
         Of("one-freezes", $"one of two instances freezes for {FreezeSeconds} s", () => new BalancedPair(), FreezeAsync),
         LostStorage(seconds: 25),
         .. ProxyEvents.All,
+        .. MachineEvents.All,
         Of("redis-restart", "Redis: orderly restart", () => new RedisServer(), RestartAsync),
         Of("redis-crash", "Redis: `kill -9`", () => new RedisServer(), CrashAsync),
     ];
@@ -41,6 +43,17 @@ internal sealed record Event(string Name, string Title, Func<IStore> CreateStore
 
     /// <summary>From this time after its beginning, no request may fail; null for no such promise.</summary>
     public TimeSpan? MustBeOverAfter { get; init; }
+
+    /// <summary>Whether it must log nobody out, in any framework.</summary>
+    public bool MustKeepUsers { get; init; }
+
+    /// <summary>True for a peer that promises neither its sessions nor its logouts.</summary>
+    public bool MayLoseWrites { get; init; }
+
+    public TimeSpan PageTimeout { get; init; } = Users.Pages.Timeout;
+
+    /// <summary>Whether further users keep logging in and out while it happens.</summary>
+    public bool HasLogoutsThroughout { get; init; }
 
     /// <summary>Null without a proxy.</summary>
     public ProxyPromise? BehindProxy { get; init; }

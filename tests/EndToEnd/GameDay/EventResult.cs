@@ -28,11 +28,16 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
     /// <summary>Broken promises about stored sessions. No stall excuses them.</summary>
     public IEnumerable<string> Losses =>
         from column in Outcomes
-        where column.Value.LostSessions + column.Value.UndoneLogouts > 0
+        where !Event.MayLoseWrites && column.Value.LostSessions + column.Value.UndoneLogouts > 0
         select $"{Event.Name}, {column.Key}: {column.Value.LostSessions} idle sessions lost, {column.Value.UndoneLogouts} logouts undone";
 
     /// <summary>Broken promises about pages. They hold only on a machine that runs.</summary>
-    public IEnumerable<string> Disruptions => Noticed.Concat(LateFailures).Concat(NoticedBehindProxy);
+    public IEnumerable<string> Disruptions => Noticed.Concat(LateFailures).Concat(NoticedBehindProxy).Concat(LostUsers);
+
+    private IEnumerable<string> LostUsers =>
+        from column in Outcomes
+        where Event.MustKeepUsers && column.Value.LoggedOut > 0
+        select $"{Event.Name}, {column.Key}: {column.Value.LoggedOut} users logged out, and {Describe(column.Value.Failed)}";
 
     private IEnumerable<string> Noticed =>
         from column in Outcomes

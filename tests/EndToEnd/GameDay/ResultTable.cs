@@ -14,9 +14,16 @@ internal static class ResultTable
                 + $"The machine had {Environment.ProcessorCount} processors.",
             "A cell is: users logged out / failed pages.",
             "",
-            Row(["event", .. columns]),
-            $"|{string.Concat(Enumerable.Repeat("---|", columns.Length + 1))}",
-            .. results.Select(result => Row([result.Event.Title, .. columns.Select(column => Cell(result, column))])),
+            Row(["event", .. columns, "longest page", "logouts undone"]),
+            $"|{string.Concat(Enumerable.Repeat("---|", columns.Length + 3))}",
+            .. results.Select(result =>
+                Row([
+                    result.Event.Title,
+                    .. columns.Select(column => Cell(result, column)),
+                    $"{result.Outcomes.Values.Max(outcome => outcome.LongestWait.TotalSeconds):F1} s",
+                    $"{result.Outcomes.Values.Sum(outcome => outcome.UndoneLogouts)}",
+                ])
+            ),
             "",
             .. versions.Select(version => $"- {version}"),
             .. from result in results

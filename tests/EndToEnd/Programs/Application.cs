@@ -164,6 +164,8 @@ internal sealed class Application : IDisposable
             HasLowPriority ? ["-n", "15", _program, .. _arguments] : _arguments,
             [
                 ("STORE", Store.Authority),
+                ("STORE_LOGIN", Store.UserInfo is "" ? "" : $"{Store.UserInfo}@"),
+                ("STORE_PASSWORD", Store.UserInfo.TrimStart(':')),
                 ("SETUP", Setup),
                 ("HOME", _folder.Combine($"home-{++_starts}")), // no file of an earlier process can stand in for the store
                 ("WORKERS", $"{Workers}"),

@@ -120,7 +120,7 @@ public sealed class ChoiceTests
 
             await redis.ExpectAsync("GET a -> -LOADING ");
 
-            Assert.InRange((site.Now - began).TotalSeconds, 30, 33.5);
+            Assert.InRange((site.Now - began).TotalSeconds, 150, 153.5);
             Assert.Equal(1, proxy.Services.Metrics.Unavailable);
             Assert.Contains("no instance could serve it", site.Log, StringComparison.Ordinal);
             await redis.ExpectAsync("GET a -> $1 1");

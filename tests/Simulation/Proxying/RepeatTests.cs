@@ -198,7 +198,7 @@ public sealed class RepeatTests
             dead.Kill();
             frozen.Freeze();
             await page.SendAsync(RedisSocket.Encode("SET", "atomic", "user"));
-            await site.PassAsync(clientLeaves ? 2 : 35);
+            await site.PassAsync(clientLeaves ? 2 : 155);
             await (clientLeaves ? page.DisposeAsync() : default);
             await site.PassAsync(1);
             dead.Start();

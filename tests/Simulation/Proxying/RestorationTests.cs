@@ -145,7 +145,7 @@ public sealed class RestorationTests : IDisposable
             {
                 var redis = proxy.Connect();
                 await redis.ExpectAsync("AUTH web-token -> +OK");
-                var suffering = site.SufferAsync(site.Instances[0], Fault.Kill, TimeSpan.FromSeconds(35));
+                var suffering = site.SufferAsync(site.Instances[0], Fault.Kill, TimeSpan.FromSeconds(155));
                 await redis.ExpectAsync("WATCH web:a -> -LOADING ");
                 await suffering;
 

@@ -82,7 +82,7 @@ public sealed class SubscriberTests : IDisposable
                 site.Instances[0].Kill();
 
                 Assert.Equal(0, await subscriber.HearUntilClosedAsync());
-                Assert.InRange(site.Now, TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(60));
+                Assert.InRange(site.Now, TimeSpan.FromSeconds(150), TimeSpan.FromSeconds(180));
             }
         );
 

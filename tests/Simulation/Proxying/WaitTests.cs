@@ -28,8 +28,8 @@ public sealed class WaitTests
 
     [Theory]
     [InlineData(5_000, 5)]
-    [InlineData(0, 30)]
-    [InlineData(long.MaxValue, 30)]
+    [InlineData(0, 150)]
+    [InlineData(long.MaxValue, 150)]
     public void A_lagging_replica_costs_the_timeout_and_is_no_hang_of_the_instance(long timeout, int seconds) =>
         Run(
             async (site, redis, replicas) =>

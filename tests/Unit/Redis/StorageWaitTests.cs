@@ -117,7 +117,7 @@ public sealed class StorageWaitTests
     }
 
     [Fact]
-    public async Task After_thirty_seconds_all_commands_that_arrived_together_get_LOADING()
+    public async Task After_150_seconds_all_commands_that_arrived_together_get_LOADING()
     {
         FakeTimeProvider time = new();
         await using var server = await StartAwayAsync(time: time, options: RedisCommandTests.Options());
@@ -125,7 +125,7 @@ public sealed class StorageWaitTests
         await client.SendAsync(string.Concat(Enumerable.Repeat(RedisSocket.Encode("SET", "k", "v"), 3)));
         await WaitingAsync(server, 1);
 
-        time.Advance(TimeSpan.FromSeconds(29));
+        time.Advance(TimeSpan.FromSeconds(149));
         await WaitingAsync(server, 1);
         time.Advance(TimeSpan.FromSeconds(1));
 

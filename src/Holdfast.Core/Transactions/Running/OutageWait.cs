@@ -21,10 +21,12 @@ internal sealed class OutageWait : IDisposable
     private readonly long _reserved;
     private readonly CancellationTokenSource _deadline;
     private readonly CancellationTokenRegistration _stopped;
+    private readonly SemaphoreSlim _retries;
     private bool _hasPermit;
 
-    private OutageWait(WaitingClient client, int commands, long reserved, TimeSpan timeLeft)
+    private OutageWait(WaitingClient client, int commands, long reserved, TimeSpan timeLeft, bool onlyReads)
     {
+        _retries = onlyReads ? client.Waits.ReadRetries : client.Waits.Retries;
         (_client, _commands, _reserved) = (client, commands, reserved);
         _deadline = new(timeLeft, client.Waits.Time);
         Token = _deadline.Token;
@@ -53,7 +55,13 @@ internal sealed class OutageWait : IDisposable
             client.Requests?.Count(operation, Outcome.Unavailable, age);
         }
 
-        return new(client, commands, reserved, age < client.Timeout ? client.Timeout - age : TimeSpan.Zero);
+        return new(
+            client,
+            commands,
+            reserved,
+            age < client.Timeout ? client.Timeout - age : TimeSpan.Zero,
+            operation == Operation.Read && !work.WrittenKeys.Any()
+        );
     }
 
     /// <summary>Completes when the commands may try again, or when <see cref="Token"/> is cancelled.</summary>
@@ -65,7 +73,7 @@ internal sealed class OutageWait : IDisposable
             ReleasePermit();
         }
 
-        var permit = _client.Waits.Retries.WaitAsync(Token);
+        var permit = _retries.WaitAsync(Token);
         await permit.ConfigureAwait(Continuations.Quietly);
         _hasPermit = permit.IsCompletedSuccessfully;
     }
@@ -75,7 +83,7 @@ internal sealed class OutageWait : IDisposable
     {
         if (Interlocked.Exchange(ref _hasPermit, false))
         {
-            _client.Waits.Retries.Release();
+            _retries.Release();
         }
     }
 

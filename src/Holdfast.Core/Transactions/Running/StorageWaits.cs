@@ -45,6 +45,9 @@ internal sealed class StorageWaits
     /// <summary>A command holds a permit during each retry.</summary>
     public SemaphoreSlim Retries { get; } = new(ConcurrentRetries);
 
+    /// <summary>Reads have permits of their own, because a storage can serve them while all writes hang.</summary>
+    public SemaphoreSlim ReadRetries { get; } = new(ConcurrentRetries);
+
     public int Waiting => Volatile.Read(ref _waiting);
 
     public void Begin(int commands) => Interlocked.Add(ref _waiting, commands);

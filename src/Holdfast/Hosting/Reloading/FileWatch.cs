@@ -35,7 +35,7 @@ internal sealed class FileWatch(TimeProvider time)
     {
         lock (_lock)
         {
-            Array.ForEach(settings, setting => _bySetting[setting].Reload());
+            Array.ForEach(settings, setting => _bySetting.GetValueOrDefault(setting)?.Reload());
             more?.Invoke();
         }
     }

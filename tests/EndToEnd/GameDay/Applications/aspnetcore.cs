@@ -6,7 +6,9 @@
 // ASP.NET Core with its session middleware on its Redis cache, and the defaults of both. A page that waits holds a thread.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
-builder.Services.AddStackExchangeRedisCache(options => options.Configuration = Environment.GetEnvironmentVariable("STORE"));
+builder.Services.AddStackExchangeRedisCache(options =>
+    options.Configuration = $"{builder.Configuration["STORE"]},password={builder.Configuration["STORE_PASSWORD"]}"
+);
 builder.Services.AddSession();
 
 var app = builder.Build();

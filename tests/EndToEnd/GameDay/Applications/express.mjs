@@ -4,7 +4,7 @@ import session from 'express-session';
 import { RedisStore } from 'connect-redis';
 import { createClient } from 'redis';
 
-const client = createClient({ url: `redis://${process.env.STORE}` });
+const client = createClient({ url: `redis://${process.env.STORE_LOGIN}${process.env.STORE}` });
 client.on('error', console.error); // node-redis requires a listener
 await client.connect();
 

@@ -1,7 +1,7 @@
 <?php
 // PHP's own sessions with the handler of phpredis, and the defaults of both.
 ini_set('session.save_handler', 'redis');
-ini_set('session.save_path', 'tcp://' . getenv('STORE'));
+ini_set('session.save_path', 'tcp://' . getenv('STORE') . (getenv('STORE_PASSWORD') ? '?auth=' . getenv('STORE_PASSWORD') : ''));
 if (getenv('SETUP') === 'locks') {
     // A lock that is left outlasts the event, and fails all later pages of its user.
     ini_set('redis.session.locking_enabled', '1');

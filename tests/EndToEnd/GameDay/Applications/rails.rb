@@ -11,7 +11,7 @@ class Site < Rails::Application
   config.secret_key_base = "only for tests"
   config.logger = Logger.new($stderr)
   config.log_level = :warn
-  config.cache_store = :redis_cache_store, { url: "redis://#{ENV.fetch("STORE")}" }
+  config.cache_store = :redis_cache_store, { url: "redis://#{ENV["STORE_LOGIN"]}#{ENV.fetch("STORE")}" }
   config.session_store :cache_store
 
   routes.append { match "/(:button)", to: "pages#show", via: :all }

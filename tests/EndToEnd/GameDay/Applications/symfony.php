@@ -10,7 +10,7 @@ use Symfony\Component\HttpKernel\Kernel;
 use Symfony\Component\Routing\Loader\Configurator\RoutingConfigurator;
 
 require 'Symfony/Bundle/FrameworkBundle/autoload.php';
-$_SERVER['REDIS_URL'] = 'redis://' . getenv('STORE');
+$_SERVER['REDIS_URL'] = 'redis://' . getenv('STORE_LOGIN') . getenv('STORE');
 
 final class Site extends Kernel
 {

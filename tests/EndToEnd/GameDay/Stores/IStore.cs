@@ -1,3 +1,4 @@
+using Holdfast.Admin;
 using Holdfast.Proxying;
 
 namespace Holdfast.Acceptance.GameDay.Stores;
@@ -17,6 +18,8 @@ internal interface IStore : IAsyncDisposable
     Uri[] Admins => [.. Instances.Select(instance => instance.Process.Admin)];
 
     Task StartAsync();
+
+    Task<StatusView[]> ReadStatusesAsync() => Task.WhenAll(Admins.Select(Instance.ReadStatusAsync));
 
     /// <summary>Runs when the users have logged in, and so the applications have connected.</summary>
     Task AfterLoginsAsync() => Task.CompletedTask;

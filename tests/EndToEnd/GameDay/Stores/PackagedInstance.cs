@@ -61,7 +61,7 @@ internal sealed class PackagedInstance : IStore
     }
 
     /// <summary>Only the first build takes minutes.</summary>
-    private static async Task<string> FindProgramAsync()
+    public static async Task<string> FindProgramAsync()
     {
         if (Environment.GetEnvironmentVariable("HOLDFAST_GAME_DAY_NATIVE") is { Length: > 0 } given)
         {

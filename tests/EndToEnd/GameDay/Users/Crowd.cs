@@ -18,6 +18,7 @@ internal sealed class Crowd(Func<IUser> createUser, TimeSpan pause) : IAsyncDisp
     private IUser[] _former = [];
     private Visit[] _visits = [];
     private Visit[] _lateVisits = [];
+    private TimeSpan? _pageTimeout;
 
     public async Task LogInAsync()
     {
@@ -27,14 +28,25 @@ internal sealed class Crowd(Func<IUser> createUser, TimeSpan pause) : IAsyncDisp
         _former = await RepeatAsync(FormerUsers, _accounts.LogInAndOutAsync);
     }
 
-    public Task BrowseAsync()
+    public Task BrowseAsync(TimeSpan? pageTimeout = null)
     {
+        _pageTimeout = pageTimeout;
         _visits = Start(_active);
         return WaitForPagesAsync();
     }
 
     /// <summary>The event may have logged out all active users. These users then show whether a session can be read.</summary>
     public void AdmitLatecomers() => _lateVisits = Start(_late);
+
+    /// <summary>Adds a former user every few seconds.</summary>
+    public async Task KeepLoggingOutAsync(Task until)
+    {
+        while (!until.IsCompleted)
+        {
+            _former = [.. _former, await _accounts.LogInAndOutAsync()];
+            await Task.Delay(pause * 10, TimeProvider.System);
+        }
+    }
 
     /// <summary>Waits until a login works again, and every user has loaded further pages.</summary>
     public async Task RecoverAsync()
@@ -61,7 +73,10 @@ internal sealed class Crowd(Func<IUser> createUser, TimeSpan pause) : IAsyncDisp
             [.. _lateVisits.SelectMany(visit => visit.FailedPages(isLoggedOut: false))],
             LostSessions: _idle.Length - await CountLoggedInAsync(_idle),
             UndoneLogouts: await CountLoggedInAsync(_former)
-        );
+        )
+        {
+            LongestWait = _visits.Max(visit => visit.LongestWait),
+        };
     }
 
     public async ValueTask DisposeAsync()
@@ -84,7 +99,7 @@ internal sealed class Crowd(Func<IUser> createUser, TimeSpan pause) : IAsyncDisp
 
     /// <summary>Spreads their pages evenly.</summary>
     private Visit[] Start(IUser[] users) =>
-        [.. users.Select((user, index) => new Visit(user, pause * index / users.Length, pause))];
+        [.. users.Select((user, index) => new Visit(user, pause * index / users.Length, pause, _pageTimeout))];
 
     private Task WaitForPagesAsync() => Task.WhenAll(_visits.Concat(_lateVisits).Select(visit => visit.WaitForPagesAsync(3)));
 

@@ -9,10 +9,10 @@ internal static class Pages
     /// <summary>After this time, a user gives up on a page.</summary>
     public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(30);
 
-    public static async Task<string> TryLoadAsync(this IUser user)
+    public static async Task<string> TryLoadAsync(this IUser user, TimeSpan? limit = null)
     {
 #pragma warning disable RS0030 // the timeout belongs to the simulated user. An event that a stall has spoilt is repeated
-        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
+        using CancellationTokenSource timeout = new(limit ?? Timeout, TimeProvider.System);
 #pragma warning restore RS0030
         return await TryAsync(() => user.LoadAsync(timeout.Token));
     }

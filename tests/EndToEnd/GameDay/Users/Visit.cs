@@ -11,13 +11,15 @@ internal sealed class Visit
     private volatile int _loaded;
     private TimeSpan _lastSeenLoggedIn = TimeSpan.MinValue;
 
-    public Visit(IUser user, TimeSpan delay, TimeSpan pause)
+    public Visit(IUser user, TimeSpan delay, TimeSpan pause, TimeSpan? pageTimeout)
     {
         User = user;
-        _browsing = Task.Run(() => BrowseAsync(delay, pause));
+        _browsing = Task.Run(() => BrowseAsync(delay, pause, pageTimeout));
     }
 
     public IUser User { get; }
+
+    public TimeSpan LongestWait { get; private set; }
 
     public async Task WaitForPagesAsync(int pages)
     {
@@ -47,12 +49,14 @@ internal sealed class Visit
         return [.. _failed.Take(first), logout, .. _failed.Skip(first).Where(page => page.Page != Pages.Nobody)];
     }
 
-    private async Task BrowseAsync(TimeSpan delay, TimeSpan pause)
+    private async Task BrowseAsync(TimeSpan delay, TimeSpan pause, TimeSpan? pageTimeout)
     {
         await Task.Delay(delay, TimeProvider.System);
         while (!_isOver)
         {
-            string page = await User.TryLoadAsync();
+            TimeSpan began = RunClock.Now;
+            string page = await User.TryLoadAsync(pageTimeout);
+            LongestWait = new(Math.Max(LongestWait.Ticks, (RunClock.Now - began).Ticks));
             if (page == Pages.LoggedIn)
             {
                 _lastSeenLoggedIn = RunClock.Now;

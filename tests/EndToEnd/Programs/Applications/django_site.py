@@ -7,7 +7,7 @@ from django.http import HttpResponse
 from django.urls import path
 
 settings.configure(
-    CACHES={"default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://{os.environ['STORE']}/1"}},
+    CACHES={"default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://{os.environ.get('STORE_LOGIN', '')}{os.environ['STORE']}/1"}},
     SESSION_ENGINE="django.contrib.sessions.backends.cache",
     MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware"],
     ROOT_URLCONF=__name__,

@@ -11,8 +11,8 @@ $app = new Illuminate\Foundation\Application(getcwd());
 $app->instance('config', new Illuminate\Config\Repository([
     'database' => ['redis' => [
         'client' => 'phpredis',
-        'default' => ['url' => getenv('STORE_URL') ?: null, 'host' => $host, 'port' => $port, 'database' => 0],
-        'cache' => ['url' => getenv('STORE_URL') ?: null, 'host' => $host, 'port' => $port, 'database' => 1],
+        'default' => ['url' => getenv('STORE_URL') ?: null, 'host' => $host, 'port' => $port, 'password' => getenv('STORE_PASSWORD'), 'database' => 0],
+        'cache' => ['url' => getenv('STORE_URL') ?: null, 'host' => $host, 'port' => $port, 'password' => getenv('STORE_PASSWORD'), 'database' => 1],
     ]],
     'cache' => [
         'default' => 'redis',

@@ -9,6 +9,23 @@ public sealed class PoolRuleTests
 {
     private readonly PoolRule _rule = new();
     private TimeSpan _now;
+    private bool _mayLackOneMachine;
+
+    [Theory]
+    [InlineData(1, true, null)]
+    [InlineData(1, false, PoolRule.CutOff)]
+    [InlineData(2, true, PoolRule.CutOff)]
+    public void It_stays_if_one_lost_machine_explains_the_silence_of_its_storage_and_its_peers(
+        int peers,
+        bool isOneHost,
+        string? reason
+    )
+    {
+        _mayLackOneMachine = isOneHost;
+        Run(10, canRead: true, [.. Enumerable.Repeat(Serving, peers)]);
+
+        Assert.Equal(reason, Run(120, canRead: false, [.. Enumerable.Repeat(Unreachable, peers)]));
+    }
 
     [Theory]
     [InlineData(Serving)]
@@ -131,7 +148,7 @@ public sealed class PoolRuleTests
 
             _now += TimeSpan.FromMilliseconds(500);
             _rule.PeersAnswered(peers, _now);
-            _rule.Judge(_now);
+            _rule.Judge(_now, _mayLackOneMachine);
             changes += before == _rule.Reason ? 0 : 1;
         }
 

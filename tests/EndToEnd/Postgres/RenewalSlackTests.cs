@@ -1,0 +1,97 @@
+using System.Globalization;
+using Xunit;
+
+namespace Holdfast.Acceptance.Postgres;
+
+/// <summary>The TTL is ten hours, and the slack half an hour.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
+public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IAsyncLifetime
+{
+    private HoldfastProcess _holdfast = null!;
+    private RedisSocket _client = null!;
+    private string _table = "";
+
+    public async ValueTask InitializeAsync()
+    {
+        var (url, schema) = await postgres.NewSchemaAsync();
+        _table = $"{schema}.holdfast_entries";
+        _holdfast = await HoldfastProcess.StartOnPostgresAsync(
+            url,
+            HoldfastProcess.LongPostgresTimeout,
+            ("HOLDFAST__SESSIONS__RENEWAL_SLACK", "30m")
+        );
+        _client = await RedisSocket.ConnectAsync(_holdfast.Redis!);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _client.DisposeAsync();
+        await _holdfast.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Only_the_first_renewal_writes_its_row()
+    {
+        foreach (
+            var renewal in (string[])
+                ["EXPIRE k 36000", "PEXPIRE k 36000000", "GETEX k EX 36000", "SETEX k 36000 v", "SET k v XX EX 36000"]
+        )
+        {
+            await AssertTtlAsync(37_800, "SETEX k 30000 v", renewal);
+            var writer = await AskRowAsync($"SELECT xmin::text FROM {_table}");
+
+            await AssertTtlAsync(37_800, "GET k", renewal, renewal);
+
+            Assert.Equal(writer, await AskRowAsync($"SELECT xmin::text FROM {_table}"));
+        }
+    }
+
+    [Fact]
+    public async Task New_values_shorter_ttls_absolute_times_and_locks_stay_exact()
+    {
+        await AssertTtlAsync(36_000, "SET k v", "EXPIRE k 36000");
+        await AssertTtlAsync(36_000, "EXPIRE k 36001", "SETEX k 36000 w");
+        await AssertTtlAsync(9_000, "EXPIRE k 9000");
+        await AssertTtlAsync(11_000, "EXPIRE k 10000");
+        await AssertTtlAsync(20_000, $"EXPIREAT k {TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 20_000}");
+        await AssertTtlAsync(20_000, "SET k w KEEPTTL");
+        await AssertTtlAsync(25_000, "EXPIRE k 25000 GT");
+        await AssertTtlAsync(30_000, "DEL k", "SET k token NX EX 30000");
+        await AssertTtlAsync(
+            36_000,
+            "EVAL return(redis.call('GET',KEYS[1])==ARGV[1])and(redis.call('EXPIRE',KEYS[1],36000)) 1 k token"
+        );
+    }
+
+    [Fact]
+    public async Task The_stored_row_decides_and_not_the_copy_of_the_last_read()
+    {
+        await AssertTtlAsync(37_800, "SETEX k 30000 v", "EXPIRE k 36000");
+        await AskRowAsync($"UPDATE {_table} SET ends_at_ms = ends_at_ms - 9000000");
+        await AssertTtlAsync(37_800, "SETEX k 36000 v");
+
+        await AskRowAsync($"UPDATE {_table} SET entry = ''");
+        Assert.Equal("+OK\r\n", await _client.AskAsync("SETEX", "k", "36000", "v"));
+        await AssertTtlAsync(37_800, "EXPIRE k 36001", "EXPIRE k 36000");
+
+        await AskRowAsync($"DELETE FROM {_table}");
+        Assert.Equal(":0\r\n", await _client.AskAsync("EXPIRE", "k", "36000"));
+    }
+
+    private async Task<string?> AskRowAsync(string sql) =>
+        await (await postgres.ServerAsync()).AskAsync($"{sql} WHERE get_byte(key, 0) = 0");
+
+    private async Task AssertTtlAsync(int seconds, params string[] commands)
+    {
+        foreach (var command in commands)
+        {
+            Assert.DoesNotMatch("^-", await _client.AskAsync(command.Split(' ')));
+        }
+
+        Assert.InRange(
+            int.Parse((await _client.AskAsync("TTL", "k"))[1..], CultureInfo.InvariantCulture),
+            seconds - 600,
+            seconds + 1
+        );
+    }
+}
