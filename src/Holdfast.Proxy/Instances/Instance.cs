@@ -8,12 +8,19 @@ namespace Holdfast.Proxy.Instances;
 internal sealed class Instance(InstanceAddress address, INetwork network, BufferBudget budget, TimeProvider time)
 {
     private const int MaxIdleLinks = 256;
+    private const int MaxSpareLinks = 32;
     private static readonly TimeSpan s_idleTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_lateLinkTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly List<(Link Link, long Since)> _idle = [];
+    /// <summary>An instance closes a link that has not logged in for ten seconds.</summary>
+    private static readonly TimeSpan s_unusedTimeout = TimeSpan.FromSeconds(7);
+
+    private readonly List<(Link Link, long Since, TimeSpan Timeout)> _idle = [];
     private volatile Answer? _answer;
     private volatile InstanceState _state = InstanceState.Down;
     private int _clients;
+    private int _expected;
+    private Task _openingSpare = Task.CompletedTask;
     private volatile bool _hasSaidGoodbye;
 
     public InstanceAddress Address => address;
@@ -28,6 +35,9 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
 
     /// <summary>Whether it can stop the writes of a lost link.</summary>
     public bool CanFence => Report is { HasFences: true };
+
+    /// <summary>False also while it serves only reads, from standbys.</summary>
+    public bool CanWrite => State.CanServe() && Report is { LacksPrimary: false };
 
     /// <inheritdoc cref="InstanceReport.HasReceipts"/>
     public bool HasReceipts => Report is { HasReceipts: true };
@@ -102,7 +112,9 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
         Link? link = null;
         try
         {
-            link = await ConnectAsync(cancellationToken);
+            TaskCompletionSource<Link> wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _ = OpenAsync(wanted, cancellationToken);
+            link = await wanted.Task;
             return IsCurrent(link) && State.TakesCommands()
                 ? link
                 : throw new IOException("it has not been probed since its start");
@@ -119,30 +131,92 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
     public void Release(Link link, bool isReusable)
     {
         Interlocked.Decrement(ref _clients);
-        lock (_idle)
+        if (!isReusable || !TryKeep(link, s_idleTimeout))
         {
-            if (isReusable && link.IsOpen(asksSocket: false) && State.TakesCommands() && _idle.Count < MaxIdleLinks)
-            {
-                _idle.Add((link, time.GetTimestamp()));
-                return;
-            }
+            link.Dispose();
         }
-
-        link.Dispose();
     }
 
-    public void Tick() => CloseIdle(State.TakesCommands() ? s_idleTimeout : TimeSpan.Zero);
-
-    /// <summary>Closes the links that have been idle for at least this time.</summary>
-    public void CloseIdle(TimeSpan age)
+    /// <summary>A client whose write has timed out comes back with a read, and that should not wait for a handshake.</summary>
+    public void ExpectClient()
     {
         lock (_idle)
         {
-            while (_idle is [var (link, since), ..] && time.GetElapsedTime(since) >= age)
+            _expected = State.CanServe() ? Math.Clamp(MaxSpareLinks - _idle.Count, 0, _expected + 1) : 0;
+        }
+    }
+
+    /// <summary>Closes old links, and opens those of expected clients, one at a time.</summary>
+    public void Tick()
+    {
+        CloseIdle(onlyOld: State.TakesCommands());
+        lock (_idle)
+        {
+            if (_expected == 0 || !_openingSpare.IsCompleted)
             {
-                _idle.RemoveAt(0);
-                link.Dispose();
+                return;
             }
+
+            _expected--;
+        }
+
+        _openingSpare = OpenAsync(new(), unwanted: new(canceled: true));
+    }
+
+    public void CloseIdle(bool onlyOld = false)
+    {
+        lock (_idle)
+        {
+            for (var index = _idle.Count - 1; index >= 0; index--)
+            {
+                var (link, since, timeout) = _idle[index];
+                if (!onlyOld || time.GetElapsedTime(since) >= timeout)
+                {
+                    _idle.RemoveAt(index);
+                    link.Dispose();
+                }
+            }
+        }
+    }
+
+    /// <summary>If the client stops waiting, the next one gets the link. Wasted TLS handshakes would keep a busy instance busy.</summary>
+    private async Task OpenAsync(TaskCompletionSource<Link> wanted, CancellationToken unwanted)
+    {
+        using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, time);
+        await using var leaving = unwanted.Register(() =>
+        {
+            timeout.CancelAfter(s_lateLinkTimeout);
+            wanted.TrySetCanceled(unwanted);
+        });
+        try
+        {
+            var link = await ConnectAsync(timeout.Token);
+            if (!wanted.TrySetResult(link))
+            {
+                link.Rest();
+                if (!TryKeep(link, s_unusedTimeout))
+                {
+                    link.Dispose();
+                }
+            }
+        }
+        catch (Exception failure)
+        {
+            wanted.TrySetException(failure);
+        }
+    }
+
+    private bool TryKeep(Link link, TimeSpan timeout)
+    {
+        lock (_idle)
+        {
+            var isKept = link.IsOpen(asksSocket: false) && State.TakesCommands() && _idle.Count < MaxIdleLinks;
+            if (isKept)
+            {
+                _idle.Add((link, time.GetTimestamp(), timeout));
+            }
+
+            return isKept;
         }
     }
 
@@ -151,7 +225,7 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
     {
         lock (_idle)
         {
-            if (_idle is not [.., var (link, _)])
+            if (_idle is not [.., var (link, _, _)])
             {
                 return null;
             }

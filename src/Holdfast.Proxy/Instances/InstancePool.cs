@@ -122,7 +122,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
                 using var stop = probe.Stop;
                 stop.CancelSoon();
                 await probe.Probing;
-                instance.CloseIdle(TimeSpan.Zero);
+                instance.CloseIdle();
             }
         }
     }

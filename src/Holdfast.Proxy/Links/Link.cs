@@ -57,6 +57,19 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
         _ownReplies++;
     }
 
+    /// <summary>Makes the instance forget the last client. Returns false for 0.3.0, whose RESET keeps the name of the library.</summary>
+    public bool TryReset()
+    {
+        if (Process.Length == 0)
+        {
+            return false;
+        }
+
+        Rest();
+        AddOwn(ProxyProtocol.Reset);
+        return true;
+    }
+
     /// <summary>Returns the number for the next <see cref="Receipt"/>, which is never 0.</summary>
     public uint NumberAttempt() => _attempts = (_attempts % uint.MaxValue) + 1;
 

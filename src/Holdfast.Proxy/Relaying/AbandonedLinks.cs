@@ -25,14 +25,16 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
     public async Task RunAsync(CancellationToken stopping)
     {
         List<Instance> failed = [];
-        var links = LinksPerRound;
+        var links = 1;
         while (true)
         {
             if (pool.Choose(one => CanRaise(one) && !failed.Contains(one)) is { } instance && TakeRound(links) is [_, ..] round)
             {
                 var results = await Task.WhenAll(round.Select(link => TryRaiseAsync(link, instance, stopping)));
                 failed.AddRange(results.Contains(false) ? [instance] : []);
-                links = results.Contains(true) ? LinksPerRound : 1; // a disk can stay full for hours
+
+                // Rounds grow step by step, so that their new links do not all open at once. A disk can stay full for hours.
+                links = results.Contains(true) ? Math.Min(2 * round.Count, LinksPerRound) : 1;
             }
             else
             {
@@ -42,7 +44,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         }
     }
 
-    private static bool CanRaise(Instance instance) => instance.CanFence && instance.State.CanServe();
+    private static bool CanRaise(Instance instance) => instance.CanFence && instance.CanWrite;
 
     private void Add(Abandoned link)
     {
@@ -75,12 +77,13 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         using CancellationTokenSource timeout = new(s_timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         Link? link = null;
+        var isReusable = false;
         try
         {
             link = await instance.TakeAsync(either.Token);
-            var mustRetry =
-                await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, subscribed: null, either.Token)
-                && (await Fencing.RaiseAsync(link, lost.Name, either.Token)).HadNoRoom;
+            var isLoggedIn = await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, subscribed: null, either.Token);
+            var mustRetry = isLoggedIn && (await Fencing.RaiseAsync(link, lost.Name, either.Token)).HadNoRoom;
+            isReusable = isLoggedIn;
             if (mustRetry)
             {
                 Add(lost);
@@ -97,7 +100,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         {
             if (link is not null)
             {
-                instance.Release(link, isReusable: false);
+                instance.Release(link, isReusable && link.TryReset());
             }
         }
     }

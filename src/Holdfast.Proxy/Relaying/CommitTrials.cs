@@ -26,7 +26,7 @@ internal sealed class CommitTrials(KnownScripts scripts, TimeProvider time)
         var trials = _trials.GetValue(instance, _ => new());
         lock (trials)
         {
-            if (trials.Running.IsCompleted)
+            if (trials.Running.IsCompleted && instance.CanWrite)
             {
                 trials.Running = RunAsync(instance, login, trials);
             }

@@ -54,7 +54,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         var asksSocket = context.Burst.Repeat == Repeat.Never;
         if (Link is not null && !IsFit(asksSocket))
         {
-            Release(isReusable: false);
+            Release(isReusable: Link.IsOpen(asksSocket: true));
         }
 
         if (Link is null && context.Client.IsInitial && !context.Attempts.HasFailed && _services.Pool.Choose() is { } chosen)
@@ -97,7 +97,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
     /// <summary>Decides about the commands of a link that has ended.</summary>
     /// <param name="mayHaveRun">The number of unanswered commands that may have taken effect.</param>
     /// <param name="goodbye">Null if the instance has sent none.</param>
-    public void Lose(int mayHaveRun, Goodbye? goodbye)
+    public void Lose(int mayHaveRun, Goodbye? goodbye, Remedy remedy)
     {
         Invariant.Check(Link is not null);
         var (link, instance) = (Link, Instance);
@@ -123,7 +123,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
             Receipts.NoteRefused();
         }
 
-        NoteFailure(instance, goodbye);
+        NoteFailure(instance, goodbye, remedy);
     }
 
     /// <summary>Goes on with a link that has the client's state already.</summary>
@@ -143,14 +143,8 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
             return;
         }
 
-        // RESET of 0.3.0 keeps the name of the library, so such a link is closed.
-        var hasTraces = context.Client.HasLeftTraces;
-        isReusable &= (!hasTraces || link.Process.Length > 0) && !Fencing.HasLeftTraces && link.OnMessage is null;
-        if (isReusable && hasTraces)
-        {
-            link.AddOwn(ProxyProtocol.Reset);
-        }
-
+        isReusable =
+            isReusable && !Fencing.HasLeftTraces && link.OnMessage is null && (!context.Client.HasLeftTraces || link.TryReset());
         Link = null;
         Fencing.NoteLeft(Instance);
         context.Client.LoseLink();
@@ -280,11 +274,16 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
             : Preparation.Failed;
     }
 
-    private void NoteFailure(Instance instance, Goodbye? goodbye, Remedy remedy = Remedy.Wait)
+    private void NoteFailure(Instance instance, Goodbye? goodbye, Remedy remedy)
     {
-        if (goodbye is null or { Reason: GoodbyeReason.Closing })
+        if (Link is not null && remedy != Remedy.GiveUp && goodbye is null or { Reason: GoodbyeReason.Closing })
         {
-            instance.CloseIdle(TimeSpan.Zero); // they have probably ended too
+            instance.CloseIdle(); // they have probably ended too
+        }
+
+        if (Link is not null && remedy == Remedy.GiveUp && context.HasClosed())
+        {
+            instance.ExpectClient();
         }
 
         context.Attempts.NoteFailure(instance, goodbye);

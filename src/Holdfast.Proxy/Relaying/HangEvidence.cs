@@ -53,8 +53,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
             IsOverdue = context.IsOverdue,
             HasFailed = context.Attempts.HasFailed,
             MayTakeLong = link is not null && MayTakeLong(context, underWay),
-            ClientLeftInOutage =
-                pool.Choose(one => one.State.CanServe() && one.Report?.LacksPrimary != true) is null && context.HasClosed(),
+            ClientLeftInOutage = pool.Choose(one => one.CanWrite) is null && context.HasClosed(),
         };
         var target = untried ?? instance;
         return (hang with { ExpectedWait = hang.MayTryNewLink ? ExpectedWaitOn(target, waited) : null }, target);
@@ -85,7 +84,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     private static bool IsAboutAllKeys(Request request) =>
         request.Command?.Has(Traits.WholeDatabase) is true || request.Name == "FLUSHALL";
 
-    private bool CanTakeOver(Instance other) => other.State.CanServe() && (other.CanFence || !_needsFence);
+    private bool CanTakeOver(Instance other) => _needsFence ? other.CanFence && other.CanWrite : other.State.CanServe();
 
     /// <summary>An older release does not report its latency. It has the same storage as this instance.</summary>
     private TimeSpan ReadLatencyOf(Instance other) => (other.Report?.ReadMs is null ? instance : other).ReadLatency;

@@ -156,7 +156,12 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     private Action CreateHedge(Instance other)
     {
         var (services, first, earlier) = (context.Services, context.Burst.First, _hedge);
-        var hedge = _hedge = new Hedge(other, context.Client.Handshake, new Request(first.Command, first.Arguments.Copy()));
+        var hedge = _hedge = new Hedge(
+            other,
+            context.Client.Handshake,
+            new Request(first.Command, first.Arguments.Copy()),
+            services.Time
+        );
         return () =>
         {
             earlier?.Dispose();

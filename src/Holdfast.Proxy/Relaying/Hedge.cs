@@ -1,13 +1,17 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
+using Holdfast.Resp.Commands;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>A read that hangs, on a second instance. The first attempt goes on meanwhile.</summary>
 /// <param name="read">In memory of its own.</param>
-internal sealed class Hedge(Instance instance, Handshake handshake, Request read) : IDisposable
+internal sealed class Hedge(Instance instance, Handshake handshake, Request read, TimeProvider time) : IDisposable
 {
-    private readonly CancellationTokenSource _lost = new();
+    /// <summary>A hedge that has lost still waits for its reply, so that its link can serve another client.</summary>
+    private static readonly TimeSpan s_lateReplyTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly CancellationTokenSource _lost = new(Timeout.InfiniteTimeSpan, time);
 
     public Instance Instance => instance;
 
@@ -38,10 +42,13 @@ internal sealed class Hedge(Instance instance, Handshake handshake, Request read
 
         if (!hasWon && Link is not null)
         {
-            instance.Release(Link, isReusable: false);
+            instance.Release(
+                Link,
+                isReusable: !Reply.IsEmpty && read.Command?.Has(Traits.Subscribes) is not true && Link.TryReset()
+            );
         }
     }
 
-    /// <summary>Ends it. Its source has no timer to release, and the hedge may still be using it.</summary>
-    public void Dispose() => _lost.Cancel();
+    /// <summary>Ends it soon. The hedge may still be using the source, whose timer ends by itself.</summary>
+    public void Dispose() => _lost.CancelAfter(s_lateReplyTimeout);
 }

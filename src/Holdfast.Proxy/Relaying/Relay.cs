@@ -219,10 +219,9 @@ internal sealed class Relay : IDisposable
         TakeReplies();
         if (_context.State == RelayState.Awaiting && (_failover.Link!.Problem is not null || remedy == Remedy.GiveUp))
         {
-            Lose(_failover.Link.Goodbye);
+            Lose(_failover.Link.Goodbye, remedy);
         }
-
-        if (remedy == Remedy.GiveUp)
+        else if (remedy == Remedy.GiveUp)
         {
             _context.Become(RelayState.GivingUp);
         }
@@ -296,13 +295,13 @@ internal sealed class Relay : IDisposable
         }
     }
 
-    private void Lose(Goodbye? goodbye)
+    private void Lose(Goodbye? goodbye, Remedy remedy = Remedy.Wait)
     {
         var hadNoRoom = _failover.Link!.HadNoRoom;
         _context.CloseIf(goodbye?.Reason == GoodbyeReason.Dropped);
         var inDoubt = Math.Min(goodbye?.InDoubt ?? _underWay, _underWay);
         Settle(_underWay);
-        _failover.Lose(inDoubt, goodbye);
+        _failover.Lose(inDoubt, goodbye, remedy);
         if (hadNoRoom && _burst.First.Error is null)
         {
             _burst.First.Place = null;

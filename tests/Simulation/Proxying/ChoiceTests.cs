@@ -114,7 +114,7 @@ public sealed class ChoiceTests
             var redis = proxy.Connect();
             await redis.ExpectAsync("SET a 1 -> +OK");
             var suffering = Task.WhenAll(
-                site.Instances.Select(instance => site.SufferAsync(instance, fault, TimeSpan.FromSeconds(40)))
+                site.Instances.Select(instance => site.SufferAsync(instance, fault, TimeSpan.FromSeconds(160)))
             );
             var began = site.Now;
 

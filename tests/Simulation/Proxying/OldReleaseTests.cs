@@ -51,7 +51,7 @@ public sealed class OldReleaseTests
     [Theory]
     [InlineData(Fault.Freeze, 10, "+OK")]
     [InlineData(Fault.LoseStorage, 10, "+OK")]
-    [InlineData(Fault.Freeze, 60, "-")]
+    [InlineData(Fault.Freeze, 180, "-")]
     public void A_write_does_not_move_to_an_instance_that_cannot_fence(Fault fault, int seconds, string reply) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {

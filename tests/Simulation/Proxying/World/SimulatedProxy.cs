@@ -44,6 +44,9 @@ internal sealed class SimulatedProxy : INetwork
     /// <summary>The proxy's end of the link that it has opened last.</summary>
     public SimulatedStream? LastLink { get; private set; }
 
+    /// <summary>The links that it has begun to open.</summary>
+    public int Opened { get; private set; }
+
     /// <summary>Those of the instances, in their order, such as "serving down".</summary>
     public string States => string.Join(' ', Services.Pool.Describe().Select(instance => instance.State));
 
@@ -80,7 +83,7 @@ internal sealed class SimulatedProxy : INetwork
     {
         var instance = _site.Instances.Single(one => one.Address.Equals(address.EndPoint.Address));
         var (near, far) = SimulatedStream.Connect(instance.Network);
-        LastLink = near;
+        (LastLink, Opened) = (near, Opened + 1);
         if (instance.IsOldRelease)
         {
             // The instance then refuses the greeting with the words of 0.3.0, and takes the link for a client.
