@@ -73,7 +73,8 @@ public sealed partial class PostgresSessionStore
                 await WaitAsync(commit.Task, commit.Waiting, CancellationToken.None);
             }
 
-            if (commit.TrySetResult(WriteResult.Unavailable(ExplainWait(isWrite: true))))
+            // A writer may have just failed it, because it was withdrawn.
+            if (commit.TrySetResult(WriteResult.Unavailable(ExplainWait(isWrite: true))) || commit.Sent is null)
             {
                 cancellationToken.ThrowIfCancellationRequested();
             }

@@ -74,7 +74,8 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             servers,
             connections: (2 * options.Connections) + 1, // readers, writers, and the chores
             time,
-            logger
+            logger,
+            needsMajority: options.ReadsStandbys
         );
         StoreMetrics metrics = _metrics = new(meters, Hosts);
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;

@@ -148,6 +148,7 @@ internal sealed class PeerWatch : IDisposable
             { Phase: ServicePhase.Draining } => PeerState.Stopping,
             { LeftPool: not null } => PeerState.LeftPool,
             { DepoolReason: not null } => PeerState.Depooled,
+            { Probe.LacksPrimary: true } => PeerState.NoStorage, // reads from standbys delay the rule
             _ => CanRead() ? PeerState.Serving : PeerState.NoStorage,
         };
 

@@ -8,8 +8,6 @@ namespace Holdfast.Postgres.Connecting;
 /// <param name="open">Must fail if the connection leads to another server.</param>
 internal sealed class LinkPool(Func<CancellationToken, Task<Link>> open, int limit, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan s_pauseAfterRefusal = TimeSpan.FromMilliseconds(250);
-
     /// <summary>After this time, a login may hang, and another one begins beside it.</summary>
     private static readonly TimeSpan s_slowLogin = TimeSpan.FromSeconds(1);
 
@@ -22,6 +20,8 @@ internal sealed class LinkPool(Func<CancellationToken, Task<Link>> open, int lim
     private int _opening;
     private int _openingSlowly;
     private volatile string? _refusal;
+
+    public TimeSpan PauseAfterRefusal { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Why the last connection could not be opened; null if it could.</summary>
     public string? Refusal => _refusal;
@@ -210,7 +210,7 @@ internal sealed class LinkPool(Func<CancellationToken, Task<Link>> open, int lim
         catch (Exception failure)
         {
             _refusal = Failures.Explain(failure);
-            await Task.Delay(s_pauseAfterRefusal, time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(PauseAfterRefusal, time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return null;
         }
     }

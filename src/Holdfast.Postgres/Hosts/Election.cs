@@ -10,7 +10,8 @@ namespace Holdfast.Postgres.Hosts;
 /// that time. By then, the others have asked it or are waiting. A host that keeps answering late is not waited for, or a slow
 /// standby would stop all requests.
 /// </remarks>
-internal sealed class Election(IReadOnlyList<HostAddress> addresses)
+/// <param name="needsMajority">Whether the primary of three or more hosts is used only while most of them answer.</param>
+internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsMajority = false)
 {
     public static readonly TimeSpan Lease = TimeSpan.FromMilliseconds(500);
 
@@ -46,6 +47,14 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
 
     /// <summary>The host that was last in the state <see cref="HostState.Primary"/>.</summary>
     public int LastPrimary { get; private set; }
+
+    public bool HasPrimary => _hosts[LastPrimary].State == HostState.Primary && !IsIsolated;
+
+    /// <summary>This instance may be cut off together with the primary. It would then not see the promotion of another host.</summary>
+    private bool IsIsolated =>
+        needsMajority
+        && _hosts.Length > 2
+        && _hosts.Count(host => host.Answer is not null || host.State == HostState.Starting) <= _hosts.Length / 2;
 
     /// <param name="askedAt">The answer may be as old as its question.</param>
     public void Answered(int host, HostAnswer answer, TimeSpan askedAt, TimeSpan now)
@@ -106,7 +115,9 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
     public int? Choose(TimeSpan now)
     {
         int primary = Array.FindIndex(_hosts, host => host.State == HostState.Primary);
-        return primary < 0 || IsNew(now) || HasJustTurnedReadOnly(now) || FindUnknown(primary, now) is not null ? null : primary;
+        return primary < 0 || IsIsolated || IsNew(now) || HasJustTurnedReadOnly(now) || FindUnknown(primary, now) is not null
+            ? null
+            : primary;
     }
 
     /// <summary>Returns why no host gets requests now, or null.</summary>
@@ -121,6 +132,11 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses)
         if (FindUnknown(primary, now) is { } unknown)
         {
             return $"{unknown.Address} has not said yet whether it was promoted";
+        }
+
+        if (IsIsolated)
+        {
+            return $"too many hosts of PostgreSQL do not answer, and may have replaced {_hosts[primary].Address} as the primary";
         }
 
         if (HasJustTurnedReadOnly(now))

@@ -19,6 +19,9 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
     /// <summary>Only a new connection shows that the name has moved.</summary>
     private const int RoundsPerNameCheck = 50;
 
+    /// <summary>The same for a standby among several hosts, while none is the primary. Its open connection shows a promotion.</summary>
+    private const int RoundsPerStandbyNameCheck = 15;
+
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(200);
 
     private readonly Probe _probe = new();
@@ -43,7 +46,7 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
             }
 
             using CancellationTokenSource giveUp = CancellationTokenSource.CreateLinkedTokenSource(watch.Stopping);
-            Task asking = AskAsync(withDetails: round % RoundsPerDetails == 0, giveUp.Token);
+            Task asking = AskAsync(round, giveUp.Token);
             int intervals = 1;
             for (; await PauseAsync().ConfigureAwait(false) && !asking.IsCompleted; intervals++)
             {
@@ -81,8 +84,9 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
         return !watch.Stopping.IsCancellationRequested;
     }
 
-    private async Task AskAsync(bool withDetails, CancellationToken giveUp)
+    private async Task AskAsync(long round, CancellationToken giveUp)
     {
+        bool withDetails = round % RoundsPerDetails == 0;
         try
         {
             if (Interlocked.Exchange(ref _mustReconnect, false))
@@ -95,7 +99,7 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
                 await AskByNameAsync(withDetails, giveUp).ConfigureAwait(false);
             }
 
-            await PlanNextConnectionAsync(withDetails).ConfigureAwait(false);
+            await PlanNextConnectionAsync(round).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (giveUp.IsCancellationRequested)
         {
@@ -190,12 +194,12 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
         });
     }
 
-    /// <param name="isSlowRound">True once in several rounds.</param>
-    private async Task PlanNextConnectionAsync(bool isSlowRound)
+    private async Task PlanNextConnectionAsync(long round)
     {
         IReadOnlyList<HostReport> hosts = watch.Read();
         bool lacksPrimary = !hosts.Any(one => one is { State: HostState.Primary, Answer.IsReadOnly: false });
-        if (lacksPrimary || (isSlowRound && !hosts[host].IsInOrder))
+        bool mayKeepLink = hosts.Count > 1 && hosts[host].State == HostState.Standby && round % RoundsPerStandbyNameCheck != 0;
+        if (lacksPrimary ? !mayKeepLink : round % RoundsPerDetails == 0 && !hosts[host].IsInOrder)
         {
             Reconnect();
             await DisconnectAsync().ConfigureAwait(false);

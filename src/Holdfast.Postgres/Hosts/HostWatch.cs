@@ -28,10 +28,10 @@ internal sealed class HostWatch : IAsyncDisposable
 
     /// <param name="servers">One for each host.</param>
     /// <param name="connections">How many the requests may have.</param>
-    public HostWatch(IEnumerable<Server> servers, int connections, TimeProvider time, ILogger logger)
+    public HostWatch(IEnumerable<Server> servers, int connections, TimeProvider time, ILogger logger, bool needsMajority = false)
     {
         _servers = [.. servers];
-        _election = new Election([.. _servers.Select(server => server.Address)]);
+        _election = new Election([.. _servers.Select(server => server.Address)], needsMajority);
         Clock = new DatabaseClock(time.GetUtcNow().ToUnixTimeMilliseconds());
         (_connections, _time, _logger, _started) = (connections, time, logger, time.GetTimestamp());
         _pollers = [.. _servers.Select((server, host) => new HostPoller(host, server, this, time))];
@@ -133,7 +133,7 @@ internal sealed class HostWatch : IAsyncDisposable
         {
             (HostReport[] before, HostAnswer? old) = ([.. _election.Hosts], _election.Succession.Current);
             change(_election);
-            HasPrimary = _election.Hosts[_election.LastPrimary].State == HostState.Primary;
+            HasPrimary = _election.HasPrimary;
             if (old is not null && !_election.Succession.IsCurrent(old))
             {
                 _ = _replaced.CancelAsync(); // marks the token now, and runs its callbacks outside this lock

@@ -126,7 +126,8 @@ internal sealed class StandbyReader(
         if (
             server is null
             || !await link.TryRunAsync(
-                    connection => statement.RunAsync(connection, new(server.StartedAt, s_stepTimeout), copies),
+                    (connection, rented) =>
+                        statement.RunAsync(connection, new(server.StartedAt, s_stepTimeout, rented.IsDirect), copies),
                     hosts.Stopping
                 )
                 .ConfigureAwait(false)

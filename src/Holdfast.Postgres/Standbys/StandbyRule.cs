@@ -4,8 +4,8 @@ namespace Holdfast.Postgres.Standbys;
 
 /// <summary>Decides which server has every acknowledged write, if one host does not answer. It does no I/O.</summary>
 /// <remarks>
-/// Such a write is on the disks of two listed hosts. So one of any set that lacks only one host has it, and the longest WAL of that set
-/// contains it. This holds whichever host is missing, and whether or not that host lives.
+/// Such a write is on the disks of two listed hosts. If all hosts but one answer, the longest WAL among them
+/// contains the write. This holds whichever host is missing, and whether or not that host lives.
 /// </remarks>
 internal static class StandbyRule
 {

@@ -33,7 +33,10 @@ internal static class PeerFindings
             PeerState.Serving or PeerState.Depooled => null,
             PeerState.Starting => new(Impact.AtRisk, $"{name} is starting. Stop no other instance until it serves."),
             PeerState.Stopping => new(Impact.AtRisk, $"{name} is stopping. Stop no other instance meanwhile."),
-            PeerState.NoStorage => new(Impact.AtRisk, $"{name} cannot read the storage. Its status has the cause."),
+            PeerState.NoStorage => new(
+                Impact.AtRisk,
+                $"{name} cannot read the storage, or only its standbys. Its status has the cause."
+            ),
             PeerState.LeftPool => new(
                 Impact.AtRisk,
                 $"{name} cannot read the storage, and has left the pool. Its status has the cause."

@@ -137,6 +137,24 @@ public sealed class ElectionTests
         Assert.Equal(0, alone.Choose(_now));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void With_standby_reads_a_primary_is_not_used_while_both_other_hosts_are_silent(bool needsMajority)
+    {
+        Election election = new([new("db1", 5432), new("db2", 5432), new("db3", 5432)], needsMajority);
+        election.Answered(First, new(1, DateTimeOffset.UnixEpoch, new()), _now, _now);
+        _now += Election.Lease;
+        election.Failed(Second, HostState.Silent, null, _now);
+        election.Failed(2, HostState.Silent, null, _now);
+
+        Assert.Equal(needsMajority ? null : First, election.Choose(_now));
+        Assert.Equal((!needsMajority, !needsMajority), (election.HasPrimary, election.FindObstacle(_now) is null));
+
+        election.Answered(Second, new(null, DateTimeOffset.UnixEpoch.AddDays(1), new()), _now, _now);
+        Assert.Equal(First, election.Choose(_now));
+    }
+
     private void Answer(int host, long? timeline) =>
         _election.Answered(host, new HostAnswer(timeline, DateTimeOffset.UnixEpoch.AddDays(host), new()), _now, _now);
 
