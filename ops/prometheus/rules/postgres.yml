@@ -52,3 +52,12 @@ groups:
           summary: 'Instance {{ $labels.instance }} could not read from the standbys if the primary fell silent'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/fix/README.md#postgresstandbyreadsunready
+      # Only the set-up of 'holdfast setup' has this job. Each Patroni there uses the etcd of its own machine.
+      - alert: PostgresFailoverUnready
+        expr: up{job="holdfast-patroni"} == 0 or time() - patroni_dcs_last_seen{job="holdfast-patroni"} > 60
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Patroni or etcd does not work on {{ $labels.instance }}: losing another machine could stop all writes'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/fix/README.md#postgresfailoverunready

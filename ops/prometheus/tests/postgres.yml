@@ -72,3 +72,17 @@ tests:
         expr: ALERTS{alertname="PostgresStandbyReadsUnready", alertstate="firing"}
         exp_samples:
           - { labels: 'ALERTS{alertname="PostgresStandbyReadsUnready", alertstate="firing", instance="a", job="holdfast", severity="ticket"}', value: 1 }
+
+  - name: a dead Patroni or etcd is a ticket
+    interval: 15s
+    input_series:
+      - { series: 'up{job="holdfast-patroni", instance="a"}', values: "1x8 0x80" }
+      - { series: 'patroni_dcs_last_seen{job="holdfast-patroni", instance="b"}', values: "0+15x8 120x80" }
+      - { series: 'patroni_dcs_last_seen{job="holdfast-patroni", instance="c"}', values: "0+15x88" }
+    promql_expr_test:
+      - { eval_time: 10m, expr: 'ALERTS{alertname="PostgresFailoverUnready", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 15m
+        expr: ALERTS{alertname="PostgresFailoverUnready", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="PostgresFailoverUnready", alertstate="firing", instance="a", job="holdfast-patroni", severity="ticket"}', value: 1 }
+          - { labels: 'ALERTS{alertname="PostgresFailoverUnready", alertstate="firing", instance="b", job="holdfast-patroni", severity="ticket"}', value: 1 }

@@ -13,6 +13,11 @@ scrape_configs:
     tls_config: {ca_file: ca.pem}
     static_configs:
       - targets: [{{stores:8080}}]
+  - job_name: holdfast-patroni
+    scheme: https
+    tls_config: {ca_file: ca.pem}
+    static_configs:
+      - targets: [{{stores:8008}}]
   - job_name: holdfast-proxy
     scheme: https
     tls_config: {ca_file: ca.pem, server_name: holdfast-proxy}

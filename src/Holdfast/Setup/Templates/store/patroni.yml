@@ -8,15 +8,19 @@ restapi:
   cafile: /etc/patroni/ca.pem
   certfile: /etc/patroni/cert.pem
   keyfile: /etc/patroni/key.pem
-  verify_client: required
+  # Prometheus may read. Each change needs the certificate of a machine.
+  verify_client: optional
 
 ctl:
   cacert: /etc/patroni/ca.pem
   certfile: /etc/patroni/cert.pem
   keyfile: /etc/patroni/key.pem
 
-etcd3:
-  hosts: '{{stores:2379}}'
+# Version 2 of etcd's API. With version 3, Patroni 3.0.2 can take the lock back from a new primary after a partition, and lose its writes.
+etcd:
+  # Only this machine's member, because another one may have been cut off, and still name the old primary.
+  host: '{{host}}:2379'
+  use_proxies: true
   protocol: https
   cacert: /etc/patroni/ca.pem
   cert: /etc/patroni/cert.pem
