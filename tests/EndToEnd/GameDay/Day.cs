@@ -122,7 +122,7 @@ internal sealed class Day(TimeSpan pause) : IDisposable
 
     private async Task<EventResult> PlayOnceAsync(Event happening, IStore store)
     {
-        Dictionary<string, Crowd> crowds = CreateCrowds(store);
+        Dictionary<string, Crowd> crowds = CreateCrowds(store, pause * happening.PauseFactor);
         try
         {
             _applications.ForEach(one => one.Application.Store = store.Redis);
@@ -136,17 +136,17 @@ internal sealed class Day(TimeSpan pause) : IDisposable
         }
     }
 
-    private Dictionary<string, Crowd> CreateCrowds(IStore store)
+    private Dictionary<string, Crowd> CreateCrowds(IStore store, TimeSpan userPause)
     {
         Dictionary<string, Crowd> crowds = _applications.ToDictionary(
             one => one.Framework.Title,
-            one => new Crowd(() => new BrowserUser(new Browser(one.Application.Address)), pause)
+            one => new Crowd(() => new BrowserUser(new Browser(one.Application.Address)), userPause)
         );
         if (store.Sessions is { } sessions)
         {
             crowds[EventResult.Http] = new Crowd(
                 () => new HttpUser(new Uri(sessions, $"user-{Interlocked.Increment(ref _httpUsers)}")),
-                pause
+                userPause
             );
         }
 

@@ -52,6 +52,9 @@ internal sealed record Event(string Name, string Title, Func<IStore> CreateStore
 
     public TimeSpan PageTimeout { get; init; } = Users.Pages.Timeout;
 
+    /// <summary>Lengthens the users' pauses, where the servers of several machines share the processors.</summary>
+    public int PauseFactor { get; init; } = 1;
+
     /// <summary>Whether further users keep logging in and out while it happens.</summary>
     public bool HasLogoutsThroughout { get; init; }
 

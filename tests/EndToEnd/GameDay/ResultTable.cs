@@ -10,7 +10,8 @@ internal static class ResultTable
         string[] columns = [.. results.SelectMany(result => result.Outcomes.Keys).Distinct()];
         string[] lines =
         [
-            $"Each application had {Crowd.ActiveUsers} active users, who paused for {pause.TotalSeconds} s between pages. "
+            $"Each application had {Crowd.ActiveUsers} active users, who paused for {pause.TotalSeconds} s between pages, "
+                + "and four times as long in the events with several machines. "
                 + $"The machine had {Environment.ProcessorCount} processors.",
             "A cell is: users logged out / failed pages.",
             "",

@@ -24,6 +24,7 @@ public sealed class WholeDayTests
         "proxy-postgres-freezes",
         "proxy-cassandra-stops",
         "proxy-cassandra-lost-storage",
+        "machine-returns-alone",
     ];
 
     [Fact]

@@ -46,6 +46,7 @@ internal static class MachineEvents
         {
             PageTimeout = TimeSpan.FromSeconds(60),
             HasLogoutsThroughout = true,
+            PauseFactor = 4,
         };
 
     private static Event[] Of(string name, string title, Func<IRackStore> create) =>

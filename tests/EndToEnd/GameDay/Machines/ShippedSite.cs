@@ -31,11 +31,11 @@ internal sealed class ShippedSite : IRackStore
         var password = await Rack.RunAsync(Rack.Web, $"cat {OfPage("holdfast-setup/secrets/redis-password")}");
         Redis = new($"redis://:{password}@{Rack.WebAddress}:6379");
         await UntilHealthyAsync();
-        foreach (var target in (string[])["store1:8080", "holdfast-proxy:8091"])
+        foreach (var target in (string[])["store1:8080", "store1:8008", "holdfast-proxy:8091"])
         {
             await Rack.RunAsync(
                 Rack.Web,
-                $"curl -fsS --cacert holdfast-setup/prometheus/ca.pem --connect-to holdfast-proxy::web: https://{target}/metrics | grep -c ^holdfast_"
+                $"curl -fsS --cacert holdfast-setup/prometheus/ca.pem --connect-to holdfast-proxy::web: https://{target}/metrics | grep -c -e ^holdfast_ -e ^patroni_dcs_last_seen"
             );
         }
     }
