@@ -9,12 +9,7 @@ namespace Holdfast.Proxying;
 /// <param name="started">The configuration of the start, as it was loaded.</param>
 internal sealed class ProxyConfigurationFile(string? path, HoldfastOptions started, Func<LoadedConfiguration> load)
 {
-    private readonly (Setting Setting, string? Value)[] _fixed =
-    [
-        .. Settings
-            .All.Where(setting => setting.Path != "proxy.to" && !setting.Path.StartsWith("cassandra.", StringComparison.Ordinal))
-            .Select(setting => (setting, setting.Show(started))),
-    ];
+    private readonly (string Path, string? Value)[] _fixed = ShowFixed(started);
 
     private IReadOnlyList<string> _to = started.Proxy.To;
 
@@ -32,6 +27,9 @@ internal sealed class ProxyConfigurationFile(string? path, HoldfastOptions start
         return problem;
     }
 
+    private static (string Path, string? Value)[] ShowFixed(HoldfastOptions options) =>
+        [.. Settings.All.Where(setting => setting.Path != "proxy.to").Select(setting => (setting.Path, setting.Show(options)))];
+
     private string? TryApply(LoadedConfiguration loaded, InstanceNames names, ILogger logger)
     {
         var options = loaded.Options;
@@ -47,10 +45,7 @@ internal sealed class ProxyConfigurationFile(string? path, HoldfastOptions start
             logger.InstancesReplaced(listed);
         }
 
-        var changed = string.Join(
-            ", ",
-            _fixed.Where(one => one.Setting.Show(options) != one.Value).Select(one => one.Setting.Path)
-        );
+        var changed = string.Join(", ", ShowFixed(options).Except(_fixed).Select(setting => setting.Path));
         return changed.Length == 0 ? null : $"{changed} can change only with a restart";
     }
 }
