@@ -39,6 +39,8 @@ internal sealed class Instance(InstanceAddress address, INetwork network, Buffer
     /// <summary>False also while it serves only reads, from standbys.</summary>
     public bool CanWrite => State.CanServe() && Report is { LacksPrimary: false };
 
+    public bool CanFenceNow => CanFence && CanWrite;
+
     /// <inheritdoc cref="InstanceReport.HasReceipts"/>
     public bool HasReceipts => Report is { HasReceipts: true };
 

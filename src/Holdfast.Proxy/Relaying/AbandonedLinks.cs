@@ -28,7 +28,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         var links = 1;
         while (true)
         {
-            if (pool.Choose(one => CanRaise(one) && !failed.Contains(one)) is { } instance && TakeRound(links) is [_, ..] round)
+            if (pool.Choose(one => one.CanFenceNow && !failed.Contains(one)) is { } instance && TakeRound(links) is [_, ..] round)
             {
                 var results = await Task.WhenAll(round.Select(link => TryRaiseAsync(link, instance, stopping)));
                 failed.AddRange(results.Contains(false) ? [instance] : []);
@@ -43,8 +43,6 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
             }
         }
     }
-
-    private static bool CanRaise(Instance instance) => instance.CanFence && instance.CanWrite;
 
     private void Add(Abandoned link)
     {

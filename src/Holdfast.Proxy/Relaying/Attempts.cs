@@ -26,7 +26,7 @@ internal sealed class Attempts(InstancePool pool)
     /// <param name="needsFence">True to prefer an instance that can stop the writes of the lost link.</param>
     public Instance? ChooseNext(bool isLate, bool needsFence)
     {
-        if (needsFence && pool.Choose(one => one.CanFence && one.CanWrite && !_failed.Contains(one)) is { } fencing)
+        if (needsFence && pool.Choose(one => one.CanFenceNow && !_failed.Contains(one)) is { } fencing)
         {
             return fencing;
         }

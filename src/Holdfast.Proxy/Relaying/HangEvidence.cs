@@ -84,7 +84,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     private static bool IsAboutAllKeys(Request request) =>
         request.Command?.Has(Traits.WholeDatabase) is true || request.Name == "FLUSHALL";
 
-    private bool CanTakeOver(Instance other) => _needsFence ? other.CanFence && other.CanWrite : other.State.CanServe();
+    private bool CanTakeOver(Instance other) => _needsFence ? other.CanFenceNow : other.State.CanServe();
 
     /// <summary>An older release does not report its latency. It has the same storage as this instance.</summary>
     private TimeSpan ReadLatencyOf(Instance other) => (other.Report?.ReadMs is null ? instance : other).ReadLatency;
