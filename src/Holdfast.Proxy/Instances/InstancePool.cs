@@ -36,7 +36,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
         Instance? chosen = null;
         foreach (var one in _all)
         {
-            var isBetter = chosen is null || (one.State, one.Clients).CompareTo((chosen.State, chosen.Clients)) < 0;
+            var isBetter = chosen is null || (one.State, one.Links.Clients).CompareTo((chosen.State, chosen.Links.Clients)) < 0;
             chosen = isBetter && one.State.TakesCommands() && isAllowed?.Invoke(one) is not false ? one : chosen;
         }
 
@@ -61,14 +61,14 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
             Judge();
         }
 
-        Array.ForEach(_all, instance => instance.Tick());
+        Array.ForEach(_all, instance => instance.Links.Tick());
     }
 
     public List<InstanceStatus> Describe()
     {
         lock (_lock)
         {
-            return [.. _all.Select(one => _views[one] with { Clients = one.Clients })];
+            return [.. _all.Select(one => _views[one] with { Clients = one.Links.Clients })];
         }
     }
 
@@ -122,7 +122,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
                 using var stop = probe.Stop;
                 stop.CancelSoon();
                 await probe.Probing;
-                instance.CloseIdle();
+                instance.Links.CloseIdle();
             }
         }
     }

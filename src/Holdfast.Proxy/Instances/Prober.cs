@@ -50,7 +50,7 @@ internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider 
         pool.Note(instance, static (health, now) => health.NoteAsked(now));
         try
         {
-            _link ??= await instance.ConnectAsync(either.Token);
+            _link ??= await instance.Links.ConnectAsync(either.Token);
             var began = time.GetTimestamp();
             var report = await AskAsync(_link, either.Token);
             var roundTrip = time.GetElapsedTime(began);

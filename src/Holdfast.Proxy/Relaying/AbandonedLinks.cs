@@ -78,7 +78,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         var isReusable = false;
         try
         {
-            link = await instance.TakeAsync(either.Token);
+            link = await instance.Links.TakeAsync(either.Token);
             var isLoggedIn = await link.TryRestoreAsync(lost.Handshake, queued: null, scripts, subscribed: null, either.Token);
             var mustRetry = isLoggedIn && (await Fencing.RaiseAsync(link, lost.Name, either.Token)).HadNoRoom;
             isReusable = isLoggedIn;
@@ -98,7 +98,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
         {
             if (link is not null)
             {
-                instance.Release(link, isReusable && link.TryReset());
+                instance.Links.Release(link, isReusable && link.TryReset());
             }
         }
     }

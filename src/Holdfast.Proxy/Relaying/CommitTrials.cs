@@ -53,7 +53,7 @@ internal sealed class CommitTrials(KnownScripts scripts, TimeProvider time)
         try
         {
             // A new link, because a firewall may have forgotten the idle ones.
-            using var link = await instance.ConnectAsync(timeout.Token);
+            using var link = await instance.Links.ConnectAsync(timeout.Token);
             if (
                 !instance.IsCurrent(link)
                 || !await link.TryRestoreAsync(login, queued: null, scripts, subscribed: null, timeout.Token)

@@ -59,7 +59,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
 
         if (Link is null && context.Client.IsInitial && !context.Attempts.HasFailed && _services.Pool.Choose() is { } chosen)
         {
-            (_instance, Link) = (chosen, chosen.TryTake(asksSocket));
+            (_instance, Link) = (chosen, chosen.Links.TryTake(asksSocket));
             NameClient();
         }
 
@@ -148,7 +148,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         Link = null;
         Fencing.NoteLeft(Instance);
         context.Client.LoseLink();
-        Instance.Release(link, isReusable);
+        Instance.Links.Release(link, isReusable);
     }
 
     /// <summary>Call this when all commands have their replies, or the client has left.</summary>
@@ -211,7 +211,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         {
             if (Link is null)
             {
-                (_instance, Link) = (instance, await instance.TakeAsync(abandoned.Token));
+                (_instance, Link) = (instance, await instance.Links.TakeAsync(abandoned.Token));
                 NameClient();
                 var state = context.Client;
                 if (state.IsSubscribed)
@@ -278,12 +278,12 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
     {
         if (Link is not null && remedy != Remedy.GiveUp && goodbye is null or { Reason: GoodbyeReason.Closing })
         {
-            instance.CloseIdle(); // they have probably ended too
+            instance.Links.CloseIdle(); // they have probably ended too
         }
 
         if (Link is not null && remedy == Remedy.GiveUp && context.HasClosed())
         {
-            instance.ExpectClient();
+            instance.Links.ExpectClient();
         }
 
         context.Attempts.NoteFailure(instance, goodbye);

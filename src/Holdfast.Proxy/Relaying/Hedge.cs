@@ -28,7 +28,7 @@ internal sealed class Hedge(Instance instance, Handshake handshake, Request read
         var hasWon = false;
         try
         {
-            Link = await instance.TakeAsync(_lost.Token);
+            Link = await instance.Links.TakeAsync(_lost.Token);
             if (await Link.TryRestoreAsync(handshake, queued: null, scripts, subscribed: null, _lost.Token))
             {
                 Reply = await Link.AskAsync(scripts.Expand(read, Link) ?? read.Arguments, _lost.Token);
@@ -42,7 +42,7 @@ internal sealed class Hedge(Instance instance, Handshake handshake, Request read
 
         if (!hasWon && Link is not null)
         {
-            instance.Release(
+            instance.Links.Release(
                 Link,
                 isReusable: !Reply.IsEmpty && read.Command?.Has(Traits.Subscribes) is not true && Link.TryReset()
             );

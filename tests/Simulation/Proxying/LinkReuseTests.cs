@@ -12,7 +12,7 @@ public sealed class LinkReuseTests
         {
             var proxy = await site.StartAsync();
             var instance = proxy.Services.Pool.Choose()!;
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => instance.TakeAsync(new(canceled: true)));
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => instance.Links.TakeAsync(new(canceled: true)));
             await site.PassAsync(1);
             var opened = proxy.Opened;
 
@@ -64,7 +64,7 @@ public sealed class LinkReuseTests
             var opened = proxy.Opened;
             for (var client = 0; client < 100; client++)
             {
-                proxy.Services.Pool.Choose()!.ExpectClient();
+                proxy.Services.Pool.Choose()!.Links.ExpectClient();
             }
 
             await site.PassAsync(5);
