@@ -2,6 +2,7 @@ apiVersion: v2
 name: holdfast
 description: A session store for HTTP and Redis clients, on a volume, PostgreSQL or Cassandra
 type: application
-# The version of the chart. That of Holdfast comes with the value 'image'.
-version: 0.1.0
+# Both are the VersionPrefix of Directory.Build.props.
+version: 0.5.0
+appVersion: 0.5.0
 kubeVersion: ">=1.21.0-0"

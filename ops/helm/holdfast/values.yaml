@@ -1,4 +1,14 @@
-# docs/operate/containers.md has examples.
+# docs/operate/kubernetes.md has examples.
+
+# For a parent chart whose dependency has 'condition: holdfast.enabled'.
+enabled: true
+# The name of the Service, the Deployment and the claim. Without a value, it follows the name of the release.
+fullnameOverride: ""
+
+# The chart refuses an upgrade that names another storage, and prints the value that allows it.
+confirmStorageChange: ""
+# Runs 'holdfast config check' before each upgrade. Turn it off for an upgrade that itself creates a Secret that the pod needs.
+configCheck: true
 
 # Required: the image that you built from ops/Containerfile, with its tag.
 image: ""
@@ -41,6 +51,33 @@ plainPorts: true
 volume:
   size: 10Gi
   storageClass: ""
+  # The name of your own claim. The chart then creates none. An existing store must be in the claim's folder 'data'.
+  existingClaim: ""
+
+# Restores or repairs the embedded store before the server starts. It acts once, and only within an hour of 'time' (date +%s).
+#   {time: 1800000000, action: restore, backup: /backups/monday}
+#   {time: 1800000000, action: repair}
+recovery: {}
+
+# It also takes clusterIP, loadBalancerClass, loadBalancerSourceRanges and externalTrafficPolicy.
+service:
+  type: ClusterIP
+  labels: {}
+  annotations: {}
+
+# Both lists have the form of 'from' in a NetworkPolicy.
+networkPolicy:
+  enabled: false
+  # Who reaches the sessions. If empty: all pods of this namespace.
+  clients: []
+  # Who reaches the read-only admin port. If empty: all pods of the cluster.
+  monitoring: []
+
+# Holdfast itself needs no account, and gets no token.
+serviceAccount:
+  create: false
+  name: ""
+  annotations: {}
 
 # They set shutdown.drain and shutdown.timeout. The grace period of a pod is five seconds longer than both together.
 # With postgres or cassandra, the drain lasts at least minReadySeconds, so that proxies also keep a live pod while nodes are drained.
@@ -79,3 +116,14 @@ podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []
+priorityClassName: ""
+# Without a podAntiAffinity here, the pods prefer different nodes.
+affinity: {}
+# A constraint without a labelSelector selects the pods of this release.
+topologySpreadConstraints:
+  - {topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway}
+
+# As env, volumes and volumeMounts of a pod.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []

@@ -25,6 +25,10 @@ public sealed class ChartTests
     [InlineData("engine=postgres,settings.postgres.url=postgres://me:hunter2@db/sessions", "set secrets.postgres.url_file")]
     [InlineData("secrets.move.password_file=hunter2", "as SECRET/KEY")]
     [InlineData("secrets.move.password=old/password", "is no setting that names a file")]
+    [InlineData("enabled=false", "condition: holdfast.enabled")]
+    [InlineData("service.type=NodePort", "would open all sessions beyond the cluster")]
+    [InlineData("recovery.action=repair", "recovery needs a time")]
+    [InlineData("extraEnv[0].name=HOLDFAST__POSTGRES__URL,extraEnv[0].value=hunter2", "the chart must know postgres.url")]
     public async Task Wrong_values_are_refused_with_the_remedy(string values, string message)
     {
         var helm = await Chart.HelmAsync(
@@ -224,6 +228,15 @@ public sealed class ChartTests
         Assert.Contains("""absent(up{job="shop"})""", rules, StringComparison.Ordinal);
         Assert.Contains("""up{job="shop-proxy"}""", rules, StringComparison.Ordinal);
         Assert.DoesNotMatch("""job=~?["']holdfast|\.example""", rules);
+    }
+
+    [Fact]
+    public void Its_versions_are_that_of_Holdfast()
+    {
+        var chart = Yaml.Load(Path.Combine(Chart.Folder, "Chart.yaml"));
+        var version = typeof(ChartTests).Assembly.GetName().Version!.ToString(3);
+
+        Assert.Equal((version, version), (chart.Text("version"), chart.Text("appVersion")));
     }
 
     private static string JobOf(Chart chart) =>

@@ -6,13 +6,13 @@ using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Acceptance.Containers;
 
-/// <summary>The proxy of compose.yaml, and the sidecar of docs/operate/containers.md in front of the chart's pods.</summary>
+/// <summary>The proxy of compose.yaml, and the sidecar of docs/operate/kubernetes.md in front of the chart's pods.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class SidecarTests
 {
     private const string Password = "a password";
 
-    private static readonly string s_manual = File.ReadAllText(RepositoryRoot.Combine("docs/operate/containers.md"));
+    private static readonly string s_manual = File.ReadAllText(RepositoryRoot.Combine("docs/operate/kubernetes.md"));
 
     private static YamlNode Sidecar => Example("initContainers").Items("initContainers").Single();
 

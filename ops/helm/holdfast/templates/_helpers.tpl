@@ -1,8 +1,17 @@
 {{/* Unlike the name of a release, that of a Service has no dots, and begins with a letter. */}}
-{{- define "holdfast.name" -}}
+{{- define "holdfast.defaultName" -}}
 {{- $release := replace "." "-" .Release.Name -}}
 {{- $name := contains "holdfast" $release | ternary $release (printf "%s-holdfast" $release) -}}
 {{- regexMatch "^[a-z]" $name | ternary $name (printf "holdfast-%s" $release) | trunc 63 | trimSuffix "-" -}}
+{{- end -}}
+
+{{- define "holdfast.name" -}}
+{{- .Values.fullnameOverride | default (include "holdfast.defaultName" .) -}}
+{{- end -}}
+
+{{- define "holdfast.serviceAccountName" -}}
+{{- $account := .Values.serviceAccount | default dict -}}
+{{- $account.name | default (empty $account.create | ternary "" (include "holdfast.name" .)) -}}
 {{- end -}}
 
 {{- define "holdfast.headlessName" -}}
@@ -18,8 +27,9 @@
 {{- toYaml $texts -}}
 {{- end -}}
 
+{{/* A parent chart can have several stores, each with an alias and a fullnameOverride. No Service may select the pods of another. */}}
 {{- define "holdfast.selector" -}}
-app.kubernetes.io/name: holdfast
+app.kubernetes.io/name: {{ eq (include "holdfast.name" .) (include "holdfast.defaultName" .) | ternary "holdfast" .Values.fullnameOverride }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
@@ -28,6 +38,8 @@ name: {{ include "holdfast.name" . }}
 namespace: {{ .Release.Namespace | quote }}
 labels:
   {{- include "holdfast.selector" . | nindent 2 }}
+  app.kubernetes.io/component: {{ .Chart.Name | quote }}
+  app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
   app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 

@@ -1,4 +1,4 @@
-{{- if eq .Values.engine "embedded" -}}
+{{- if and (eq .Values.engine "embedded") (not .Values.volume.existingClaim) -}}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
