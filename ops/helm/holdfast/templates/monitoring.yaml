@@ -5,8 +5,7 @@
 {{- $groups := list -}}
 {{- range $path, $_ := .Files.Glob "rules/*.yml" -}}
   {{- $text := $.Files.Get $path
-    | replace `job="holdfast-proxy"` (printf "job=%q" (print $monitoring.job "-proxy"))
-    | replace `job="holdfast"` (printf "job=%q" $monitoring.job)
+    | replace `job="holdfast` (print `job="` $monitoring.job)
     | replace "https://holdfast.example/docs" $monitoring.docsUrl
     | replace "https://grafana.example" $monitoring.grafanaUrl -}}
   {{- range required (printf "%s is no YAML with the values of monitoring." $path) (fromYaml $text).groups -}}
