@@ -27,7 +27,7 @@
   the volume {{ dig "store" "persistentVolumeClaim" "claimName" "" $volumes }}
 {{- else if eq $variables.STORAGE__ENGINE "cassandra" -}}
   {{- $table := printf "%s.%s" ($variables.CASSANDRA__KEYSPACE | default "kask") ($variables.CASSANDRA__TABLE | default "values") -}}
-  {{- $hosts := $variables.CASSANDRA__HOSTS | nospace | splitList "," | sortAlpha | join "," -}}
+  {{- $hosts := $variables.CASSANDRA__HOSTS | default "" | nospace | splitList "," | sortAlpha | join "," -}}
   Cassandra's table {{ $table }} at {{ $hosts }}, port {{ $variables.CASSANDRA__PORT | default "9042" }}
 {{- else if $variables.POSTGRES__URL_FILE -}}
   PostgreSQL at the URL in {{ get (include "holdfast.filesOf" . | fromJson) $variables.POSTGRES__URL_FILE | default $variables.POSTGRES__URL_FILE }}
