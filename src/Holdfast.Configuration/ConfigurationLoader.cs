@@ -56,13 +56,14 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         string? path,
         IReadOnlyList<(string Option, string Path, string Text)>? arguments = null,
         bool needsSecrets = true,
-        bool isContainer = false)
+        bool isContainer = false,
+        RedisTranslation? redis = null)
     {
         var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
         return path is null
-            ? Load("built-in", isContainer ? ContainerDefaults.OpenBuiltIn : OpenBuiltIn, environment, arguments, needsSecrets, isContainer)
-            : Load(SettingFormat.Abbreviate(path), () => File.OpenRead(path), environment, arguments, needsSecrets, isContainer);
+            ? Load("built-in", isContainer ? ContainerDefaults.OpenBuiltIn : OpenBuiltIn, environment, arguments, needsSecrets, isContainer, redis)
+            : Load(SettingFormat.Abbreviate(path), () => File.OpenRead(path), environment, arguments, needsSecrets, isContainer, redis);
 
         static Stream OpenBuiltIn() => typeof(ConfigurationLoader).Assembly.GetManifestResourceStream(QuickstartResource)!;
     }
@@ -75,15 +76,23 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         IReadOnlyDictionary<string, string> environment,
         IReadOnlyList<(string Option, string Path, string Text)>? arguments = null,
         bool needsSecrets = true,
-        bool isContainer = false)
+        bool isContainer = false,
+        RedisTranslation? redis = null)
     {
         ConfigurationLoader loader = new(file, environment, needsSecrets);
         loader.ApplyFile(open);
         loader.ApplyVariables();
-        foreach (var (option, setting, text) in arguments ?? [])
+        foreach (var (option, setting, text) in (redis?.Settings ?? []).Concat(arguments ?? []))
         {
             SettingSource source = new(option, int.MaxValue, IsExplicit: true);
             loader.TryApply(Settings.ByPath[setting], new SettingEntry(setting, source.Line, EntryKind.Variable, text), source);
+        }
+
+        if (redis is not null)
+        {
+            redis.ApplyDefaults(loader._options, loader._sources);
+            redis.Errors.ForEach(error => loader.AddError(0, error));
+            loader._warnings.AddRange(redis.Warnings);
         }
 
         if (isContainer)
@@ -93,6 +102,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
 
         ConfigurationRules.ApplyDefaults(loader._options, loader._sources);
         loader.CheckRules();
+        loader._options.ForeignPasswordWarning = ForeignPasswords.FindWarning(loader._options, environment);
         var errors = loader._errors.OrderBy(error => error.Line).Take(MaxErrors).Select(error => error.Text);
         var warnings = ConfigurationWarnings.Find(loader._options, loader._written).Concat(loader._warnings).Take(MaxErrors);
         return new LoadedConfiguration(loader._options, [.. errors], [.. warnings], loader._sources)

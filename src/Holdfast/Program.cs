@@ -11,7 +11,7 @@ if (args is ["serve", ..])
 }
 
 Terminal terminal = new();
-var parsed = CommandTree.Create(terminal).Parse(args);
+var parsed = CommandTree.Create(terminal).Parse(RedisServerOption.ShieldRest(args));
 if (parsed.Errors.Count > 0 && parsed.CommandResult.Command.Name == WhyCommand.Name)
 {
     return terminal.Fail(WhyCommand.Usage, ExitCode.Failure);

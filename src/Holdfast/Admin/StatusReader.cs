@@ -35,7 +35,7 @@ internal sealed class StatusReader(
 
     public required Func<List<Usage>> ReadPorts { private get; init; }
 
-    public required Func<IEnumerable<Finding>> FindFileProblems { private get; init; }
+    public required Func<IEnumerable<Finding>> FindConfigurationProblems { private get; init; }
 
     public async Task<StatusView> ReadAsync(InstanceView instance, CancellationToken cancellation)
     {
@@ -57,7 +57,7 @@ internal sealed class StatusReader(
                 .. ClientFindings.OfUsers(users),
                 .. FindRefusedClients(),
                 .. PeerFindings.Of(instances),
-                .. FindFileProblems(),
+                .. FindConfigurationProblems(),
                 .. keyRings,
             ],
             storage.Summary

@@ -53,6 +53,7 @@ internal static class ConfigCommand
     {
         AddOptions(command, SettingOption.All).Add(s_container);
         command.Add(ListingOption.Option);
+        command.Add(RedisServerOption.Option);
         return command;
     }
 
@@ -81,6 +82,11 @@ internal static class ConfigCommand
             isValid
                 ? FindWarnings(configuration).Where(warning => !skipped.Contains(warning)).Select(warning => $"warning: {warning}")
                 : configuration.Errors);
+        if (isValid && checksListeners && configuration.Options.ForeignPasswordWarning is { } open)
+        {
+            Print(terminal, [$"warning: {open}"]);
+        }
+
         return isValid ? configuration : null;
     }
 
@@ -94,7 +100,8 @@ internal static class ConfigCommand
             : configuration;
 
         LoadedConfiguration LoadWith((string, string, string)[] more) => ConfigurationLoader.Load(
-            FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? [], .. more], needsSecrets, parsed.GetValue(s_container));
+            FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? [], .. more], needsSecrets, parsed.GetValue(s_container),
+            RedisServerOption.Translate(parsed, parsed.GetValue(s_container)));
     }
 
     /// <summary>As <see cref="Load"/>, and also checks the access file.</summary>

@@ -28,7 +28,10 @@ internal static class RedisServerArguments
             return [];
         }
 
-        List<string> lines = ["this command line is for redis-server. Start Holdfast as in 'holdfast serve --redis 6379'."];
+        List<string> lines =
+        [
+            "this command line is for redis-server. Put its arguments after 'holdfast serve --redis-server', or use Holdfast's own settings.",
+        ];
         lines.AddRange(flags.Select(name => $"  --{name}: {RedisDirectives.AdviceFor(name)}"));
         if (hasFile)
         {

@@ -313,9 +313,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         {
             ReadPasswords = doors.ReadPasswordUsage,
             ReadPorts = _kestrel.ReadUsage,
-            FindFileProblems = () => _access is { AdmitsNobody: true }
-                ? _files.Findings.Append(new(Impact.Warning, $"access.file {AccessList.NoCaller}."))
-                : _files.Findings,
+            FindConfigurationProblems = () => _files.Findings.Concat(AccessFindings.Of(_access is { AdmitsNobody: true }, _options)),
         };
         _report!.ClientSource = reader.ReadForProxies;
         _peers?.ReadClientsFail = () => reader.FindClientFailures().Any();

@@ -1,0 +1,216 @@
+using System.Globalization;
+
+namespace Holdfast.Configuration;
+
+/// <summary>Turns the configuration of a <c>redis-server</c> into settings. No message repeats a value, which may be a password.</summary>
+internal sealed class RedisTranslation
+{
+    private static readonly SettingSource s_default = SettingSource.Default with { Place = "default of --redis-server" };
+
+    /// <summary>Sites turn these off. Holdfast lacks them, and its CONFIG can change nothing but the key events.</summary>
+    private static readonly string[] s_harmlessCommands =
+    [
+        "BGREWRITEAOF",
+        "CONFIG",
+        "DEBUG",
+        "MIGRATE",
+        "MODULE",
+        "MONITOR",
+        "PSYNC",
+        "REPLICAOF",
+        "SAVE",
+        "SHUTDOWN",
+        "SLAVEOF",
+        "SYNC",
+    ];
+
+    private readonly Dictionary<string, RedisLine> _last = [];
+    private readonly List<string> _unneeded = [];
+    private readonly string _folder;
+    private bool _isProtected;
+
+    /// <param name="isContainer">The images of Redis and Valkey have the protected mode off by default.</param>
+    public RedisTranslation(RedisLineReader read, bool isContainer)
+    {
+        (Errors, _folder, _isProtected) = ([.. read.Errors], read.Folder, !isContainer);
+        read.Lines.ForEach(line => _last[line.Name] = line);
+        foreach (var line in read.Lines.Where(line => line.Name is "rename-command" or "user" || _last[line.Name] == line))
+        {
+            try
+            {
+                Translate(line);
+            }
+            catch (FormatException refusal)
+            {
+                Errors.Add($"{line}: {refusal.Message}");
+            }
+        }
+
+        if (_unneeded.Count > 0)
+        {
+            Warnings.Add($"Holdfast does not need these settings of Redis: {string.Join(", ", _unneeded.Distinct())}");
+        }
+    }
+
+    public List<(string Option, string Path, string Text)> Settings { get; } = [];
+
+    public List<string> Errors { get; }
+
+    public List<string> Warnings { get; } = [];
+
+    private bool HasTls => _last.TryGetValue("tls-port", out var port) && !port.Is("0");
+
+    private bool NeedsClientCertificate => HasTls && !Has("tls-auth-clients", "no") && !Has("tls-auth-clients", "optional");
+
+    /// <summary>Sets what has no source yet, so that the network reaches only the ports that Redis would serve.</summary>
+    public void ApplyDefaults(HoldfastOptions options, Dictionary<string, SettingSource> sources)
+    {
+        var redis = options.Redis;
+        SetDefault("http.enabled", () => options.Service.ServesHttp = false);
+        SetDefault("shutdown.drain", () => options.Shutdown.Drain = TimeSpan.Zero); // no balancer asks /readyz
+        SetDefault("redis.listen_port", () => redis.ListenPort = Has("port", "0") ? null : RedisOptions.UsualPort);
+        SetDefault("redis.listen_address", () => redis.ListenAddress = "::");
+        if (_isProtected && !options.RequiresLogin && !Hosts.AreLoopback(redis.ListenAddress))
+        {
+            redis.ListenAddress = "localhost";
+            Warnings.Add("protected-mode: only clients on loopback are served: set requirepass to serve the others");
+        }
+
+        if (Has("requirepass", "") && !options.RequiresLogin)
+        {
+            Warnings.Add("requirepass: is empty, so no client needs a password: check the variable that should fill it");
+        }
+
+        void SetDefault(string path, Action set)
+        {
+            if (sources.TryAdd(path, s_default))
+            {
+                set();
+            }
+        }
+    }
+
+    private static FormatException Refuse(string remedy) => new($"Holdfast cannot honour this: {remedy}");
+
+    /// <summary>A dash marks an address that the machine may lack. Holdfast allows that for the wildcard and for localhost.</summary>
+    private static string AddressesOf(RedisLine bind) =>
+        string.Join(' ', bind.Values).Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, ..] addresses
+            ? string.Join(
+                ',',
+                addresses.Select(address =>
+                    address.TrimStart('-') switch
+                    {
+                        "*" => "0.0.0.0",
+                        "::*" => "::",
+                        "::1" when address[0] == '-' => "localhost",
+                        var other => other,
+                    }
+                )
+            )
+            : throw Refuse("to open no port, write 'port 0'");
+
+    private bool Has(string name, string value) => _last.TryGetValue(name, out var line) && line.Is(value);
+
+    private void Translate(RedisLine line)
+    {
+        if (FindRemedy(line) is { } remedy)
+        {
+            throw Refuse(remedy);
+        }
+
+        if (SettingsOf(line) is { } settings)
+        {
+            Settings.AddRange(settings.Select(setting => ($"{line}", setting.Path, setting.Text)));
+        }
+        else if (line.Name == "protected-mode")
+        {
+            _isProtected = line.IsYes;
+        }
+        else if (line.Name == "maxmemory-policy" && !line.Is("noeviction"))
+        {
+            Warnings.Add($"{line}: Holdfast evicts no key, so a cache without TTLs fills the disk: keep caches in Redis");
+        }
+        else if (line.Name == "rename-command" || RedisTuning.Contains(line.Name))
+        {
+            _unneeded.Add(line.Name);
+        }
+        else
+        {
+            Errors.Add($"{line.Place}: Holdfast knows no such setting of Redis: correct it, or remove it");
+        }
+    }
+
+    /// <summary>Returns null unless Holdfast must refuse the line.</summary>
+    private string? FindRemedy(RedisLine line) =>
+        line.Name switch
+        {
+            "replicaof" or "slaveof" when !line.Is("no one") && !line.Is("") =>
+                "it has no replicas. Let several instances share one PostgreSQL",
+            "min-replicas-to-write" or "min-slaves-to-write" when !line.Is("0") => "use PostgreSQL with a synchronous standby",
+            "cluster-enabled" when line.IsYes => RedisDirectives.AdviceFor(line.Name),
+            "aclfile" when !line.Is("") => RedisDirectives.AdviceFor(line.Name),
+            "user" when !IsDefaultUser(line) => RedisDirectives.AdviceFor(line.Name),
+            "sentinel" => RedisDirectives.AdviceFor(line.Name),
+            "daemonize" when line.IsYes => "it stays in the foreground. Write 'daemonize no'",
+            "loadmodule" => "it has no modules. Keep Redis for the data of that module",
+            "rename-command"
+                when line.Values is not [var command, ""]
+                    || !(IsFlush(command) || s_harmlessCommands.Contains(command.ToUpperInvariant())) =>
+                "commands keep their names. Limit the rights of a client with access.file",
+            "tls-port" when NeedsClientCertificate && !_last.ContainsKey("tls-ca-cert-file") =>
+                "client certificates need tls-ca-cert-file. Set that, or 'tls-auth-clients no'",
+            "tls-port" when NeedsClientCertificate && !Has("port", "0") =>
+                "client certificates allow no plain port. Add 'port 0', or 'tls-auth-clients no'",
+            "tls-key-file-pass" when HasTls => "give it a key without a passphrase",
+            "tls-protocols" or "tls-ciphers" or "tls-ciphersuites" when HasTls && !line.Is("TLSv1.2 TLSv1.3") =>
+                "choose protocols and ciphers in openssl.cnf",
+            "tls-auth-clients-user" when HasTls && !line.Is("off") => RedisDirectives.AdviceFor("user"),
+            _ => null,
+        };
+
+    /// <summary>CONFIG REWRITE writes this line on a server without users.</summary>
+    private static bool IsDefaultUser(RedisLine user) =>
+        user.Is("default on nopass ~* &* +@all") || user.Is("default on nopass sanitize-payload ~* &* +@all");
+
+    private static bool IsFlush(string command) => command.ToUpperInvariant() is "FLUSHDB" or "FLUSHALL";
+
+    /// <summary>Returns null for a line without a counterpart, and no setting if Holdfast already does what the line says.</summary>
+    private (string Path, string Text)[]? SettingsOf(RedisLine line) =>
+        line.Name switch
+        {
+            "requirepass" => line.Value == "" ? [] : [("redis.password", line.Value)],
+            "port" => line.Is("0") ? [] : [("redis.listen_port", line.Value)],
+            "bind" => [("redis.listen_address", AddressesOf(line))],
+            "unixsocket" => line.Is("") ? [] : [("redis.socket", Path.Combine(_folder, line.Value))],
+            "unixsocketperm" => line.Is("0") ? [] : [("redis.socket_mode", line.Value.TrimStart('0').PadLeft(3, '0'))],
+            "dir" => _folder == "" ? [] : [("storage.embedded.path", _folder)],
+            "timeout" => [("redis.idle_timeout", line.Value)],
+            "maxclients" => [("limits.max_connections", line.Value), ("limits.max_connections_per_client", line.Value)],
+            "databases" => int.TryParse(line.Value, CultureInfo.InvariantCulture, out var count) && count is > 0 and <= 16
+                ? []
+                : [("redis.databases", line.Value)],
+            "notify-keyspace-events" => line.Is("") ? [] : [("redis.notify_keyspace_events", line.Value)],
+            "loglevel" =>
+            [
+                (
+                    "log_level",
+                    line.Value.ToLowerInvariant() switch
+                    {
+                        "verbose" or "notice" => "info",
+                        "nothing" => "fatal",
+                        var same => same,
+                    }
+                ),
+            ],
+            "rename-command" when IsFlush(line.Values[0]) => [("redis.allow_flush", "false")],
+            "tls-port" => HasTls ? [("redis.tls_port", line.Value)] : [],
+            "tls-cert-file" => HasTls ? [("tls.cert", Path.Combine(_folder, line.Value))] : [],
+            "tls-key-file" => HasTls ? [("tls.key", Path.Combine(_folder, line.Value))] : [],
+            "tls-ca-cert-file" => NeedsClientCertificate ? [("tls.client_ca", Path.Combine(_folder, line.Value))] : [],
+            "tls-auth-clients" or "tls-auth-clients-user" or "tls-ca-cert-dir" or "tls-key-file-pass" => [],
+            "tls-protocols" or "tls-ciphers" or "tls-ciphersuites" => [],
+            "replicaof" or "slaveof" or "min-replicas-to-write" or "min-slaves-to-write" or "aclfile" or "user" or "daemonize" =>
+            [],
+            _ => null,
+        };
+}
