@@ -1,6 +1,6 @@
 namespace Holdfast.Configuration;
 
-/// <summary>The variables that give other images, such as Bitnami's, a password. Holdfast does not obey them, because other programs share them.</summary>
+/// <summary>Warns of password variables from Redis images. Holdfast ignores these variables, because applications also set them.</summary>
 internal static class ForeignPasswords
 {
     private static readonly string[] s_names =

@@ -174,7 +174,7 @@ internal sealed class RedisTranslation
 
     private static bool IsFlush(string command) => command.ToUpperInvariant() is "FLUSHDB" or "FLUSHALL";
 
-    /// <summary>Returns null for a line without a counterpart, and no setting if Holdfast already does what the line says.</summary>
+    /// <summary>Returns null if Holdfast has no matching setting. Returns an empty list if the line needs no change of a setting.</summary>
     private (string Path, string Text)[]? SettingsOf(RedisLine line) =>
         line.Name switch
         {
