@@ -16,7 +16,7 @@ internal sealed class MillionSessions(ComparisonRun run)
     private static readonly TimeSpan s_restPatience = TimeSpan.FromSeconds(20);
     private static readonly TimeProvider s_time = TimeProvider.System;
 
-    private readonly RunSettings _settings = run.Settings(rounds: 5, seconds: 1);
+    private readonly RunSettings _settings = run.Settings(rounds: 15, seconds: 1);
     private readonly List<Restart> _restarts = [];
     private readonly List<string> _memoryRows = [];
     private readonly List<string> _readRows = [];
@@ -36,7 +36,11 @@ internal sealed class MillionSessions(ComparisonRun run)
             _restarts.Select(RestartRow)
         );
         document.Table("Resident memory", "server | sessions | after the reads, MiB | peak since the start, MiB", _memoryRows);
-        document.Table("Random GET", "server | sessions | requests/s | to Redis | CPU µs/request | p99 ms", _readRows);
+        document.Table(
+            "Random GET",
+            "server | sessions | requests/s | least–greatest | to Redis | CPU µs/request | p99 ms | read from the disk, MiB | compaction, CPU s",
+            _readRows
+        );
         document.Table(
             "GET from the cache while writes and compactions run",
             "server | p99 ms without writes | p99 ms with writes | p50 ms with writes | writes/s | compaction, CPU s",
@@ -123,23 +127,30 @@ internal sealed class MillionSessions(ComparisonRun run)
 
     private void ReadAtRandom(List<Contestant> all, SessionSet sessions, Action<Contestant> loadFiles)
     {
+        // Either of these makes one build look slower than another.
+        var disturbances = all.ToDictionary(one => one, _ => new List<(long DiskBytes, TimeSpan Compaction)>());
         var rounds = ComparisonRun.Measure("Random GET", all, _settings, Read).Rounds;
         foreach (var contestant in all)
         {
             var name = contestant.Name;
             var (residentMiB, peakMiB) = (contestant.Resident("VmRSS") >> 20, contestant.Resident("VmHWM") >> 20);
             _memoryRows.Add($"{name} | {sessions.Count:N0} | {residentMiB:N0} | {peakMiB:N0}");
+            var (rate, measured) = (rounds.Figures(name, s => s.Rate), disturbances[contestant][^_settings.Rounds..]);
             _readRows.Add(
-                $"{name} | {sessions.Count:N0} | {rounds.Figures(name, s => s.Rate).Median:N0} "
+                $"{name} | {sessions.Count:N0} | {rate.Median:N0} | {rate.Least:N0}–{rate.Greatest:N0} "
                     + $"| {Document.Share(rounds, name, Starter.Redis)} | {rounds.Figures(name, s => s.ProcessorUs).Median:F1} "
-                    + $"| {rounds.Figures(name, s => s.P99Ms).Median:F2}"
+                    + $"| {rounds.Figures(name, s => s.P99Ms).Median:F2} | {measured.Sum(one => one.DiskBytes) >> 20:N0} "
+                    + $"| {measured.Sum(one => one.Compaction.TotalSeconds):F1}"
             );
         }
 
         Sample Read(Contestant contestant, TimeSpan length, int round)
         {
             loadFiles(contestant);
-            return Generator.Of(sessions, Operation.GetHit)(contestant, length, round);
+            var (diskBytes, compaction) = (contestant.DiskReadBytes, contestant.CompactionTime);
+            var sample = Generator.Of(sessions, Operation.GetHit)(contestant, length, round);
+            disturbances[contestant].Add((contestant.DiskReadBytes - diskBytes, contestant.CompactionTime - compaction));
+            return sample;
         }
     }
 

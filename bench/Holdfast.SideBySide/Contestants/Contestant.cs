@@ -44,6 +44,8 @@ internal sealed class Contestant(string name, Dialect dialect, int port, IReadOn
 
     public long Resident(string kind) => processes.Sum(process => process.Resident(kind));
 
+    public long DiskReadBytes => processes.Sum(process => process.DiskReadBytes);
+
     public Task KillAsync() => Task.WhenAll(processes.Select(process => process.KillAsync()));
 
     public async ValueTask DisposeAsync()

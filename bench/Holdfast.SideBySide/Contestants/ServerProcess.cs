@@ -71,10 +71,15 @@ internal sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>What is resident, by kind (VmRSS, or VmHWM for its peak), in bytes.</summary>
-    public long Resident(string kind)
+    public long Resident(string kind) => ReadNumber("status", kind) * 1024;
+
+    /// <summary>What it has read that the page cache lacked.</summary>
+    public long DiskReadBytes => ReadNumber("io", "read_bytes");
+
+    private long ReadNumber(string file, string kind)
     {
-        var line = File.ReadLines($"/proc/{_process.Id}/status").First(line => line.StartsWith(kind + ":", StringComparison.Ordinal));
-        return long.Parse(line.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
+        var line = File.ReadLines($"/proc/{_process.Id}/{file}").First(line => line.StartsWith(kind + ":", StringComparison.Ordinal));
+        return long.Parse(line.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
     }
 
     /// <summary>Waits until the port takes a connection.</summary>
