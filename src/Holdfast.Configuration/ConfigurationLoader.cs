@@ -1,5 +1,6 @@
 using System.Collections;
 using Holdfast.Access;
+using Holdfast.Systems;
 
 namespace Holdfast.Configuration;
 
@@ -101,6 +102,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         }
 
         ConfigurationRules.ApplyDefaults(loader._options, loader._sources);
+        MemoryDefaults.Apply(loader._options, loader._sources, MemoryBudget.OfProcess);
         loader.CheckRules();
         loader._options.ForeignPasswordWarning = ForeignPasswords.FindWarning(loader._options, environment);
         var errors = loader._errors.OrderBy(error => error.Line).Take(MaxErrors).Select(error => error.Text);

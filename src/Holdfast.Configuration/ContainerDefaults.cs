@@ -9,6 +9,18 @@ internal static class ContainerDefaults
     /// <summary>Those of IPv4 too.</summary>
     private const string AllAddresses = "::";
 
+    private const string DataFolder = "/data";
+
+    /// <summary>The image has none of these, so one exists only if the volume of Bitnami's Redis is mounted.</summary>
+    private static readonly string[] s_bitnamiFolders =
+    [
+        "/bitnami/redis/data",
+        "/bitnami/valkey/data",
+        "/bitnami/redis",
+        "/bitnami/valkey",
+        "/bitnami",
+    ];
+
     private static readonly SettingSource s_source = SettingSource.Default with { Place = "default of --container" };
 
     /// <summary>Replaces the built-in file, which names loopback.</summary>
@@ -24,7 +36,7 @@ internal static class ContainerDefaults
 
         if (sources.TryAdd("storage.embedded.path", s_source))
         {
-            options.Storage.Embedded.Path = "/data";
+            options.Storage.Embedded.Path = FindDataFolder();
         }
 
         // Whoever asks for a socket may want no port.
@@ -40,4 +52,8 @@ internal static class ContainerDefaults
             options.Redis.ListenAddress = address.Length == 0 ? AllAddresses : address;
         }
     }
+
+    /// <summary>Beside Bitnami's volume, <c>/data</c> would be lost with the container. But a store that is there already stays in use.</summary>
+    private static string FindDataFolder() =>
+        File.Exists($"{DataFolder}/FORMAT") ? DataFolder : Array.Find(s_bitnamiFolders, Directory.Exists) ?? DataFolder;
 }

@@ -287,8 +287,9 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
         if (!ours && !IsAbsentOrEmpty(path))
         {
-            throw new StoreOpenException(
-                $"{path}: holds other files and is not a Holdfast store. Nothing was changed. "
+            throw new StoreOpenException(Directory.EnumerateFileSystemEntries(path).Any(RedisFiles.IsData)
+                ? $"{path}: holds the data of Redis. Nothing was changed. {RedisFiles.Remedy}"
+                : $"{path}: holds other files and is not a Holdfast store. Nothing was changed. "
                 + "Name an empty or absent folder in storage.embedded.path.");
         }
     }
@@ -315,7 +316,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     private static string Sentence(string what, string? remedy) => remedy is null ? what : $"{what.TrimEnd('.')}. {remedy}";
 
-    private static bool IsIgnored(string entry) => Ignored.Contains(System.IO.Path.GetFileName(entry));
+    private static bool IsIgnored(string entry) => Ignored.Contains(System.IO.Path.GetFileName(entry)) || RedisFiles.IsConfiguration(entry);
 
     /// <summary>Creates and locks the folder.</summary>
     /// <param name="check">Throws if the folder cannot be used. Called again after the lock, because another process may have used the folder before.</param>

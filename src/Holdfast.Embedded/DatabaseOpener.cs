@@ -1,6 +1,7 @@
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Systems;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded;
@@ -13,7 +14,10 @@ namespace Holdfast.Embedded;
 internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
 {
     private readonly JournalFolder _files = new(Path.Combine(folder.Path, DataDirectory.JournalName));
-    private readonly long _generationBytes = RocksDatabaseSettings.GenerationBytes(folder.Path);
+    private readonly long _generationBytes = Math.Min(
+        RocksDatabaseSettings.GenerationBytes(folder.Path),
+        MemoryBudget.OfProcess.Fit(RocksDatabaseSettings.GenerationMaxBytes)
+    );
 
     /// <summary>Null before <see cref="Create"/> or <see cref="Load"/>.</summary>
     public Journal? Journal { get; private set; }

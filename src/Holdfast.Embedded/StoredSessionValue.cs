@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Sessions;
+using Holdfast.Systems;
 
 namespace Holdfast.Embedded;
 
@@ -57,7 +58,7 @@ internal sealed class StoredSessionValue : SessionValue
         {
             if (_isPooled)
             {
-                ArrayPool<byte>.Shared.Return(_value);
+                ValuePool.Return(_value);
             }
 
             _value = null;

@@ -1,7 +1,7 @@
 namespace Holdfast.Scripting;
 
 /// <summary>The compiled scripts of all clients. When it is full, those that were not used for the longest time leave.</summary>
-internal sealed class ScriptCache(long mostBytes = 32 * 1024 * 1024)
+internal sealed class ScriptCache(long mostBytes)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, LinkedListNode<Script>> _byDigest = new(StringComparer.OrdinalIgnoreCase);

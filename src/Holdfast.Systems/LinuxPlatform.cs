@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Systems;
@@ -44,6 +45,27 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         string? line = File.ReadLines(Limits).FirstOrDefault(line => line.StartsWith(Name, StringComparison.Ordinal));
         string? soft = line?[Name.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0];
         return int.TryParse(soft, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : null;
+    }
+
+    /// <summary>The kernel shows the arguments from the memory of the process. .NET has its own copy.</summary>
+    public override unsafe void HideArgumentsAfter(string argument)
+    {
+        const int ArgumentsAt = 45; // proc_pid_stat(5): arg_start and arg_end, counted from the field after the name
+        string status = File.ReadAllText("/proc/self/stat");
+        string[] fields = status[(status.LastIndexOf(')') + 2)..].Split(' ');
+        if (fields.Length <= ArgumentsAt + 1)
+        {
+            return; // an emulator, such as qemu
+        }
+
+        nuint start = nuint.Parse(fields[ArgumentsAt], CultureInfo.InvariantCulture);
+        nuint end = nuint.Parse(fields[ArgumentsAt + 1], CultureInfo.InvariantCulture);
+        Span<byte> line = new((void*)start, (int)(end - start));
+        byte[] last = Encoding.UTF8.GetBytes($"\0{argument}\0");
+        if (line.IndexOf(last) is >= 0 and var at)
+        {
+            line[(at + last.Length)..].Clear();
+        }
     }
 
     public override Guid ReadBootId()

@@ -40,6 +40,9 @@ internal abstract class Platform
     /// <summary>How many files and sockets the process may open; null if there is no limit, or it is unknown.</summary>
     public virtual int? ReadOpenFileLimit() => null;
 
+    /// <summary>Removes the rest of the command line from the list of processes, where the system allows that.</summary>
+    public virtual void HideArgumentsAfter(string argument) { }
+
     /// <summary>An id that changes at each boot; empty if it is unknown.</summary>
     public virtual Guid ReadBootId() => Guid.Empty;
 

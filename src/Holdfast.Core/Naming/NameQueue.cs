@@ -1,11 +1,12 @@
 using Holdfast.Sessions;
+using Holdfast.Systems;
 
 namespace Holdfast.Naming;
 
 /// <summary>The keys that were read, and whose names are yet to be stored. When it is full, a key waits for its next read. Thread-safe.</summary>
 internal sealed class NameQueue
 {
-    private const long MaxBytes = 16 * 1024 * 1024;
+    private static readonly long s_maxBytes = MemoryBudget.OfProcess.Fit(16 * 1024 * 1024);
     private const int OverheadBytes = 128;
     private const int BatchKeys = 500;
 
@@ -18,7 +19,7 @@ internal sealed class NameQueue
     {
         lock (_keys)
         {
-            if (_bytes < MaxBytes && !_keys.Contains(borrowed))
+            if (_bytes < s_maxBytes && !_keys.Contains(borrowed))
             {
                 SessionKey key = new(borrowed.Utf8.ToArray());
                 _keys.Add(key);

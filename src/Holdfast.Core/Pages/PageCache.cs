@@ -1,3 +1,4 @@
+using Holdfast.Systems;
 using Holdfast.Values.Paging;
 
 namespace Holdfast.Pages;
@@ -9,8 +10,8 @@ internal sealed class PageCache
     private const int MaxPageBytes = 4 * 1024;
 
     /// <summary>Each command needs branches, so leaves cannot displace them.</summary>
-    private readonly Place?[] _branches = new Place?[8 * 1024];
-    private readonly Place?[] _leaves = new Place?[24 * 1024];
+    private readonly Place?[] _branches = new Place?[MemoryBudget.OfProcess.Fit(8 * 1024)];
+    private readonly Place?[] _leaves = new Place?[MemoryBudget.OfProcess.Fit(24 * 1024)];
 
     public byte[]? Find(long collection, PageAddress address) =>
         PlaceOf(_branches, collection, address)?.Read(collection, address)

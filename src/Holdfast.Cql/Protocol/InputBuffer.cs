@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using Holdfast.Systems;
 
 namespace Holdfast.Cql.Protocol;
 
@@ -61,7 +62,7 @@ internal sealed class InputBuffer
     {
         if (_array.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_array);
+            ValuePool.Return(_array);
         }
 
         _array = [];

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Holdfast.Systems;
 
 namespace Holdfast.Cql.Protocol;
 
@@ -61,7 +62,7 @@ internal sealed class OutputBuffer
         Length = 0;
         if (_array.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_array);
+            ValuePool.Return(_array);
             _array = [];
         }
     }
@@ -78,7 +79,7 @@ internal sealed class OutputBuffer
         _array.AsSpan(0, Length).CopyTo(larger);
         if (_array.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_array);
+            ValuePool.Return(_array);
         }
 
         _array = larger;

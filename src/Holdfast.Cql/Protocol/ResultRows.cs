@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Systems;
 
 namespace Holdfast.Cql.Protocol;
 
@@ -68,7 +69,7 @@ internal sealed class ResultRows : CqlRows
     {
         if (Interlocked.Exchange(ref _array, null) is { } array)
         {
-            ArrayPool<byte>.Shared.Return(array);
+            ValuePool.Return(array);
         }
     }
 

@@ -20,7 +20,13 @@ public static class PrivateFiles
             AttributesToSkip = FileAttributes.ReparsePoint,
         };
         Platform system = Platform.Current;
-        int restricted = Directory.EnumerateFileSystemEntries(folder, "*", everything).Prepend(folder).Count(system.Restrict);
-        return (restricted, system.IsAnyReadableByAll(folder, Directory.GetFiles(folder, "*", everything)));
+        int restricted = Directory
+            .EnumerateFileSystemEntries(folder, "*", everything)
+            .Where(IsOurs)
+            .Prepend(folder)
+            .Count(system.Restrict);
+        return (restricted, system.IsAnyReadableByAll(folder, Directory.GetFiles(folder, "*", everything).Where(IsOurs)));
+
+        static bool IsOurs(string entry) => !RedisFiles.IsConfiguration(entry);
     }
 }

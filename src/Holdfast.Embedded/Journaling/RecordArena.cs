@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Systems;
 
 namespace Holdfast.Embedded.Journaling;
 
@@ -28,8 +29,7 @@ internal sealed class RecordArena : IDisposable
         if (_free.Length < bytes)
         {
             cost += _free.Length;
-            _chunks.Add(ArrayPool<byte>.Shared.Rent(Math.Max(bytes, ChunkBytes)));
-            _free = _chunks[^1];
+            _free = TakeChunk(bytes);
         }
 
         if (_records % SlabRecords == 0)
@@ -53,5 +53,17 @@ internal sealed class RecordArena : IDisposable
         }
 
         _chunks.ForEach(static chunk => ArrayPool<byte>.Shared.Return(chunk));
+    }
+
+    /// <summary>The pool can double the size of a large record, and then keeps that array.</summary>
+    private byte[] TakeChunk(int bytes)
+    {
+        if (bytes > ChunkBytes && !MemoryBudget.OfProcess.IsAmple)
+        {
+            return GC.AllocateUninitializedArray<byte>(bytes);
+        }
+
+        _chunks.Add(ArrayPool<byte>.Shared.Rent(Math.Max(bytes, ChunkBytes)));
+        return _chunks[^1];
     }
 }

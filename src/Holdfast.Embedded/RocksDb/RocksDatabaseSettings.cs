@@ -9,7 +9,7 @@ namespace Holdfast.Embedded.RocksDb;
 internal static class RocksDatabaseSettings
 {
     // Small enough for a replay of the journal within a second.
-    private const long GenerationMaxBytes = 32 * 1024 * 1024;
+    public const long GenerationMaxBytes = 32 * 1024 * 1024;
     private const long GenerationMinBytes = 2 * 1024 * 1024;
 
     // RocksDB's defaults, which suit a large disk.

@@ -3,6 +3,7 @@ using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Proxies;
 using Holdfast.Scripting;
+using Holdfast.Systems;
 using Holdfast.Transactions;
 
 namespace Holdfast.Redis.Commands;
@@ -23,7 +24,7 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public FenceQuota FenceQuota { get; } = new(sessions.Time);
 
-    public ScriptCache Scripts { get; } = new();
+    public ScriptCache Scripts { get; } = new(MemoryBudget.OfProcess.Fit(32 * 1024 * 1024));
 
     public IScriptThreads ScriptThreads { get; set; } = new ScriptThreads(sessions.Time);
 

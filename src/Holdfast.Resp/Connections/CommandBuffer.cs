@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Sessions;
+using Holdfast.Systems;
 using Holdfast.Threading;
 
 namespace Holdfast.Resp.Connections;
@@ -66,7 +67,7 @@ internal sealed class CommandBuffer(Backlog backlog)
 
         foreach (var array in _retired)
         {
-            ArrayPool<byte>.Shared.Return(array);
+            ValuePool.Return(array);
         }
 
         _retired.Clear();

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Systems;
 
 namespace Holdfast.Resp.Protocol;
 
@@ -43,7 +44,7 @@ internal sealed class InputBuffer : IDisposable
 
         if (next != _bytes)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            ValuePool.Return(_bytes);
         }
 
         (_bytes, _length) = (next, count);
@@ -52,7 +53,7 @@ internal sealed class InputBuffer : IDisposable
     /// <summary>Gives all memory back. After <see cref="Keep"/>, it can be used again.</summary>
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(_bytes);
+        ValuePool.Return(_bytes);
         (_bytes, _length) = ([], 0);
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Systems;
 
 namespace Holdfast.Resp.Protocol;
 
@@ -53,7 +54,7 @@ internal sealed class OutputBuffer : IBufferWriter<byte>, IDisposable
     {
         if (_bytes.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            ValuePool.Return(_bytes);
         }
 
         _bytes = next;

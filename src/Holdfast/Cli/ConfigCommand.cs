@@ -3,6 +3,7 @@ using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Hosting;
+using Holdfast.Systems;
 using Spectre.Console;
 
 namespace Holdfast.Cli;
@@ -57,6 +58,8 @@ internal static class ConfigCommand
         return command;
     }
 
+    public static bool IsContainer(ParseResult parsed) => parsed.GetValue(s_container);
+
     /// <summary>The configuration file of a command line; null for the built-in configuration.</summary>
     public static string? FileOf(ParseResult parsed) => parsed.GetValue(s_fileArgument) ?? parsed.GetValue(s_file);
 
@@ -82,9 +85,10 @@ internal static class ConfigCommand
             isValid
                 ? FindWarnings(configuration).Where(warning => !skipped.Contains(warning)).Select(warning => $"warning: {warning}")
                 : configuration.Errors);
-        if (isValid && checksListeners && configuration.Options.ForeignPasswordWarning is { } open)
+        if (isValid && checksListeners)
         {
-            Print(terminal, [$"warning: {open}"]);
+            string?[] ofProcess = [configuration.Options.ForeignPasswordWarning, MemoryDefaults.FindWarning(configuration.Options, MemoryBudget.OfProcess)];
+            Print(terminal, ofProcess.OfType<string>().Select(warning => $"warning: {warning}"));
         }
 
         return isValid ? configuration : null;
@@ -95,13 +99,13 @@ internal static class ConfigCommand
         ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null)
     {
         var configuration = LoadWith([]);
-        return ListingOption.FindFile(parsed, configuration.Options, parsed.GetValue(s_container)) is { } secret
+        return ListingOption.FindFile(parsed, configuration.Options, IsContainer(parsed)) is { } secret
             ? LoadWith([(ListingOption.Option.Name, ListingSecret.Setting, secret)])
             : configuration;
 
         LoadedConfiguration LoadWith((string, string, string)[] more) => ConfigurationLoader.Load(
-            FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? [], .. more], needsSecrets, parsed.GetValue(s_container),
-            RedisServerOption.Translate(parsed, parsed.GetValue(s_container)));
+            FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? [], .. more], needsSecrets, IsContainer(parsed),
+            RedisServerOption.Translate(parsed, IsContainer(parsed)));
     }
 
     /// <summary>As <see cref="Load"/>, and also checks the access file.</summary>
@@ -178,7 +182,7 @@ internal static class ConfigCommand
             var engine = EngineChoice.For(options, TimeProvider.System);
             if (ListingOption.LacksSecret(parsed, options, engine))
             {
-                errors = ListingOption.FindObstacle(options.ListingKeyFile, engine) is { } obstacle ? [obstacle] : [];
+                errors = ListingOption.FindObstacle(parsed, options.ListingKeyFile, engine) is { } obstacle ? [obstacle] : [];
                 options.ListingKeyFile = null; // the start creates it
             }
 

@@ -9,6 +9,9 @@ namespace Holdfast.Cli;
 /// <summary><c>--listing [FILE]</c>: sets <c>listing.key_file</c>, and lets the start create that file.</summary>
 internal static class ListingOption
 {
+    /// <summary>In a container, a secret in this folder is created without the option.</summary>
+    private const string ImageFolder = "/secrets";
+
     public static Option<string?> Option { get; } =
         new("--listing")
         {
@@ -36,12 +39,16 @@ internal static class ListingOption
 
     /// <summary>Whether the start has to create the secret.</summary>
     public static bool LacksSecret(ParseResult parsed, HoldfastOptions options, IEngine engine) =>
-        IsGiven(parsed) && CanList(engine) && !Path.Exists(options.ListingKeyFile);
+        (IsGiven(parsed) || IsInImageFolder(parsed, options.ListingKeyFile))
+        && CanList(engine)
+        && !Path.Exists(options.ListingKeyFile);
 
     /// <summary>Returns why the secret may not be created there, or null.</summary>
-    public static string? FindObstacle(string? path, IEngine engine) =>
+    public static string? FindObstacle(ParseResult parsed, string? path, IEngine engine) =>
         path is null
             ? "--listing: name a file that outlasts this process, outside the data folder, as in --listing /secrets/listing.key."
+        : IsInImageFolder(parsed, path) && !IsOnVolume(path)
+            ? $"{ListingSecret.Setting}: {path} would be lost with this container. Mount a volume at {ImageFolder}."
         : engine.Capabilities.DataFolder?.Folder is { } data
         && Platform.Current.IsWithin(Path.GetFullPath(path), Path.GetFullPath(data))
             ? $"--listing: {path} lies in the data folder, so whoever has the data could list the keys. Name a file elsewhere."
@@ -76,16 +83,23 @@ internal static class ListingOption
     }
 
     /// <summary>A sentence for the start; null if listing does not concern this server.</summary>
-    public static string? Describe(HoldfastOptions options, IEngine engine) =>
+    public static string? Describe(HoldfastOptions options, IEngine engine, bool isContainer) =>
         options.ListingKeyFile switch
         {
             _ when !options.Redis.HasListener || !CanList(engine) => null,
+            null when isContainer =>
+                $"off: for SCAN and KEYS, set HOLDFAST__LISTING__KEY_FILE={ImageFolder}/listing.key, and mount a volume at {ImageFolder}",
             null => "off: add --listing if your application sends SCAN or KEYS, as to end all sessions or to clear a cache",
             var file =>
                 $"on: keep {file} out of the backups{(engine.Capabilities.IsShared ? ", and give it to all instances" : "")}",
         };
 
     private static bool IsGiven(ParseResult parsed) => parsed.GetResult(Option) is not null;
+
+    private static bool IsInImageFolder(ParseResult parsed, string? path) =>
+        ConfigCommand.IsContainer(parsed) && Path.GetDirectoryName(path) == ImageFolder;
+
+    private static bool IsOnVolume(string path) => Environment.GetLogicalDrives().Contains(Path.GetDirectoryName(path));
 
     private static bool CanList(IEngine engine) =>
         engine.Capabilities.Store.WhyUnsupported(Databases.KeyOf(0, default), Need.WholeDatabase) is null;

@@ -25,6 +25,7 @@ internal static class ServeCommand
     private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, CancellationToken cancellation)
     {
         StoredSockets.TakeOver();
+        RedisServerOption.HideFromOtherUsers(parsed);
         var file = ConfigCommand.FileOf(parsed);
         ConfigCommand.WarnOfUnreadFile(terminal, parsed);
         if (ConfigCommand.LoadToServe(terminal, parsed) is not { } configuration)
@@ -44,7 +45,7 @@ internal static class ServeCommand
         var engine = EngineChoice.For(options, clock);
         if (ListingOption.LacksSecret(parsed, options, engine))
         {
-            if ((ListingOption.FindObstacle(options.ListingKeyFile, engine) ?? ListingOption.CreateSecret(options.ListingKeyFile!)) is { } error)
+            if ((ListingOption.FindObstacle(parsed, options.ListingKeyFile, engine) ?? ListingOption.CreateSecret(options.ListingKeyFile!)) is { } error)
             {
                 return terminal.Fail(error, ExitCode.BadConfiguration);
             }
@@ -83,17 +84,17 @@ internal static class ServeCommand
         }
 
         await using var started = server;
-        PrintWelcome(terminal.Error, started, options, engine, file, await started.FindStorageProblemAsync(cancellation));
+        PrintWelcome(terminal.Error, started, options, engine, parsed, await started.FindStorageProblemAsync(cancellation));
         await started.RunAsync(signals, cancellation);
         return ExitCode.Success;
     }
 
     /// <summary>Prints the addresses, the storage and some example requests after the start.</summary>
     private static void PrintWelcome(
-        IAnsiConsole console, HoldfastServer server, HoldfastOptions options, IEngine engine, string? file,
+        IAnsiConsole console, HoldfastServer server, HoldfastOptions options, IEngine engine, ParseResult parsed,
         string? storageProblem)
     {
-        var configuration = file ?? "built-in ('holdfast config show' prints it)";
+        var configuration = ConfigCommand.FileOf(parsed) ?? "built-in ('holdfast config show' prints it)";
         var sessions = options.Service.ServesHttp ? $"{Trimmed(server.Address)}{options.Service.BaseUri}" : server.Address.OriginalString;
 
         console.MarkupLineInterpolated($"[green]Holdfast {ReleaseInfo.Version}[/] serves sessions on [bold]{sessions}[/]");
@@ -119,7 +120,7 @@ internal static class ServeCommand
             console.MarkupLineInterpolated($"  Sentinel       {sentinel} ({options.Redis.SentinelName})");
         }
 
-        if (ListingOption.Describe(options, engine) is { } listing)
+        if (ListingOption.Describe(options, engine, ConfigCommand.IsContainer(parsed)) is { } listing)
         {
             console.MarkupLineInterpolated($"  listing        {listing}");
         }

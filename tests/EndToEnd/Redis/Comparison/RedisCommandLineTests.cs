@@ -71,6 +71,7 @@ public sealed class RedisCommandLineTests
             Assert.Equal(password == "", text.Contains("set HOLDFAST__REDIS__PASSWORD", StringComparison.Ordinal))
         );
         Assert.DoesNotContain("hunter2", status + server.Output + server.Error, StringComparison.Ordinal);
+        Assert.EndsWith("--redis-server", File.ReadAllText($"/proc/{server.Id}/cmdline").TrimEnd('\0'), StringComparison.Ordinal);
     }
 
     private static async Task<string[]> ReadSettingsAsync(RealRedis redis, string pattern)
