@@ -13,6 +13,9 @@ x-holdfast: &holdfast
     HOLDFAST__POSTGRES__URL: postgres://holdfast@postgres/sessions
     HOLDFAST__POSTGRES__PASSWORD: *password
     HOLDFAST__ADMIN__LISTEN_ADDRESS: 0.0.0.0
+    # Allows SCAN, KEYS and messages. The first start creates this secret. Keep its volume out of the database's backups.
+    HOLDFAST__LISTING__KEY_FILE: /secrets/listing.key
+  volumes: ["secrets:/secrets"]
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
@@ -77,3 +80,4 @@ services:
 
 volumes:
   postgres: {}
+  secrets: {}

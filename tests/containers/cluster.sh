@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# An API server without nodes. These functions run the containers of its pods, as processes of this machine.
+# An API server without nodes. These functions run the containers of its pods with Podman.
 
 start_cluster() {
   local token
@@ -32,18 +32,28 @@ enter_namespace() { # NAME
 pod_of() { kubectl get "$1" -o json | jq '.spec.template | .apiVersion = "v1" | .kind = "Pod" | .metadata.name = "trial"'; } # WORKLOAD
 admit() { pod_of "$1" | kubectl create --dry-run=server -f -; }                                                                # WORKLOAD
 
-# Replaces this shell by the first container of a list. The pod's volume is the folder ~/volume.
+# Replaces this shell by the first container of a list. Each claim is the folder ~/volume.
 exec_container() { # WORKLOAD containers|initContainers
-  local pod secrets secret key path words
-  pod=$(pod_of "$1") secrets=$(mktemp -d -p ~)
+  local pod own group secret key path folder mounts=() words
+  pod=$(pod_of "$1" | jq --arg list "$2" '.spec | .container = .[$list][0]') own=$(mktemp -d -p ~)
+  group=$((199999 + $(jq .securityContext.fsGroup <<<"$pod"))) # its number outside the containers
+  chmod 755 "$own"
+  while read -r folder path; do
+    [ -d "$folder" ] || install -d -o nobody -g $group -m 2775 "$folder"
+    mounts+=(--volume "$folder:$path")
+  done < <(jq -r --arg own "$own" 'INDEX(.volumes[]?; .name) as $volumes | .container.volumeMounts[]?
+    | "\(if $volumes[.name].persistentVolumeClaim then env.HOME + "/volume" else $own + "/" + .name end)/\(.subPath // "") \(.mountPath)"' <<<"$pod")
+  install -d -o nobody -g $group -m 2775 ~/volume
   while read -r secret key path; do
-    kubectl get secret "$secret" -o json | jq -er --arg key "$key" '.data[$key]' | base64 -d >"$secrets/$path" || exit 1
-  done < <(jq -r '.spec.volumes[]?.projected.sources[]?.secret | "\(.name) \(.items[0].key) \(.items[0].path)"' <<<"$pod")
-  mapfile -d '' words < <(jq -j --arg list "$2" --arg secrets "$secrets" '.spec[$list][0]
-    | (.env[]? | "\(.name)=\(.value)"), (.command // ["holdfast"])[], (.args // ["serve", "--container", "--data", "data"])[]
-    | gsub("\\$\\$"; "$") | gsub("/etc/holdfast"; $secrets) | sub(" /data "; " data ") | sub("^/backups/"; "backups/") + "\u0000"' <<<"$pod")
-  mkdir -p ~/volume/backups
-  exec env -C ~/volume "${words[@]}"
+    kubectl get secret "$secret" -o json | jq -er --arg key "$key" '.data[$key]' | base64 -d >"$own/secrets/$path" || exit 1
+    chmod 440 "$own/secrets/$path"
+  done < <(jq -r '.volumes[]?.projected.sources[]?.secret | "\(.name) \(.items[0].key) \(.items[0].path)"' <<<"$pod")
+  mapfile -d '' words < <(jq -j '(.securityContext | "--user=\(.runAsUser):\(.runAsGroup)"),
+    (.container | (.env[]? | "--env=\(.name)=\(.value)"), "--workdir=\(.workingDir // "/")",
+      (.command | values | "--entrypoint=\(tojson)"), .image, .args[]?)
+    | gsub("\\$\\$"; "$") + "\u0000"' <<<"$pod")
+  exec podman run --rm --network host --read-only --read-only-tmpfs=false --image-volume ignore --cap-drop ALL \
+    --security-opt no-new-privileges "${mounts[@]}" "${words[@]}"
 }
 
 run_job() { # JOB

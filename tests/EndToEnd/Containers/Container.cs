@@ -8,7 +8,7 @@ internal sealed class Container(ContainerHost host, ContainerSpec spec, string a
 {
     private readonly ForeignProgram _program = host.StartInside(
         spec,
-        [.. ContainerImage.Entrypoint, .. spec.Arguments ?? ContainerImage.Arguments]
+        ["holdfast", .. spec.Arguments ?? ContainerImage.Arguments]
     );
 
     public string Log => _program.Printed;

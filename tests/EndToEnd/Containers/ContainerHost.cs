@@ -4,8 +4,8 @@ using Xunit;
 namespace Holdfast.Acceptance.Containers;
 
 /// <summary>
-/// Stands in for a container engine. Its root folder has the libraries of this machine in place of the base image, the ordinary
-/// build in place of the native program, and the results of the RUN steps of the image. Its network reaches nothing else.
+/// Stands in for a node of Kubernetes. Its root folder has the libraries of this machine in place of the base image, and the ordinary
+/// build in place of the native program. Its network reaches nothing else.
 /// </summary>
 internal sealed class ContainerHost : IDisposable
 {
@@ -59,7 +59,7 @@ internal sealed class ContainerHost : IDisposable
         List<Mount> mounts = [.. spec.Mounts, new(await CreateFolderAsync("0:0", "1777"), "/dev/shm", IsWritable: true)];
         foreach (string path in ContainerImage.Volumes.Except(spec.Mounts.Select(mount => mount.Target)))
         {
-            mounts.Add(await CreateVolumeAsync(path));
+            mounts.Add(new(await CreateFolderAsync(ContainerImage.User, "1777"), path, IsWritable: true));
         }
 
         return new Container(this, spec with { Mounts = mounts }, address);
@@ -70,14 +70,6 @@ internal sealed class ContainerHost : IDisposable
     {
         await File.WriteAllTextAsync(Path.Combine(Root, "etc", "host.conf"), "multi on\n");
         await File.AppendAllLinesAsync(Path.Combine(Root, "etc", "hosts"), Addresses.Select(address => $"{address} {name}"));
-    }
-
-    /// <summary>A new volume has the owner and the mode of its folder in the image.</summary>
-    public async Task<Mount> CreateVolumeAsync(string path)
-    {
-        string folder = _folder.Combine($"{++_folders}");
-        await SucceedAsync("cp", "-a", Root + path, folder);
-        return new(folder, path, IsWritable: true);
     }
 
     public async Task<string> CreateFolderAsync(string owner, string mode)
@@ -109,7 +101,7 @@ internal sealed class ContainerHost : IDisposable
             "--no-new-privs",
             "--bounding-set=-all",
         ];
-        return Enter("ro", spec.Mounts, [.. named, .. unprivileged, "env", "-i", .. variables, .. command]);
+        return Enter(spec.Mounts, [.. named, .. unprivileged, "env", "-i", .. variables, .. command]);
     }
 
     /// <summary>Starts a program of this machine in the network of the containers. It ends with the host at the latest.</summary>
@@ -143,13 +135,13 @@ internal sealed class ContainerHost : IDisposable
         ];
     }
 
-    private ForeignProgram Enter(string mode, IEnumerable<Mount> mounts, string[] command)
+    private ForeignProgram Enter(IEnumerable<Mount> mounts, string[] command)
     {
         string script = RepositoryRoot.Combine("tests", "EndToEnd", "Containers", "enter");
         var arguments = ImageMounts()
             .Concat(mounts)
             .SelectMany(one => new[] { one.Source, one.Target, one.IsWritable ? "rw" : "ro" });
-        return Start(["unshare", "--mount", "--uts", "--pid", "--fork", script, Root, mode, .. arguments, "--", .. command]);
+        return Start(["unshare", "--mount", "--uts", "--pid", "--fork", script, Root, .. arguments, "--", .. command]);
     }
 
     private async Task CreateNetworkAsync()
@@ -173,9 +165,6 @@ internal sealed class ContainerHost : IDisposable
 
         // There is no /etc/passwd, so no user has a name or a home.
         await File.WriteAllTextAsync(Path.Combine(Root, "etc", "hosts"), "127.0.0.1 localhost postgres\n");
-        foreach (string step in ContainerImage.Steps)
-        {
-            (await Ended.OfAsync(Enter("rw", [], ["sh", "-c", step]))).Success();
-        }
+        File.CreateSymbolicLink(Path.Combine(Root, "usr/local/bin/holdfast"), $"{ContainerImage.ProgramFolder}/holdfast");
     }
 }

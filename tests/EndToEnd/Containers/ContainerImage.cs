@@ -6,11 +6,9 @@ namespace Holdfast.Acceptance.Containers;
 /// <summary>The last stage of ops/Containerfile.</summary>
 internal static class ContainerImage
 {
+    public const string ProgramFolder = "/usr/lib/holdfast";
+
     private static readonly ILookup<string, string> s_instructions = Read();
-
-    public static string ProgramFolder => Words("COPY")[^1];
-
-    public static IEnumerable<string> Steps => s_instructions["RUN"];
 
     /// <summary>Each as <c>NAME=VALUE</c>.</summary>
     public static string[] Variables => Words("ENV");
@@ -19,13 +17,7 @@ internal static class ContainerImage
 
     public static string[] Volumes => Words("VOLUME");
 
-    public static string[] Ports => Words("EXPOSE");
-
-    public static string[] Entrypoint => Command("ENTRYPOINT");
-
     public static string[] Arguments => Command("CMD");
-
-    public static string[] HealthCheck => Command("HEALTHCHECK");
 
     private static string[] Words(string instruction) => [.. s_instructions[instruction].SelectMany(text => text.Split(' '))];
 

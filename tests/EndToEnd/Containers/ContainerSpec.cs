@@ -1,6 +1,6 @@
 namespace Holdfast.Acceptance.Containers;
 
-/// <summary>What <c>docker run</c>, a Compose file or a pod adds to the image.</summary>
+/// <summary>What a pod adds to the image.</summary>
 internal sealed record ContainerSpec
 {
     /// <summary>Null for the CMD of the image.</summary>

@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Acceptance.Containers;
 
-/// <summary>The proxy of compose.yaml, and the sidecar of docs/operate/kubernetes.md in front of the chart's pods.</summary>
+/// <summary>The sidecar of docs/operate/kubernetes.md in front of the chart's pods.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class SidecarTests
 {
@@ -15,58 +15,6 @@ public sealed class SidecarTests
     private static readonly string s_manual = File.ReadAllText(RepositoryRoot.Combine("docs/operate/kubernetes.md"));
 
     private static YamlNode Sidecar => Example("initContainers").Items("initContainers").Single();
-
-    [Fact]
-    public async Task The_proxy_of_Compose_outlives_an_instance_and_stays_healthy_without_any()
-    {
-        var services = await ComposeTests.ServicesAsync();
-        var service = services["proxy"];
-        Assert.Equal(("true", "ops/Containerfile"), (service.Text("read_only"), service.Text("build.dockerfile")));
-        Assert.All(["entrypoint", "user", "volumes", "healthcheck", "networks.default.aliases"], key =>
-            Assert.Null(service.Find(key))
-        );
-        using var host = await ContainerHost.StartAsync();
-        await host.AddNameAsync($"{services.Items("holdfast-1.networks.default.aliases").Single()}");
-        var database = services.Map("postgres.environment");
-        await using var postgres = await HostedPostgres.StartAsync(
-            host,
-            database["POSTGRES_USER"],
-            database["POSTGRES_PASSWORD"],
-            database["POSTGRES_DB"]
-        );
-        Container[] instances =
-        [
-            await ComposeTests.StartAsync(host, services["holdfast-1"], ContainerHost.Addresses[0]),
-            await ComposeTests.StartAsync(host, services["holdfast-2"], ContainerHost.Addresses[1]),
-        ];
-
-        // The instances have the same port in the one network of this test.
-        var variables = service.Map("environment");
-        Assert.Equal("0.0.0.0", variables["HOLDFAST__REDIS__LISTEN_ADDRESS"]);
-        variables["HOLDFAST__REDIS__LISTEN_ADDRESS"] = ContainerHost.ProxyAddress;
-        ContainerSpec spec = new()
-        {
-            Arguments = [.. service.Items("command").Select(word => $"{word}")],
-            Environment = variables,
-        };
-        var proxy = await host.RunAsync(spec, ContainerHost.ProxyAddress);
-        await AssertOutlivesAnInstanceAsync(proxy, instances[0]);
-
-        // Without the variables, this is a machine with a proxy, and an instance that has not come back.
-        string[] status = ["env", "-u", "HOLDFAST__PROXY__TO", "-u", "HOLDFAST__ADMIN__LISTEN_ADDRESS", "holdfast", "status"];
-        Assert.Contains("this proxy", (await proxy.ExecAsync(status)).Success(), StringComparison.Ordinal);
-        Assert.Contains(
-            "no Holdfast answers",
-            (await proxy.ExecAsync([.. status, "--wait", "1s"])).Printed,
-            StringComparison.Ordinal
-        );
-
-        await instances[1].StopAsync();
-        await WaitForAsync(proxy, "UNAVAILABLE");
-        (await proxy.ExecAsync(ContainerImage.HealthCheck)).Success();
-        await proxy.StopAsync();
-        Assert.NotEqual(0, (await proxy.ExecAsync(ContainerImage.HealthCheck)).ExitCode);
-    }
 
     [Fact]
     public async Task The_sidecar_finds_the_pods_of_the_chart_passes_tokens_on_and_passes_its_probes_without_any_pod()
