@@ -1,48 +1,20 @@
-using System.Net;
+using Shop.Components;
+
+var builder = WebApplication.CreateBuilder(args);
+builder.Services.AddAuthentication().AddCookie(options => options.LoginPath = "/login");
 
 // Sessions in Holdfast
-var builder = WebApplication.CreateBuilder(args);
-var sessions = builder.Configuration.GetConnectionString("sessions") ?? "127.0.0.1:6379";
-builder.Services.AddStackExchangeRedisCache(options => options.Configuration = sessions);
-builder.Services.AddSession();
-
-var app = builder.Build();
-app.UseSession();
-app.Use(async (context, next) =>
-{
-    await context.Session.LoadAsync(); // fails if the store does not answer; otherwise the user would seem to be logged out
-    await next();
-});
+builder.Services.AddHoldfastLogins(builder.Configuration.GetConnectionString("sessions") ?? "127.0.0.1:6379");
 
 // The application
-app.MapGet("/", (HttpContext context) => Results.Content(
-    context.Session.GetString("user") is { } user
-        ? $"""
-          <p>Hello, {WebUtility.HtmlEncode(user)}. Items in your cart: {context.Session.GetInt32("items")}.</p>
-          <form method="post" action="/add"><button>Add an item</button></form>
-          <form method="post" action="/logout"><button>Log out</button></form>
-          """
-        : """<form method="post" action="/login"><input name="user" required><button>Log in</button></form>""",
-    "text/html"));
+builder.Services.AddAuthorization();
+builder.Services.AddCascadingAuthenticationState();
+builder.Services.AddRazorComponents().AddInteractiveServerComponents();
 
-app.MapPost("/login", async (HttpContext context) =>
-{
-    IFormCollection form = await context.Request.ReadFormAsync();
-    context.Session.SetString("user", form["user"].ToString());
-    context.Session.SetInt32("items", 0);
-    return Results.Redirect("/");
-});
-
-app.MapPost("/add", (HttpContext context) =>
-{
-    context.Session.SetInt32("items", (context.Session.GetInt32("items") ?? 0) + 1);
-    return Results.Redirect("/");
-});
-
-app.MapPost("/logout", (HttpContext context) =>
-{
-    context.Session.Clear();
-    return Results.Redirect("/");
-});
-
+var app = builder.Build();
+app.UseAuthentication();
+app.UseAuthorization();
+app.UseAntiforgery();
+app.MapStaticAssets().ShortCircuit(); // a file needs no login, and so no request to Holdfast
+app.MapRazorComponents<App>().AddInteractiveServerRenderMode();
 app.Run();

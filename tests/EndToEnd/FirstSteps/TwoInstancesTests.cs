@@ -94,8 +94,8 @@ public sealed partial class TwoInstancesTests
 
     private static void CopyExample(string clone)
     {
-        string copy = Directory.CreateDirectory(Path.Combine(clone, "examples", "aspnetcore")).FullName;
-        foreach (string file in Directory.GetFiles(RepositoryRoot.Combine("examples", "aspnetcore")))
+        string copy = Directory.CreateDirectory(Path.Combine(clone, "examples", "aspnetcore-session")).FullName;
+        foreach (string file in Directory.GetFiles(RepositoryRoot.Combine("examples", "aspnetcore-session")))
         {
             File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         }

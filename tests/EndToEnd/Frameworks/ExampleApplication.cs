@@ -82,9 +82,9 @@ internal sealed class ExampleApplication : IDisposable
 
     public static async Task<ExampleApplication> StartAspNetCoreWithAsync(Uri store, ClientSetup? setup)
     {
-        string example = RepositoryRoot.Combine("examples", "aspnetcore");
+        string example = RepositoryRoot.Combine("examples", "aspnetcore-session");
         string built = await DotnetBuilds.RequireAsync(Path.Combine(example, "aspnetcore.csproj"), Path.Combine(example, "Program.cs"));
-        ExampleApplication application = new("aspnetcore", store, setup);
+        ExampleApplication application = new("aspnetcore-session", store, setup);
         return await application.StartAsync(
             "dotnet",
             [Path.Combine(built, "aspnetcore.dll"), "--urls", $"{application.Address}"],

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Holdfast.Acceptance.AspNetCore;
 using Holdfast.Acceptance.Programs;
 using Xunit;
 
@@ -82,12 +83,22 @@ internal sealed partial record Framework(
         },
     ];
 
+    /// <summary>Cookie authentication with Holdfast's own package, so it is no unchanged framework.</summary>
+    public static Framework WithPackage { get; } =
+        new(
+            "aspnetcore-logins",
+            "ASP.NET Core with the package",
+            async store => Application.OfBuild(store, await PackedSites.Plain.Value),
+            ReadPackagesAsync
+        );
+
     public string Setup { get; private init; } = "usual";
 
     /// <summary>Whether its Redis client waits for a reply for longer than PostgreSQL is away.</summary>
     public bool WaitsForStore { get; init; } = true;
 
-    public static Framework Named(string name) => Assert.Single(All.Concat(WithLocks), framework => framework.Name == name);
+    public static Framework Named(string name) =>
+        Assert.Single(All.Concat(WithLocks).Append(WithPackage), framework => framework.Name == name);
 
     private static string Source(string file) => RepositoryRoot.Combine("tests", "EndToEnd", "GameDay", "Applications", file);
 

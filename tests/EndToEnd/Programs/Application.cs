@@ -103,9 +103,12 @@ internal sealed class Application : IDisposable
         return application;
     }
 
-    public static async Task<Application> AspNetCoreAsync(Uri store, string source)
+    public static async Task<Application> AspNetCoreAsync(Uri store, string source) =>
+        OfBuild(store, await DotnetBuilds.RequireAsync(source));
+
+    /// <param name="built">A folder with aspnetcore.dll.</param>
+    public static Application OfBuild(Uri store, string built)
     {
-        string built = await DotnetBuilds.RequireAsync(source);
         Application application = new(store, "dotnet", address => ["built/aspnetcore.dll", "--urls", $"http://{address}"]);
         Directory.CreateSymbolicLink(application._folder.Combine("built"), built);
         return application;

@@ -17,6 +17,7 @@ public sealed class LayoutTests
         ["Holdfast.Cql"] = ["Holdfast.Systems"],
         ["Holdfast.Cassandra"] = ["Holdfast.Sessions", "Holdfast.Cql"],
         ["Holdfast.Aspire"] = [],
+        ["Holdfast.AspNetCore"] = [],
         ["Holdfast.Core"] = ["Holdfast.Sealing", "Holdfast.Sessions", "Holdfast.Systems"],
         ["Holdfast.Resp"] = ["Holdfast.Core"],
         ["Holdfast.Scripting"] = ["Holdfast.Core"],
@@ -52,8 +53,8 @@ public sealed class LayoutTests
 
     [Fact]
     public void Of_the_parts_only_the_HTTP_listener_knows_the_web_server() => Assert.Equal(
-        ["src/Holdfast.Http/Holdfast.Http.csproj"],
-        SourceTree.Files("src", "Holdfast.*.csproj").Where(project => Load(project).Descendants("FrameworkReference").Any()));
+        ["src/Holdfast.AspNetCore/Holdfast.AspNetCore.csproj", "src/Holdfast.Http/Holdfast.Http.csproj"], // the first is no part of the server
+        SourceTree.Files("src", "Holdfast.*.csproj").Where(project => Load(project).Descendants("FrameworkReference").Any()).Order(StringComparer.Ordinal));
 
     [Fact]
     public void The_program_sees_only_the_projects_that_it_names() =>

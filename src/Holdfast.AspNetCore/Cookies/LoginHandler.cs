@@ -1,0 +1,41 @@
+using System.Security.Claims;
+using System.Text.Encodings.Web;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Holdfast.AspNetCore.Cookies;
+
+/// <summary>Tells the <see cref="TicketStore"/> of a sign-in and a sign-out. ASP.NET Core reports them like a renewal and an expiry.</summary>
+internal sealed class LoginHandler(
+    IOptionsMonitor<CookieAuthenticationOptions> options,
+    ILoggerFactory loggers,
+    UrlEncoder encoder
+) : CookieAuthenticationHandler(options, loggers, encoder)
+{
+    private TicketStore Store => (TicketStore)Options.SessionStore!;
+
+    protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
+    {
+        var result = await base.HandleAuthenticateAsync();
+        if (result.Succeeded && Store.VisitOf(Context).Key is { } key)
+        {
+            Store.Names.WriteLabel(result.Principal, key.Address); // only now, because Identity may have replaced the user
+        }
+
+        return result;
+    }
+
+    protected override Task HandleSignInAsync(ClaimsPrincipal user, AuthenticationProperties? properties)
+    {
+        Store.VisitOf(Context).IsSigningIn = true;
+        return base.HandleSignInAsync(user, properties);
+    }
+
+    protected override async Task HandleSignOutAsync(AuthenticationProperties? properties)
+    {
+        await Store.EndAsync(Options.CookieManager.GetRequestCookie(Context, Options.Cookie.Name!), Context);
+        await base.HandleSignOutAsync(properties);
+    }
+}

@@ -1,0 +1,196 @@
+using System.Security.Claims;
+using Holdfast.AspNetCore.Storage;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Http;
+
+namespace Holdfast.AspNetCore.Cookies;
+
+/// <summary>Decides when a login begins, is renewed, gets a new cookie, and ends. A failure of the storage is an exception, and never a missing ticket.</summary>
+internal sealed class TicketStore(
+    LoginIndex index,
+    UserNames names,
+    Seals seals,
+    OldCookies old,
+    LoginOptions options,
+    IHttpContextAccessor requests
+) : ITicketStore
+{
+    public LoginIndex Index => index;
+
+    public UserNames Names => names;
+
+    public Seals Seals => seals;
+
+    public bool TakesOver => Now < options.TakeOverCookiesUntil;
+
+    private DateTimeOffset Now => index.Time.GetUtcNow();
+
+    public Visit VisitOf(HttpContext context) => (Visit)(context.Items[this] ??= new Visit());
+
+    /// <summary>The request knows best, because a new login or a transformation of claims leaves the user without the right label.</summary>
+    public LoginAddress? FindLogin(ClaimsPrincipal user) =>
+        requests.HttpContext?.Items[this] is Visit { Key.Address: var login } && login.Owner == names.OwnerOf(user)
+            ? login
+            : names.ReadLabel(user);
+
+    public async Task<AuthenticationTicket?> RetrieveAsync(
+        string key,
+        HttpContext httpContext,
+        CancellationToken cancellationToken
+    )
+    {
+        var login = seals.OpenCookie(key);
+        AuthenticationTicket? oldTicket = null;
+        if (login is null && await old.ReadAsync(key, httpContext) is { } cookie)
+        {
+            (login, oldTicket) = (LoginKey.Of(names.OwnerOf(cookie.Ticket.Principal), cookie.Secret), cookie.Ticket);
+        }
+
+        if (login is null)
+        {
+            return null;
+        }
+
+        var record = await index.FindAsync(login.Address, cancellationToken)
+            ?? await TakeOverAsync(login, oldTicket, httpContext);
+        var visit = VisitOf(httpContext);
+        visit.Address = login.Address;
+        if (record is null || seals.OpenTicket(record.Ticket, login) is not { } ticket)
+        {
+            return null;
+        }
+
+        index.NoteUse(login.Address, record, isTab: false);
+        visit.Key = login;
+        visit.Remember(ticket);
+        return ticket;
+    }
+
+    public async Task<string> StoreAsync(
+        AuthenticationTicket ticket,
+        HttpContext httpContext,
+        CancellationToken cancellationToken
+    )
+    {
+        await RenewAsync("", ticket, httpContext, cancellationToken);
+        return ""; // the CookieWriter sends the key
+    }
+
+    public async Task RenewAsync(
+        string key,
+        AuthenticationTicket ticket,
+        HttpContext httpContext,
+        CancellationToken cancellationToken
+    )
+    {
+        var visit = VisitOf(httpContext);
+        try
+        {
+            visit.Saved = await (
+                visit.Key is { } login && (!visit.IsSigningIn || Continues(visit, ticket))
+                    ? TryRenewAsync(login, ticket, changesSecret: visit.IsSigningIn && !visit.HasClaimsOf(ticket))
+                    : TryBeginAsync(visit, ticket, httpContext)
+            );
+            visit.Key = visit.Saved ?? visit.Key;
+        }
+        catch (Exception failure) when (!visit.IsSigningIn && Connection.IsFailure(failure))
+        {
+            index.Connection.Logger.NotRenewed(failure); // the page is complete, and its login is still valid
+        }
+    }
+
+    /// <summary>The logout. It goes on if the browser leaves.</summary>
+    public async Task EndAsync(string? cookie, HttpContext context)
+    {
+        var visit = VisitOf(context);
+        if (visit.Address is null && cookie is not null)
+        {
+            await RetrieveAsync(cookie, context, CancellationToken.None);
+        }
+
+        if (visit.Address is { } login)
+        {
+            await index.EndAsync(login);
+            visit.Key = null;
+        }
+    }
+
+    /// <summary>Does nothing, because ASP.NET Core also calls this for an expired ticket, whose Blazor tab may still be in use.</summary>
+    public Task RemoveAsync(string key, HttpContext httpContext, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    Task<AuthenticationTicket?> ITicketStore.RetrieveAsync(string key) => throw NeedsRequest();
+
+    Task<string> ITicketStore.StoreAsync(AuthenticationTicket ticket) => throw NeedsRequest();
+
+    Task ITicketStore.RenewAsync(string key, AuthenticationTicket ticket) => throw NeedsRequest();
+
+    Task ITicketStore.RemoveAsync(string key) => throw NeedsRequest();
+
+    private static NotSupportedException NeedsRequest() => new($"Outside a request, use the service {nameof(Logins)}.");
+
+    /// <summary>Whether a sign-in only updates the request's login, as Identity's <c>RefreshSignInAsync</c> does.</summary>
+    private bool Continues(Visit visit, AuthenticationTicket ticket) =>
+        (visit.HasPropertiesOf(ticket) || names.ReadLabel(ticket.Principal) == visit.Address)
+        && (names.OwnerOf(ticket.Principal) is not { } owner || owner == visit.Address?.Owner);
+
+    /// <param name="changesSecret">True for changed claims. Otherwise a thief's cookie would get the security stamp of a new password.</param>
+    private async Task<LoginKey?> TryRenewAsync(LoginKey known, AuthenticationTicket ticket, bool changesSecret)
+    {
+        var next = changesSecret ? new(known.Address, LoginKey.NewSecret()) : known;
+        var isLive = await index.TryRenewAsync(
+            known.Address,
+            ExpiryOf(ticket, Now),
+            (known.SecretHash, next.SecretHash),
+            seals.SealTicket(ticket, next)
+        );
+        return isLive ? next : null;
+    }
+
+    /// <summary>The request's earlier login ends, because its browser forgets that cookie and could never log it out.</summary>
+    private async Task<LoginKey?> TryBeginAsync(Visit visit, AuthenticationTicket ticket, HttpContext context)
+    {
+        var owner = names.OwnerOf(ticket.Principal);
+        if (owner is null)
+        {
+            index.Connection.Logger.NoUserId();
+        }
+
+        var login = LoginKey.Of(owner, LoginKey.NewSecret());
+        if (!visit.IsSigningIn || !await index.TryAddAsync(login.Address.Owner, RecordOf(login, ticket, context)))
+        {
+            return null;
+        }
+
+        await EndAsync(cookie: null, context);
+        visit.Address = login.Address;
+        return login;
+    }
+
+    private async Task<LoginRecord?> TakeOverAsync(LoginKey login, AuthenticationTicket? ticket, HttpContext context)
+    {
+        if (!TakesOver || ticket?.Properties.IssuedUtc is not { } issued || ExpiryOf(ticket, issued) <= Now)
+        {
+            return null;
+        }
+
+        var record = RecordOf(login, ticket, context) with { Started = issued, Expires = ExpiryOf(ticket, issued) };
+        return await index.TryTakeOverAsync(login.Address.Owner, record) ? record : null;
+    }
+
+    private LoginRecord RecordOf(LoginKey login, AuthenticationTicket ticket, HttpContext context) =>
+        new(
+            login.Address.Id,
+            ExpiryOf(ticket, Now),
+            Now,
+            Now,
+            seals.SealBrowser(context.Request.Headers.UserAgent.ToString()),
+            login.SecretHash,
+            seals.SealTicket(ticket, login)
+        );
+
+    private static DateTimeOffset ExpiryOf(AuthenticationTicket ticket, DateTimeOffset issued) =>
+        ticket.Properties.ExpiresUtc is { } expires && expires - issued < LoginIndex.MaxCookieAge
+            ? expires
+            : issued + LoginIndex.MaxCookieAge;
+}

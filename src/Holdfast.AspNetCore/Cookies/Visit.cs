@@ -1,0 +1,35 @@
+using System.Security.Claims;
+using Holdfast.AspNetCore.Storage;
+using Microsoft.AspNetCore.Authentication;
+
+namespace Holdfast.AspNetCore.Cookies;
+
+/// <summary>What one request has done with its login so far.</summary>
+internal sealed class Visit
+{
+    private const string Parameter = "Holdfast.Visit";
+
+    private HashSet<(string Type, string Value)> _claims = [];
+
+    /// <summary>The login that a logout ends. It is also known if the cookie's secret is outdated.</summary>
+    public LoginAddress? Address { get; set; }
+
+    /// <summary>Null for an anonymous request, and after a logout.</summary>
+    public LoginKey? Key { get; set; }
+
+    /// <summary>The key of the last save; null if that was refused.</summary>
+    public LoginKey? Saved { get; set; }
+
+    public bool IsSigningIn { get; set; }
+
+    /// <summary>Copies the claims, because a site can change them in place.</summary>
+    public void Remember(AuthenticationTicket ticket) =>
+        (ticket.Properties.Parameters[Parameter], _claims) = (this, [.. ClaimsOf(ticket.Principal)]);
+
+    public bool HasPropertiesOf(AuthenticationTicket ticket) => ticket.Properties.GetParameter<Visit>(Parameter) == this;
+
+    public bool HasClaimsOf(AuthenticationTicket ticket) => _claims.SetEquals(ClaimsOf(ticket.Principal));
+
+    private static IEnumerable<(string, string)> ClaimsOf(ClaimsPrincipal user) =>
+        user.Claims.Select(claim => (claim.Type, claim.Value));
+}

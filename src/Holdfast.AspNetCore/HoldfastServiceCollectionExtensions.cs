@@ -1,0 +1,78 @@
+using Holdfast.AspNetCore;
+using Holdfast.AspNetCore.Cookies;
+using Holdfast.AspNetCore.Session;
+using Holdfast.AspNetCore.Storage;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Components.Server.Circuits;
+using Microsoft.AspNetCore.Session;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+
+#pragma warning disable IDE0130 // A site needs no 'using' for this namespace.
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Connects a site to Holdfast.</summary>
+public static class HoldfastServiceCollectionExtensions
+{
+    /// <summary>Keeps the tickets of a cookie scheme in Holdfast, and adds the service <see cref="Logins"/>.</summary>
+    /// <param name="services">The services of the site.</param>
+    /// <param name="connection">A connection string of StackExchange.Redis, such as <c>127.0.0.1:6379,password=secret</c>.</param>
+    /// <param name="configure">Chooses another scheme, or ends the takeover of old cookies.</param>
+    public static IServiceCollection AddHoldfastLogins(
+        this IServiceCollection services,
+        string connection,
+        Action<LoginOptions>? configure = null
+    )
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(connection);
+        LoginOptions options = new();
+        configure?.Invoke(options);
+
+        services.AddHttpContextAccessor().AddAuthentication();
+        services.AddKeyedSingleton(options, (provider, _) => new CookieSetup(options, connection, provider));
+        services.PostConfigure<AuthenticationOptions>(schemes => CookieSetup.ReplaceHandler(schemes, options));
+        services.AddSingleton<IPostConfigureOptions<CookieAuthenticationOptions>>(SetupOf);
+        services.AddSingleton<IHostedService>(provider => new StartCheck(
+            SetupOf(provider).Store.Index.Connection,
+            LoginIndex.Prefix
+        ));
+        services.AddScoped<CircuitHandler>(provider =>
+            ActivatorUtilities.CreateInstance<TabWatch>(provider, SetupOf(provider).Store)
+        );
+        if (options.Scheme is { } scheme)
+        {
+            services.AddKeyedSingleton(scheme, (provider, _) => new Logins(SetupOf(provider).Store));
+        }
+        else
+        {
+            services.AddSingleton(provider => new Logins(SetupOf(provider).Store));
+        }
+
+        return services;
+
+        CookieSetup SetupOf(IServiceProvider provider) => provider.GetRequiredKeyedService<CookieSetup>(options);
+    }
+
+    /// <summary>Keeps <c>ISession</c> in Holdfast. <c>Clear</c> is then a logout that no slow page undoes. The site still calls <c>UseSession</c>.</summary>
+    /// <param name="services">The services of the site.</param>
+    /// <param name="connection">A connection string of StackExchange.Redis.</param>
+    /// <param name="keyPrefix">The <c>InstanceName</c> of the Redis cache that has stored the sessions so far.</param>
+    public static IServiceCollection AddHoldfastSession(
+        this IServiceCollection services,
+        string connection,
+        string keyPrefix = ""
+    )
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(connection);
+        services.AddSession().AddHttpContextAccessor();
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<Connection>(provider, connection));
+        services.AddSingleton<IHostedService>(provider => new StartCheck(provider.GetRequiredService<Connection>(), keyPrefix));
+        return services.Replace(
+            ServiceDescriptor.Singleton<ISessionStore>(provider =>
+                ActivatorUtilities.CreateInstance<SessionStore>(provider, keyPrefix)
+            )
+        );
+    }
+}

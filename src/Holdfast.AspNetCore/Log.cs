@@ -1,0 +1,55 @@
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.AspNetCore;
+
+internal static partial class Log
+{
+    [LoggerMessage(
+        1,
+        LogLevel.Warning,
+        "Holdfast could not be checked at the start, so pages may wait or fail. Check its address, its password and 'holdfast status'"
+    )]
+    public static partial void NotChecked(this ILogger logger, Exception failure);
+
+    [LoggerMessage(
+        2,
+        LogLevel.Warning,
+        "A login or session was not renewed, and keeps its earlier expiry. See 'holdfast status'"
+    )]
+    public static partial void NotRenewed(this ILogger logger, Exception failure);
+
+    [LoggerMessage(
+        3,
+        LogLevel.Warning,
+        "A user has too many logins, so the {Count} least recently used were ended. Give each person an account, and let scripts keep their cookie"
+    )]
+    public static partial void TooManyLogins(this ILogger logger, long count);
+
+    [LoggerMessage(
+        4,
+        LogLevel.Warning,
+        "The login of a Blazor tab could not be checked, so the tab stays logged in for now. See 'holdfast status'"
+    )]
+    public static partial void TabNotChecked(this ILogger logger, Exception failure);
+
+    [LoggerMessage(
+        5,
+        LogLevel.Warning,
+        "A Blazor tab stays logged in after its logout. Derive your AuthenticationStateProvider from ServerAuthenticationStateProvider"
+    )]
+    public static partial void TabNotEnded(this ILogger logger);
+
+    [LoggerMessage(
+        6,
+        LogLevel.Information,
+        "A page's changes to its session were dropped, because the session was cleared or ended meanwhile"
+    )]
+    public static partial void SaveDropped(this ILogger logger);
+
+    [LoggerMessage(
+        7,
+        LogLevel.Warning,
+        "A login has no claim NameIdentifier, sub or Name, so it cannot be listed or ended with its user. Add such a claim"
+    )]
+    public static partial void NoUserId(this ILogger logger);
+}

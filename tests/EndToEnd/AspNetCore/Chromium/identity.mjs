@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { browser, copy, open, see, submit } from './browser.mjs';
+
+const [Email, first, second] = ['ada@example.org', 'First-passw0rd', 'Second-passw0rd'];
+const user = await open('/');
+
+async function send(form, fields, button) {
+  await user.goto(`/Identity/Account/${form}`);
+  for (const [name, value] of Object.entries(fields)) {
+    await user.fill(`#Input_${name}`, value);
+  }
+  await submit(user, button);
+}
+
+async function isLoggedIn(page) {
+  assert.equal((await page.goto('/')).status(), 200);
+  return (await page.content()).includes(Email);
+}
+
+await send('Register', { Email, Password: first, ConfirmPassword: first }, 'Register');
+await user.click('#confirm-link');
+await see(user, 'Thank you');
+await send('Login', { Email, Password: first }, 'Log in');
+const beforeChange = await copy(user);
+assert.ok(await isLoggedIn(beforeChange));
+
+await send('Manage/ChangePassword', { OldPassword: first, NewPassword: second, ConfirmPassword: second }, 'Update password');
+assert.deepEqual([await isLoggedIn(user), await isLoggedIn(beforeChange)], [true, false]);
+
+const beforeLogout = await copy(user);
+await submit(user, 'Logout');
+assert.equal(await isLoggedIn(beforeLogout), false);
+await send('Login', { Email, Password: second }, 'Log in');
+assert.deepEqual([await isLoggedIn(user), await isLoggedIn(beforeLogout)], [true, false]);
+await browser.close();
