@@ -24,7 +24,9 @@ public sealed partial class NamespaceTests
         Assert.All(sources, source =>
         {
             var folders = Path.GetDirectoryName(source)!.Split('/')[1..];
-            folders[0] = RootNamespaceOf(source);
+            folders[0] = source == "src/Holdfast.AspNetCore/HoldfastServiceCollectionExtensions.cs"
+                ? "Microsoft.Extensions.DependencyInjection" // every site imports this, so one line turns the package on
+                : RootNamespaceOf(source);
             if (NamespaceOf(source) is { } name)
             {
                 Assert.Equal(string.Join('.', folders), name);
