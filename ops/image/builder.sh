@@ -3,7 +3,7 @@
 # Layers stay in the folder HOLDFAST_IMAGE_CACHE. Delete it to get Debian's updates.
 cache=${HOLDFAST_IMAGE_CACHE:-$PWD/artifacts/images}
 
-builder() { buildah --root "$cache/layers" --runroot "$cache/run" --storage-driver overlay "$@"; }
+builder() { buildah --root "$cache/layers" --runroot "$cache/run" --storage-driver "${STORAGE_DRIVER:-overlay}" "$@"; }
 build_image() { builder build --isolation chroot --pull=never --format docker "$@"; }
 
 import_image() { # NAME ARCHITECTURE TAR|FOLDER PATH
@@ -22,7 +22,8 @@ make_debian() { # ARCHITECTURE
   # shellcheck disable=SC2016 # mmdebstrap gives the hook its folder
   mmdebstrap --mode root --variant apt --architecture "$1" --skip check/qemu \
     --dpkgopt='path-exclude=/usr/share/'{man,info,locale,doc}'/*' --dpkgopt='path-include=/usr/share/doc/*/copyright' \
-    --customize-hook 'truncate --size 0 "$1/etc/hostname" "$1/etc/resolv.conf"' bookworm "$cache/debian.tar"
+    --customize-hook 'truncate --size 0 "$1/etc/hostname" "$1/etc/resolv.conf"' bookworm - |
+    mmtarfilter --path-exclude '/dev/*' >"$cache/debian.tar" # a user namespace cannot create devices
   import_image "localhost/debian:$1" "$1" "$cache/debian.tar" /
   rm "$cache/debian.tar"
 }
