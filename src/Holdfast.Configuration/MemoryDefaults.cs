@@ -36,6 +36,13 @@ internal static class MemoryDefaults
             );
         }
 
+        if (!sources.ContainsKey("limits.max_value_bytes"))
+        {
+            // A compaction holds a value of each of its files, outside all buffers.
+            options.Redis.MaxValueBytes = (int)
+                Math.Min(options.Redis.MaxValueBytes, Fit(new LimitsOptions().MaxBufferedBytes / 4));
+        }
+
         long Fit(long usual) => memory.Fit(usual / Mebibyte) * Mebibyte;
     }
 

@@ -32,6 +32,17 @@ internal sealed partial class LinuxPlatform : UnixPlatform
 
     public override StringComparison PathComparison => StringComparison.Ordinal;
 
+    /// <summary>glibc raises this threshold by itself, and then keeps the large blocks that RocksDB has freed.</summary>
+    public override void PrepareProcess()
+    {
+        const int MappingThreshold = -3; // M_MMAP_THRESHOLD
+        base.PrepareProcess();
+        if (!MemoryBudget.OfProcess.IsAmple && !RuntimeInformation.RuntimeIdentifier.Contains("musl", StringComparison.Ordinal))
+        {
+            _ = TuneAllocator(MappingThreshold, 128 * 1024);
+        }
+    }
+
     /// <summary>.NET has raised the soft limit to the hard one by now.</summary>
     public override int? ReadOpenFileLimit()
     {
@@ -260,6 +271,9 @@ internal sealed partial class LinuxPlatform : UnixPlatform
 
     public override void SendWithSocket(Socket channel, ReadOnlySpan<byte> datagram, Socket attached) =>
         DescriptorPassing.Send(channel, datagram, attached);
+
+    [LibraryImport("libc", EntryPoint = "mallopt")]
+    private static partial int TuneAllocator(int option, int value);
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int Sync(SafeFileHandle file);

@@ -7,18 +7,19 @@ namespace Holdfast.Tests.Configuration;
 public sealed class MemoryDefaultsTests
 {
     [Theory]
-    [InlineData(128, 2, 6)]
-    [InlineData(256, 6, 18)]
-    [InlineData(512, 14, 43)]
-    [InlineData(2048, 64, 192)]
-    [InlineData(1024 * 1024, 64, 192)]
-    public void The_defaults_follow_the_limit_and_cause_no_warning(long limit, long cache, long buffers)
+    [InlineData(128, 2, 6, 1)]
+    [InlineData(256, 6, 18, 4)]
+    [InlineData(512, 14, 43, 8)]
+    [InlineData(2048, 64, 192, 8)]
+    [InlineData(1024 * 1024, 64, 192, 8)]
+    public void The_defaults_follow_the_limit_and_cause_no_warning(long limit, long cache, long buffers, int value)
     {
         HoldfastOptions options = new();
 
         MemoryDefaults.Apply(options, [], Under(limit));
 
         Assert.Equal((cache << 20, buffers << 20), (options.Storage.Embedded.CacheBytes, options.Limits.MaxBufferedBytes));
+        Assert.Equal(value << 20, options.Redis.MaxValueBytes);
         Assert.Null(MemoryDefaults.FindWarning(options, Under(limit)));
     }
 
