@@ -14,6 +14,12 @@ internal enum TombstoneKind : byte
 
     /// <summary>A logout that found no key, or returned the value. Its client has seen which writes came before.</summary>
     Observed = (byte)'3',
+
+    /// <summary>
+    /// <c>holdfast sessions end</c>. Its time lies <see cref="Tombstone.OperatorLeadMs"/> ahead, and it drops each save that arrives until then.
+    /// Version 0.5 ignores a time in the future.
+    /// </summary>
+    Operator = (byte)'4',
 }
 
 /// <summary>The entry that a logout leaves in the store (docs/internals/design/transactions.md).</summary>
@@ -28,6 +34,9 @@ internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs =
 {
     /// <summary>A tombstone that is not final expires this long after its logout has arrived. No write may wait longer.</summary>
     public const long RetentionMs = 5 * TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>As long as a page usually may take. Meanwhile, an application that reuses the session id cannot log that browser in.</summary>
+    public const long OperatorLeadMs = TimeSpan.MillisecondsPerMinute;
 
     public static bool IsKey(in SessionKey key) => RecordFamilies.Tombstone.Contains(key);
 

@@ -12,9 +12,9 @@ if (args is ["serve", ..])
 
 Terminal terminal = new();
 var parsed = CommandTree.Create(terminal).Parse(RedisServerOption.ShieldRest(args));
-if (parsed.Errors.Count > 0 && parsed.CommandResult.Command.Name == WhyCommand.Name)
+if (parsed.Errors.Count > 0 && parsed.CommandResult.Command.Name is (WhyCommand.Name or EndCommand.Name) and var name)
 {
-    return terminal.Fail(WhyCommand.Usage, ExitCode.Failure);
+    return terminal.Fail(name == WhyCommand.Name ? WhyCommand.Usage : EndCommand.Usage, ExitCode.Failure);
 }
 
 if (parsed.Errors.Count > 0 && RedisServerArguments.Explain(args, parsed.UnmatchedTokens) is [_, ..] advice)

@@ -188,7 +188,7 @@ internal sealed class SessionService(
         {
             if (slot.DroppedBy is { } tombstone)
             {
-                Tombstones.ReportDropped(tombstone);
+                Tombstones.ReportDropped(slot.Key, tombstone);
             }
             else if (slot.Change != ChangeKind.Check)
             {

@@ -43,7 +43,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
 
     protected Runner Runner { get; }
 
-    private Transaction Transaction { get; }
+    protected Transaction Transaction { get; }
 
     private Outcome Outcome { get; set; }
 

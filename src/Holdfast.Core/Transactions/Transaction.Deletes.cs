@@ -81,7 +81,7 @@ internal sealed partial class Transaction
     }
 
     /// <summary>A logout whose client does not learn whether the key existed. It reads the key only for the event <c>del</c>.</summary>
-    public async ValueTask LogOutWithoutCountAsync(SessionKey key)
+    public async ValueTask LogOutWithoutCountAsync(SessionKey key, TombstoneKind tombstone = TombstoneKind.Logout)
     {
         if (service.Broker.Events.Classes.SendsDel)
         {
@@ -92,7 +92,7 @@ internal sealed partial class Transaction
             Delete(SlotOf(key));
         }
 
-        NoteLogout(SlotOf(key), TombstoneKind.Logout);
+        NoteLogout(SlotOf(key), tombstone);
     }
 
     /// <summary>Says that the client has already sent the next save of a key. As within one commit, a delete is then no logout.</summary>

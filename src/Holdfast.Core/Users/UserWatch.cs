@@ -17,6 +17,9 @@ internal sealed class UserWatch
     /// <summary>An instance leaves the pool within this time after it has lost the storage.</summary>
     private const long LeavingMs = 10_000;
 
+    /// <summary>Only names a record of the history, and is no stored key.</summary>
+    private static readonly SessionKey s_endedByOperator = new("\0ended by an operator"u8.ToArray());
+
     private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(1);
 
     /// <summary>That of Rails.</summary>
@@ -176,7 +179,45 @@ internal sealed class UserWatch
         (_inUse, _isEstimate) = (weights.Sum(), weights.Exists(weight => weight > 1));
         if (judges)
         {
-            _alarm.Update(FindLoss(nowMs), nowMs);
+            var loss = FindLoss(nowMs);
+            if (loss?.Example.Cause == LossCause.ChangedCookies)
+            {
+                await ForgetBeforeOperatorAsync(nowMs, cancellationToken);
+                loss = FindLoss(nowMs);
+            }
+
+            _alarm.Update(loss, nowMs);
+        }
+    }
+
+    /// <summary>Tells all instances that <c>sessions end</c> has ended so many sessions.</summary>
+    public void NoteEndedByOperator(long sessions)
+    {
+        if (sessions >= KeyRecord.BulkKeys)
+        {
+            History.Add(
+                s_endedByOperator,
+                new(RecordKind.Deleted, _store.NowMs) { By = Origins.OperatorByChoice, Keys = sessions }
+            );
+        }
+    }
+
+    /// <summary>The ended users log in again. Beside those logins, users who have only left would look like victims of a new cookie secret.</summary>
+    private async Task ForgetBeforeOperatorAsync(long nowMs, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (
+                await History.ReadEndsAsync([s_endedByOperator], cancellationToken) is [{ } ended]
+                && nowMs - ended.AtMs < SessionSample.InUseMs
+            )
+            {
+                Sample.Prune(nowMs, session => session.FirstUseMs <= ended.AtMs);
+            }
+        }
+        catch (StoreFailedException)
+        {
+            // In doubt, the alarm goes off.
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed class CommitBatch(
     /// <param name="refusesValues">True if there is too little space for values.</param>
     public WriteResult Add(WriteRequest request, long nowMs, bool refusesValues)
     {
-        _lastTombstoneEndMs ??= nowMs + Tombstone.RetentionMs;
+        _lastTombstoneEndMs ??= nowMs + Tombstone.OperatorLeadMs + Tombstone.RetentionMs;
         try
         {
             if (FindObstacle(request, nowMs, refusesValues) is { } obstacle)

@@ -80,6 +80,8 @@ internal static class AdminHttp
 [JsonSerializable(typeof(StatusView))]
 [JsonSerializable(typeof(StopAnswer))]
 [JsonSerializable(typeof(StopRequest))]
+[JsonSerializable(typeof(EndRequest))]
+[JsonSerializable(typeof(EndStep))]
 [JsonSerializable(typeof(WhyRequest))]
 internal sealed partial class AdminJson : JsonSerializerContext;
 

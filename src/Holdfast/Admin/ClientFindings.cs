@@ -16,6 +16,15 @@ internal static class ClientFindings
             var loss => [new(Impact.Warning, $"Within the last hour: {loss.Summary}")],
         };
 
+    /// <param name="share">As <see cref="Transactions.Logouts.ReusedIds.ReadShare"/>.</param>
+    public static IEnumerable<Finding> OfReusedIds(double share)
+    {
+        var text =
+            $"sessions.final_logout has dropped writes after {share:P0} of the recent logouts. They look like new logins under the old session id, "
+            + "which fail. Let the application take a new id after a logout, or remove its prefix from sessions.final_logout_prefixes.";
+        return share < 0.1 ? [] : [new(share < 0.5 ? Impact.Warning : Impact.ClientsFail, text) { PublicText = text }];
+    }
+
     /// <param name="recurring">As <see cref="Refusals.ReadRecurring"/>.</param>
     public static IEnumerable<Finding> Of(Lockout? lockout, IEnumerable<RefusalReport> recurring)
     {

@@ -19,6 +19,7 @@ internal static partial class SessionsEndpoints
             ),
             new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe())),
             WhyEndpoint.Create(service),
+            EndEndpoint.Create(service, mover),
         ];
 
     /// <summary>Returns null after a success. A client that disconnects does not cancel it.</summary>

@@ -102,5 +102,8 @@ internal sealed class StatusReader(
             .Concat(FindRefusedClients())
             .Where(finding => finding.Impact == Impact.ClientsFail);
 
-    private IEnumerable<Finding> FindRefusedClients() => ClientFindings.Of(findLockout(), service.Refusals.ReadRecurring());
+    private IEnumerable<Finding> FindRefusedClients() =>
+        ClientFindings
+            .Of(findLockout(), service.Refusals.ReadRecurring())
+            .Concat(ClientFindings.OfReusedIds(service.Tombstones.Reuse.ReadShare(service.Store.NowMs)));
 }

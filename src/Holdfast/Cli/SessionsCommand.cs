@@ -6,15 +6,16 @@ using Spectre.Console;
 
 namespace Holdfast.Cli;
 
-/// <summary><c>holdfast sessions</c>: counts the sessions of the running server, explains one, or ends them all.</summary>
+/// <summary><c>holdfast sessions</c>: counts the sessions of the running server, explains one, or ends some or all.</summary>
 internal static class SessionsCommand
 {
     public static Command Create(Terminal terminal) =>
-        new("sessions", "Counts the sessions, explains what became of one, or ends them all.")
+        new("sessions", "Counts the sessions, explains what became of one, or ends some or all.")
         {
             Count(terminal),
             WhyCommand.Create(terminal),
             ExpireUnlistedCommand.Create(terminal),
+            EndCommand.Create(terminal),
             EndAll(terminal),
         };
 

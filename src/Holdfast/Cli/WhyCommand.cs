@@ -14,6 +14,11 @@ internal static class WhyCommand
         "sessions why takes one key or cookie, in quotes or on standard input, and a number after --database. "
         + "See 'holdfast sessions why --help'.";
 
+    public static async Task<string> ReadKeyAsync(Terminal terminal, CancellationToken cancellation) =>
+        (await terminal.ReadSecretAsync("Key or cookie (not shown): ", WhyRequest.MaxLength + 1, cancellation)).TrimStart(
+            '\uFEFF'
+        );
+
     public static Command Create(Terminal terminal)
     {
         Argument<string?> key = new("KEY")
@@ -33,8 +38,7 @@ internal static class WhyCommand
         Command why = new(Name, "Says whether a session is live, or when and how it has ended.") { key, prefix, database, json };
         return AdminListener.Attach(terminal, why, changes: true, async (listener, parsed, cancellation) =>
         {
-            var text = parsed.GetValue(key)
-                ?? await terminal.ReadSecretAsync("Key or cookie (not shown): ", WhyRequest.MaxLength + 1, cancellation);
+            var text = parsed.GetValue(key) ?? await ReadKeyAsync(terminal, cancellation);
             WhyRequest request = new(text.TrimStart('\uFEFF'), parsed.GetValue(prefix), parsed.GetValue(database));
             if (request.FindMistake() is { } mistake)
             {

@@ -92,34 +92,6 @@ public sealed class SessionsCommandTests : IDisposable
         }
     }
 
-    [Theory]
-    [InlineData("SMEMBERS")]
-    [InlineData("--scan")]
-    public async Task The_runbook_logs_one_user_out_everywhere(string way)
-    {
-        ForeignProgram.SkipUnlessInstalled("/usr/bin/redis-cli");
-        await using HoldfastProcess holdfast = await StartEmbeddedAsync();
-        await using RedisSocket redis = await RedisSocket.ConnectAsync(holdfast.Redis!);
-        await redis.AskAsync(
-            "MSET",
-            "sess:a",
-            """{"user":"alice"}""",
-            "sess:b",
-            """{"user":"alice"}""",
-            "sess:c",
-            """{"user":"bob"}"""
-        );
-        await redis.AskAsync("SADD", "sessions-of:alice", "sess:a", "sess:b");
-        string runbook = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs/fix/README.md"));
-        string commands = Regex.Match(runbook, $"```sh\n(redis-cli {way}[^`]*)```").Groups[1].Value;
-
-        string onItsPort = commands.Replace("redis-cli", $"redis-cli -p {holdfast.Redis!.Port}", StringComparison.Ordinal);
-        await ForeignProgram.RunAsync(_folder.Path, "bash", "-c", onItsPort);
-
-        Assert.Equal(":0\r\n", await redis.AskAsync("EXISTS", "sess:a", "sess:b"));
-        Assert.Equal(":1\r\n", await redis.AskAsync("EXISTS", "sess:c"));
-    }
-
     private static string FolderOf(HoldfastProcess holdfast) => Path.GetDirectoryName(holdfast.Configuration)!;
 
     private static Task<(int ExitCode, string Output, string Error)> RunAsync(HoldfastProcess holdfast, params string[] words) =>

@@ -47,7 +47,11 @@ internal static class LogoutRule
     public static Verdict Judge(Tombstone tombstone, Arrival save, long? fitsFromMs, bool isHeldUp, TimeSpan uncertainty)
     {
         var placeMs = tombstone.Kind == TombstoneKind.Observed ? tombstone.ReplacedAtMs : tombstone.ArrivedAtMs;
-        if (tombstone.Kind == TombstoneKind.Final || (fitsFromMs is { } fromMs && IsAfter(placeMs, fromMs, save.NowMs)))
+        if (
+            tombstone.Kind == TombstoneKind.Final
+            || IsHeldByOperator(tombstone, save.LatestMs)
+            || (fitsFromMs is { } fromMs && IsAfter(placeMs, fromMs, save.NowMs))
+        )
         {
             return Verdict.Drop;
         }
@@ -56,6 +60,9 @@ internal static class LogoutRule
             ? Verdict.Refuse
             : Verdict.Store;
     }
+
+    public static bool IsHeldByOperator(Tombstone tombstone, long timeMs) =>
+        tombstone.Kind == TombstoneKind.Operator && tombstone.ArrivedAtMs > timeMs;
 
     /// <summary>A logout that finds no key may repeat one that has just deleted it. It must read a tombstone of up to this age.</summary>
     public static long LookBackMs(bool hasFoundKey) => hasFoundKey ? 0 : (long)LateAfter.TotalMilliseconds;

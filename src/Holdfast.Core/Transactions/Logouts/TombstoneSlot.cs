@@ -60,7 +60,11 @@ internal sealed class TombstoneSlot(SessionKey key, KeySlot[] writes, Arrival ar
     {
         // Each side takes the bound that favours the write, so a clock's error never drops a write that came after the logout.
         var timeMs = Leaves is null ? arrival.LatestMs - UncertaintyMs() : arrival.EarliestMs;
-        if (Found is { } found && LogoutRule.IsAfter(found.ArrivedAtMs, timeMs, _readAtMs))
+        timeMs += Leaves == TombstoneKind.Operator ? Tombstone.OperatorLeadMs : 0;
+        if (
+            Found is { } found
+            && (LogoutRule.IsAfter(found.ArrivedAtMs, timeMs, _readAtMs) || LogoutRule.IsHeldByOperator(found, timeMs))
+        )
         {
             // The later tombstone stays. A write that it has spared must still notice the next logout.
             return new(

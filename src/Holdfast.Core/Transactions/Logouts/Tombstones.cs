@@ -57,6 +57,8 @@ internal sealed class Tombstones
 
     public UnsavedTombstones Unsaved { get; }
 
+    public ReusedIds Reuse { get; } = new();
+
     /// <summary>Whether the store writes or checks a tombstone in the same step as its session.</summary>
     public bool AreAtomic => _store.Supports(Need.MultiKeyCommits) && _store.Supports(Need.Fences);
 
@@ -92,8 +94,13 @@ internal sealed class Tombstones
 
     public void ReportRefused() => _refused.Add(1);
 
-    public void ReportDropped(TombstoneKind cause)
+    public void ReportDropped(in SessionKey key, TombstoneKind cause)
     {
+        if (cause == TombstoneKind.Final)
+        {
+            Reuse.NoteDropped(key);
+        }
+
         (cause == TombstoneKind.Final ? _afterFinal : _overtaken).Add(1);
         if (cause == TombstoneKind.Final && _afterFinalLine.TryTake())
         {
@@ -104,6 +111,15 @@ internal sealed class Tombstones
     /// <summary>A creation ends a final logout, so that locks keep working.</summary>
     public void NoteWritten(KeySlot slot)
     {
+        if (
+            slot is { IsLogout: true, Leaves: not TombstoneKind.Operator }
+            && !slot.Intent.HasFlag(Intent.Unlock)
+            && IsFinal(slot.Key)
+        )
+        {
+            Reuse.NoteLogout(slot.Key, _store.NowMs);
+        }
+
         if (slot.Change == ChangeKind.Put && (slot.Intent & Intent.Create) != 0 && IsFinal(slot.Key))
         {
             Unsaved.Remove(FinalKeyOf(slot.Key));

@@ -6,6 +6,7 @@ namespace Holdfast.Users.History;
 internal static class Origins
 {
     public const string Operator = "'holdfast sessions end-all'";
+    public const string OperatorByChoice = "an operator, with 'holdfast sessions end'";
 
     /// <param name="caller">Null if clients need no login.</param>
     public static string Of(Caller? caller, string address) =>

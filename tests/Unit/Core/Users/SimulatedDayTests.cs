@@ -102,6 +102,22 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
         Assert.True(alarms.Count == 0, string.Join('\n', alarms));
     }
 
+    [Fact]
+    public async Task Sessions_that_an_operator_ends_raise_no_alarm_on_any_instance()
+    {
+        foreach (var seed in Enumerable.Range(FirstSeed, TestRun.Count(2, 40, 100)))
+        {
+            using SimulatedSite site = new(seed);
+            await site.RunAsync(TwoMinutes);
+            site.Instances[0].NoteEndedByOperator(site.Users.Count);
+            site.Users.ForEach(user => site.Storage.Delete(site.Instances[0], site.KeyOf(user.Cookie)));
+
+            await site.RunAsync(TwoMinutes + 30);
+
+            Assert.True(site.Alarm is null, $"seed {seed} ({site}): {site.Alarm?.Summary}");
+        }
+    }
+
     [Theory]
     [InlineData("flush", 1)]
     [InlineData("bulk_delete", 0.95)]

@@ -1,0 +1,54 @@
+using Holdfast.Operations;
+using Holdfast.Sessions;
+using Holdfast.Users.History;
+
+namespace Holdfast.Transactions.Ending;
+
+/// <summary>Searches and ends sessions for an operator, in requests so small that no client waits behind them.</summary>
+/// <remarks>Each method throws an <see cref="OperationException"/> if the storage fails.</remarks>
+internal sealed class SessionEnder(SessionService service)
+{
+    private const int KeysPerRequest = 50;
+
+    /// <summary>The keys that were damaged, or too large for the buffers.</summary>
+    public long Unreadable { get; private set; }
+
+    public long Ended { get; private set; }
+
+    /// <inheritdoc cref="SessionSearch" path="/param"/>
+    public async Task<List<SessionKey>> FindAsync(IEnumerable<SessionKey> keys, byte[]? text, int keysPerRequest = KeysPerRequest)
+    {
+        List<SessionKey> found = [];
+        foreach (var some in keys.Chunk(keysPerRequest))
+        {
+            await Task.Yield(); // an answer comes on a thread that serves clients
+            SessionSearch search = new(service, some, text);
+            switch (await search.ServeAsync())
+            {
+                case Outcome.Done:
+                    found.AddRange(search.Found);
+                    break;
+                case (Outcome.Unavailable or Outcome.Fault) and var failure:
+                    throw OperationException.StorageFailed(failure);
+                case var _ when some.Length > 1:
+                    found.AddRange(await FindAsync(some, text, keysPerRequest: 1));
+                    break;
+                default:
+                    Unreadable++;
+                    break;
+            }
+        }
+
+        return found;
+    }
+
+    public async Task EndAsync(IEnumerable<SessionKey> keys)
+    {
+        foreach (var some in keys.Chunk(service.Store.Supports(Need.MultiKeyCommits) ? KeysPerRequest : 1))
+        {
+            await Task.Yield();
+            var outcome = await new OperatorLogout(service, some) { Origin = Origins.OperatorByChoice }.ServeAsync();
+            Ended += outcome == Outcome.Done ? some.Length : throw OperationException.StorageFailed(outcome);
+        }
+    }
+}

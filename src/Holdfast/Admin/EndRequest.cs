@@ -1,0 +1,46 @@
+using System.Text.Json.Serialization;
+using Holdfast.Sessions;
+
+namespace Holdfast.Admin;
+
+/// <summary>One step of <c>holdfast sessions end</c>: either a key, or a search by prefix or text.</summary>
+/// <param name="Key">A key or a cookie.</param>
+/// <param name="KeyPrefix">The application's own prefix, for a cookie.</param>
+/// <param name="Database">Null for all.</param>
+/// <param name="Ends">False only to count.</param>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+internal sealed record EndRequest(string? Key, string? KeyPrefix, string? Prefix, byte[]? Containing, int? Database, bool Ends)
+{
+    private const int MaxTextLength = 1024;
+
+    /// <summary>The <see cref="EndStep.Next"/> of the previous step.</summary>
+    public SearchPosition? From { get; init; }
+
+    [JsonIgnore]
+    public bool IsSearch => Prefix is not null || Containing is not null;
+
+    public string? FindMistake(int databaseCount = Databases.MaxCount) =>
+        !IsSearch ? new WhyRequest(Key, KeyPrefix, Database).FindMistake(databaseCount)
+        : (Key ?? KeyPrefix) is not null ? "Give either a key or a search. For the prefix of one cookie's key, use --key-prefix."
+        : Prefix is "" || Containing is [] ? "An empty text would match every session. For that, use 'holdfast sessions end-all'."
+        : Prefix?.Length > MaxTextLength || Containing?.Length > MaxTextLength ? $"A text can have at most {MaxTextLength} bytes."
+        : Database < 0 || Database >= databaseCount ? $"The database must be a number from 0 to {databaseCount - 1}."
+        : From?.Cursor < 0 ? "The cursor must be that of the previous step."
+        : null;
+
+    public override string ToString() => "(session key)";
+}
+
+internal sealed record SearchPosition(int Database, long Cursor);
+
+/// <param name="Unlisted">Keys whose names are not stored.</param>
+/// <param name="Next">Null after the last step.</param>
+/// <param name="StopsSaves">Whether a page that is under way can no longer save an ended session.</param>
+internal sealed record EndStep(
+    long Searched,
+    long Matched,
+    long Unlisted,
+    long Unreadable,
+    SearchPosition? Next,
+    bool StopsSaves
+);

@@ -1,0 +1,158 @@
+using System.CommandLine;
+using System.Text;
+using System.Text.RegularExpressions;
+using Holdfast.Admin;
+using Spectre.Console;
+
+namespace Holdfast.Cli;
+
+/// <summary><c>holdfast sessions end</c>: ends one session, or all that a search finds.</summary>
+internal static partial class EndCommand
+{
+    public const string Name = "end";
+
+    /// <inheritdoc cref="WhyCommand.Usage"/>
+    public const string Usage =
+        "sessions end takes one key or cookie, or a text after --prefix or --containing, each in quotes. See 'holdfast sessions end --help'.";
+
+    public static Command Create(Terminal terminal)
+    {
+        Argument<string?> key = new("KEY")
+        {
+            Description = "A key, or one cookie. Without it and without a search, it is read from standard input.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var keyPrefix = TextOption("--key-prefix", "The application's key prefix for that cookie, if it is not the default.");
+        var prefix = TextOption("--prefix", "Searches for all keys that begin with this. Needs listing.");
+        var containing = TextOption(
+            "--containing",
+            @"Searches for all strings and hashes that contain this. \xHH is a byte. Needs listing."
+        );
+        var database = SessionsCommand.DatabaseOption();
+        Option<bool> yes = new("--yes") { Description = "Ends the sessions. Without it, they are only counted." };
+        Command end = new(Name, "Logs out one session, or all with a prefix or a text.")
+        {
+            key,
+            keyPrefix,
+            prefix,
+            containing,
+            database,
+            yes,
+        };
+        return AdminListener.Attach(terminal, end, changes: true, async (listener, parsed, cancellation) =>
+        {
+            var text = parsed.GetValue(containing) is { } written ? Unescape(written) : null;
+            EndRequest request = new(
+                parsed.GetValue(key),
+                parsed.GetValue(keyPrefix),
+                parsed.GetValue(prefix),
+                text,
+                parsed.GetValue(database),
+                parsed.GetValue(yes)
+            );
+            try
+            {
+                if (request is { IsSearch: false, Key: null })
+                {
+                    request = request with { Key = await WhyCommand.ReadKeyAsync(terminal, cancellation) };
+                }
+
+                return request.FindMistake() is { } mistake
+                    ? terminal.Fail(mistake, ExitCode.Failure)
+                    : Report(terminal, request, await RunAsync(terminal, listener, request, cancellation));
+            }
+            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+            {
+                return terminal.Fail("stopped, so matching sessions may be left.", ExitCode.Failure);
+            }
+        });
+
+        static Option<string?> TextOption(string name, string description) =>
+            new(name) { Description = description, HelpName = "TEXT" };
+    }
+
+    private static async Task<EndStep> RunAsync(
+        Terminal terminal,
+        AdminListener listener,
+        EndRequest request,
+        CancellationToken cancellation
+    )
+    {
+        var (types, total) = (AdminJson.Default, new EndStep(0, 0, 0, 0, Next: null, StopsSaves: true));
+        while (true)
+        {
+            var step = await AdminClient.PostAsync(
+                listener,
+                EndEndpoint.Path,
+                request with
+                {
+                    From = total.Next,
+                },
+                types.EndRequest,
+                types.EndStep,
+                cancellation,
+                Timeout.InfiniteTimeSpan
+            );
+            total = new(
+                total.Searched + step.Searched,
+                total.Matched + step.Matched,
+                total.Unlisted + step.Unlisted,
+                total.Unreadable + step.Unreadable,
+                step.Next,
+                total.StopsSaves && step.StopsSaves
+            );
+            if (total.Next is null)
+            {
+                return total;
+            }
+
+            terminal.Error.WriteLine($"so far: {Describe(request, total)}");
+        }
+    }
+
+    /// <summary>A script must not take a miss or an incomplete search for a logout.</summary>
+    private static int Report(Terminal terminal, EndRequest request, EndStep total)
+    {
+        terminal.Output.WriteLine(
+            Describe(request, total) + (request.Ends || total.Matched == 0 ? "" : ". Nothing was ended: add --yes")
+        );
+        if (!total.StopsSaves)
+        {
+            terminal.Error.WriteLine(
+                "warning: on this storage, a page that is under way can save its session again. Set sessions.final_logout for these keys."
+            );
+        }
+
+        string?[] gaps =
+        [
+            total.Unlisted == 0
+                ? null
+                : $"could not see {ListingFindings.Keys(total.Unlisted)} without a stored name. Each becomes listable at its next use.",
+            total.Unreadable == 0
+                ? null
+                : $"could not read {ListingFindings.Keys(total.Unreadable)}: damaged, or too large for limits.max_buffered_bytes.",
+            total.Matched > 0 ? null
+            : request.IsSearch
+                ? "nothing matches. Check the text, and that the application neither encrypts nor compresses its sessions."
+            : "no live session has this key. Give only the session's cookie, add --key-prefix, or see 'holdfast sessions why'.",
+        ];
+        return string.Join('\n', gaps.OfType<string>()) is [_, ..] problem
+            ? terminal.Fail(problem, ExitCode.Failure)
+            : ExitCode.Success;
+    }
+
+    private static string Describe(EndRequest request, EndStep total) =>
+        $"{(request.Ends ? "ended" : "found")} {total.Matched:N0} {(total.Matched == 1 ? "session" : "sessions")}"
+        + (request.IsSearch ? $" among {ListingFindings.Keys(total.Searched)}" : "");
+
+    /// <summary>Every second part of the split is a captured pair of digits.</summary>
+    private static byte[] Unescape(string text) =>
+        [
+            .. EscapedByte()
+                .Split(text)
+                .SelectMany((part, index) => index % 2 == 0 ? Encoding.UTF8.GetBytes(part) : Convert.FromHexString(part)),
+        ];
+
+    [GeneratedRegex(@"\\x([0-9a-fA-F]{2})")]
+    private static partial Regex EscapedByte();
+}

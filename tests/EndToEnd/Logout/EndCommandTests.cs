@@ -1,0 +1,172 @@
+using System.Text.RegularExpressions;
+using Holdfast.Acceptance.GameDay;
+using Holdfast.Acceptance.Move;
+using Holdfast.Acceptance.Postgres;
+using Holdfast.Acceptance.Programs;
+using Xunit;
+
+namespace Holdfast.Acceptance.Logout;
+
+/// <summary><c>holdfast sessions end</c>, with the texts of the manual.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
+public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public static TheoryData<string> Frameworks => [.. Framework.All.Select(framework => framework.Name)];
+
+    private (string, string) Listing => ("HOLDFAST__LISTING__KEY_FILE", _folder.Write("listing.key", new string('k', 32)));
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Frameworks))]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task The_text_of_a_framework_ends_user_17_and_not_user_170(string name)
+    {
+        await using var store = await StartAsync(isShared: false);
+        var framework = Framework.Named(name);
+        using var application = await framework.Create(store.Address);
+        application.Setup = framework.Setup;
+        await application.StartAsync();
+        List<HttpClient> browsers = [];
+        foreach (var user in (string[])["17", "170", "117", "17"])
+        {
+            browsers.Add(new() { BaseAddress = application.Address });
+            await browsers[^1].PostAsync("login", new FormUrlEncodedContent([new("user", user)]));
+        }
+
+        Assert.Contains("ended 2 sessions", await EndAsync(store.Process, 0, "--containing", TextOf(framework.Title), "--yes"));
+
+        var pages = await Task.WhenAll(browsers.Select(browser => browser.GetStringAsync("")));
+        Assert.Equal([false, true, true, false], pages.Select(page => page.Contains("Hello", StringComparison.Ordinal)));
+        browsers.ForEach(browser => browser.Dispose());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_search_counts_and_then_ends_small_and_large_hashes_in_all_databases(bool isShared)
+    {
+        await using var store = await StartAsync(isShared);
+        await store.AskAsync(
+            0,
+            "EVAL",
+            "for i = 1, 1200 do redis.call('HSET', 'secret:' .. i, 'user', i % 24 == 0 and 17 or 170) end",
+            "0"
+        );
+        await store.AskAsync(
+            3,
+            ["HSET", "secret:large", "user", "17", .. Enumerable.Range(0, 4000).Select(item => $"{item, 100}")]
+        );
+        await store.AskAsync(3, "HSET", "other", "user", "17");
+        await store.AskAsync(3, "SADD", "secret:set", ";user=17;");
+        string[] search = ["--prefix", "secret:", "--containing", TextOf("a hash")];
+
+        Assert.Contains("found 51 sessions among 1,203 keys", await EndAsync(store.Process, 0, search));
+        Assert.Contains("ended 51 sessions", await EndAsync(store.Process, 0, [.. search, "--yes"]));
+
+        Assert.Contains("nothing matches", await EndAsync(store.Process, 1, search));
+        Assert.Contains(
+            "ended 1,150 sessions",
+            await EndAsync(store.Process, 0, "--prefix", "secret:", "--database", "0", "--yes")
+        );
+        Assert.Equal(":2\r\n", await store.AskAsync(3, "DBSIZE"));
+        Assert.Contains(
+            "by an operator, with 'holdfast sessions end'.",
+            (await store.Process.RunAsync("sessions", "why", "secret:24")).Output
+        );
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task No_save_brings_an_ended_session_back_even_after_a_crash(bool isShared)
+    {
+        await using var store = await StartAsync(isShared);
+        var (attempt, exists) = (0, "");
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                var (key, began) = ($"sess:secret-{++attempt}", TimeProvider.System.GetTimestamp());
+                await store.AskAsync(0, "SET", key, "in");
+                await EndAsync(store.Process, 0, $"connect.sid=s%3Asecret-{attempt}.signature", "--yes");
+                await store.AskAsync(0, "DEL", key);
+                await store.AskAsync(0, "HSET", key, "user", "17");
+                await store.KillAndStartAsync();
+                Assert.Equal("+OK\r\n", await store.AskAsync(0, "SET", key, "in"));
+                exists = await store.AskAsync(0, "EXISTS", key);
+                return TimeProvider.System.GetElapsedTime(began) < TimeSpan.FromSeconds(59);
+            },
+            "an attempt within the minute"
+        );
+
+        Assert.Equal(":0\r\n", exists);
+    }
+
+    [Fact]
+    public async Task It_says_what_it_cannot_see_and_refuses_what_is_unclear()
+    {
+        var (data, redis) = (_folder.Combine("data"), ("HOLDFAST__REDIS__LISTEN_PORT", "0"));
+        await using (var unlisted = await HoldfastProcess.StartAsync(data, environment: [redis]))
+        {
+            await using var client = await RedisSocket.ConnectAsync(unlisted.Redis!);
+            await client.AskAsync("MSET", "sess:secret-1", "in", "secret-1", "other", "en", "a language");
+            Assert.Contains("needs listing", await EndAsync(unlisted, 1, "--prefix", "sess:", "--yes"));
+            Assert.Contains("fits 2 keys", await EndAsync(unlisted, 1, "sid=secret-1", "--yes"));
+            Assert.Contains("no live session", await EndAsync(unlisted, 1, "sid=expired; lang=en", "--yes"));
+            Assert.Contains("empty text", await EndAsync(unlisted, 1, "--containing", "", "--yes"));
+            Assert.Contains("--key-prefix", await EndAsync(unlisted, 1, "secret-1", "--prefix", "sess:", "--yes"));
+            Assert.Contains("--help", await EndAsync(unlisted, 1, "secret-1", "secret-2"));
+        }
+
+        await using var listed = await HoldfastProcess.StartAsync(data, environment: [redis, Listing]);
+        Assert.Contains("could not see 3 keys", await EndAsync(listed, 1, "--prefix", "sess:", "--yes"));
+    }
+
+    [Fact]
+    public async Task The_status_names_final_logouts_that_keep_dropping_logins()
+    {
+        await using var holdfast = await HoldfastProcess.StartAsync(
+            _folder.Combine("data"),
+            environment: FinalLogout.For("sess:")
+        );
+        await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        var keys = Enumerable.Range(0, 60).Select(user => $"sess:{user}").ToArray();
+        await client.AskAsync(["MSET", .. keys.SelectMany(key => (string[])[key, "in"])]);
+        await client.AskAsync(["DEL", .. keys]);
+
+        Assert.DoesNotContain("final_logout", await SaveAndReadStatusAsync(keys[..5]));
+        Assert.Matches("(?s)^DEGRADED.*final_logout.*after 50 %", await SaveAndReadStatusAsync(keys[..30]));
+
+        async Task<string> SaveAndReadStatusAsync(string[] saved)
+        {
+            await client.AskAsync(["MSET", .. saved.SelectMany(key => (string[])[key, "again"])]);
+            return (await holdfast.RunAsync("status")).Output;
+        }
+    }
+
+    private static string TextOf(string title) =>
+        Regex
+            .Match(
+                File.ReadAllText(RepositoryRoot.Combine("docs/fix/README.md")),
+                $@"(?s)\| sessions of \|.*?\n\| {Regex.Escape(title)} \| `([^`]+)`"
+            )
+            .Groups[1]
+            .Value;
+
+    private static async Task<string> EndAsync(HoldfastProcess holdfast, int exitCode, params string[] arguments)
+    {
+        var (code, output) = await holdfast.RunAsync(["sessions", "end", .. arguments]);
+        Assert.True(code == exitCode, output);
+        Assert.DoesNotMatch("secret[:-]|user=", output + holdfast.Output);
+        return output;
+    }
+
+    private async Task<KillableHoldfast> StartAsync(bool isShared)
+    {
+        var store = isShared ? KillableHoldfast.On(postgres, Listing) : KillableHoldfast.OnEmbeddedStore(Listing);
+        await store.StartAsync();
+        return store;
+    }
+}
