@@ -3,7 +3,8 @@
 # Layers stay in the folder HOLDFAST_IMAGE_CACHE. Delete it to get Debian's updates.
 cache=${HOLDFAST_IMAGE_CACHE:-$PWD/artifacts/images}
 
-builder() { buildah --root "$cache/layers" --runroot "$cache/run" --storage-driver "${STORAGE_DRIVER:-overlay}" "$@"; }
+# With mounts of its own, because Buildah leaves one behind.
+builder() { unshare --mount buildah --root "$cache/layers" --runroot "$cache/run" --storage-driver "${STORAGE_DRIVER:-overlay}" "$@"; }
 build_image() { builder build --isolation chroot --pull=never --format docker "$@"; }
 
 import_image() { # NAME ARCHITECTURE TAR|FOLDER PATH

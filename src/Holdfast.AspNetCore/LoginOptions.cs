@@ -3,7 +3,7 @@ namespace Holdfast.AspNetCore;
 /// <summary>The options of <c>AddHoldfastLogins</c>.</summary>
 public sealed class LoginOptions
 {
-    /// <summary>The cookie scheme. Null for the one that authenticates requests by default, as that of Identity does.</summary>
+    /// <summary>The cookie scheme. Null for the site's default scheme, such as Identity's.</summary>
     public string? Scheme { get; set; }
 
     /// <summary>Until this time, a valid cookie from before this package becomes a login at its first use.</summary>

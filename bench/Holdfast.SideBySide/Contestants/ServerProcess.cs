@@ -73,7 +73,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     /// <summary>What is resident, by kind (VmRSS, or VmHWM for its peak), in bytes.</summary>
     public long Resident(string kind) => ReadNumber("status", kind) * 1024;
 
-    /// <summary>What it has read that the page cache lacked.</summary>
+    /// <summary>The bytes that the server has read past the page cache.</summary>
     public long DiskReadBytes => ReadNumber("io", "read_bytes");
 
     private long ReadNumber(string file, string kind)

@@ -1,6 +1,6 @@
 namespace Holdfast.Embedded.Files;
 
-/// <summary>What a data folder contains if it was that of Redis. Holdfast changes none of it.</summary>
+/// <summary>Recognises the files of Redis in a data folder. Holdfast never changes them.</summary>
 internal static class RedisFiles
 {
     public const string Remedy = """

@@ -19,7 +19,7 @@ internal static partial class EndCommand
     {
         Argument<string?> key = new("KEY")
         {
-            Description = "A key, or one cookie. Without it and without a search, it is read from standard input.",
+            Description = "A key, or one cookie. Without a key or a search, the command reads standard input.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var keyPrefix = TextOption("--key-prefix", "The application's key prefix for that cookie, if it is not the default.");
@@ -29,7 +29,7 @@ internal static partial class EndCommand
             @"Searches for all strings and hashes that contain this. \xHH is a byte. Needs listing."
         );
         var database = SessionsCommand.DatabaseOption();
-        Option<bool> yes = new("--yes") { Description = "Ends the sessions. Without it, they are only counted." };
+        Option<bool> yes = new("--yes") { Description = "Ends the sessions. Without this option, the command only counts." };
         Command end = new(Name, "Logs out one session, or all with a prefix or a text.")
         {
             key,

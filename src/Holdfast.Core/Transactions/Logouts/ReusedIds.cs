@@ -2,7 +2,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Transactions.Logouts;
 
-/// <summary>Tells an application that reuses its session ids from slow pages: those follow few final logouts, and new logins follow many. Thread-safe.</summary>
+/// <summary>Detects an application that reuses its session ids. Slow pages write after few final logouts, and new logins write after many. Thread-safe.</summary>
 internal sealed class ReusedIds
 {
     private const int MaxLogouts = 200;
@@ -37,7 +37,7 @@ internal sealed class ReusedIds
         }
     }
 
-    /// <summary>The share of recent logouts after which this instance has dropped a write; 0 while those are too few to tell.</summary>
+    /// <summary>The share of recent logouts after which this instance has dropped a write; 0 for too few such logouts.</summary>
     public double ReadShare(long nowMs)
     {
         lock (_logouts)
