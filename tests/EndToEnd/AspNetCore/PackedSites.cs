@@ -5,11 +5,12 @@ namespace Holdfast.Acceptance.AspNetCore;
 /// <summary>Builds sites outside the clone, with Holdfast.AspNetCore from a packed file.</summary>
 internal static class PackedSites
 {
-    private static readonly Lazy<Task<string>> s_root = new(PackAsync);
+    private static readonly Lock s_lock = new();
+    private static Task<string>? s_root;
+    private static Task<string>? s_plain;
 
-    /// <summary>The build of the game day's application.</summary>
-    public static Lazy<Task<string>> Plain { get; } =
-        new(async () =>
+    /// <summary>Returns the build of the game day's application.</summary>
+    public static Task<string> BuildPlainAsync() => Once(ref s_plain, async () =>
         {
             var site = await CreateAsync("plain", "web");
             File.Copy(
@@ -23,7 +24,7 @@ internal static class PackedSites
     /// <summary>Runs <c>dotnet new</c>, adds the package, and returns the folder.</summary>
     public static async Task<string> CreateAsync(string name, params string[] template)
     {
-        var site = Directory.CreateDirectory(Path.Combine(await s_root.Value, name)).FullName;
+        var site = Directory.CreateDirectory(Path.Combine(await Once(ref s_root, PackAsync), name)).FullName;
         await RunAsync(site, ["new", .. template, "--name", "aspnetcore", "--output", ".", "--no-restore", "--no-update-check"]);
         await RunAsync(site, "add", "package", "Holdfast.AspNetCore");
         return site;
@@ -36,6 +37,14 @@ internal static class PackedSites
             ["publish", "--output", $"{site}-built", "--disable-build-servers", "-p:CompressionEnabled=false", .. options]
         );
         return $"{site}-built";
+    }
+
+    private static Task<string> Once(ref Task<string>? started, Func<Task<string>> start)
+    {
+        lock (s_lock)
+        {
+            return started ??= Task.Run(start);
+        }
     }
 
     private static async Task<string> PackAsync()

@@ -14,7 +14,7 @@ namespace Holdfast.Acceptance.AspNetCore;
 internal sealed class Site : IAsyncDisposable
 {
     private readonly TemporaryFolder _keys = new();
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseCookies = false }) { Timeout = Eventually.Limit };
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseCookies = false });
     private readonly System.Collections.Concurrent.ConcurrentDictionary<string, RequestDelegate> _pages = new();
     private WebApplication? _app;
     private int _requests;

@@ -88,7 +88,7 @@ internal sealed partial record Framework(
         new(
             "aspnetcore-logins",
             "ASP.NET Core with the package",
-            async store => Application.OfBuild(store, await PackedSites.Plain.Value),
+            async store => Application.OfBuild(store, await PackedSites.BuildPlainAsync()),
             ReadPackagesAsync
         );
 

@@ -88,7 +88,8 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         await Eventually.TrueAsync(
             async () =>
             {
-                var (key, began) = ($"sess:secret-{++attempt}", TimeProvider.System.GetTimestamp());
+                var key = $"sess:secret-{++attempt}";
+                await store.AskAsync(0, "SET", "minute", "lasts", "EX", "59");
                 await store.AskAsync(0, "SET", key, "in");
                 await EndAsync(store.Process, 0, $"connect.sid=s%3Asecret-{attempt}.signature", "--yes");
                 await store.AskAsync(0, "DEL", key);
@@ -96,7 +97,7 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
                 await store.KillAndStartAsync();
                 Assert.Equal("+OK\r\n", await store.AskAsync(0, "SET", key, "in"));
                 exists = await store.AskAsync(0, "EXISTS", key);
-                return TimeProvider.System.GetElapsedTime(began) < TimeSpan.FromSeconds(59);
+                return await store.AskAsync(0, "EXISTS", "minute") == ":1\r\n";
             },
             "an attempt within the minute"
         );
