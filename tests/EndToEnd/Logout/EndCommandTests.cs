@@ -49,12 +49,7 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
     public async Task A_search_counts_and_then_ends_small_and_large_hashes_in_all_databases(bool isShared)
     {
         await using var store = await StartAsync(isShared);
-        await store.AskAsync(
-            0,
-            "EVAL",
-            "for i = 1, 1200 do redis.call('HSET', 'secret:' .. i, 'user', i % 24 == 0 and 17 or 170) end",
-            "0"
-        );
+        await AddHashesAsync(store, count: 1200, userOf: number => number % 24 == 0 ? "17" : "170");
         await store.AskAsync(
             3,
             ["HSET", "secret:large", "user", "17", .. Enumerable.Range(0, 4000).Select(item => $"{item, 100}")]
@@ -144,6 +139,22 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         {
             await client.AskAsync(["MSET", .. saved.SelectMany(key => (string[])[key, "again"])]);
             return (await holdfast.RunAsync("status")).Output;
+        }
+    }
+
+    /// <summary>In a pipeline, because a script has a time limit.</summary>
+    private static async Task AddHashesAsync(KillableHoldfast store, int count, Func<int, string> userOf)
+    {
+        await using var client = await RedisSocket.ConnectAsync(store.Address);
+        foreach (var numbers in Enumerable.Range(1, count).Chunk(100))
+        {
+            await client.SendAsync(
+                string.Concat(numbers.Select(number => RedisSocket.Encode("HSET", $"secret:{number}", "user", userOf(number))))
+            );
+            foreach (var _ in numbers)
+            {
+                Assert.Equal(":1\r\n", await client.ReadReplyAsync());
+            }
         }
     }
 
