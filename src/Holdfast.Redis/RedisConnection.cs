@@ -23,6 +23,7 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     private readonly SessionService _sessions;
     private readonly ClientConnection _connection;
     private readonly Pipeline _pipeline;
+    private readonly Departure _departure;
 
     /// <summary>An admitted command that the loop will offer again.</summary>
     private Call? _next;
@@ -31,7 +32,8 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     {
         (_dispatcher, _sessions, _connection) = (dispatcher, dispatcher.Server.Sessions, connection);
         var certificate = AccessList.CredentialOf((connection.Wire.Stream as SslStream)?.RemoteCertificate as X509Certificate2);
-        WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, dispatcher.Requests, connection.Wire.HasClosed);
+        _departure = new(connection, _sessions.Limits, _sessions.Refusals);
+        WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, dispatcher.Requests, _departure.HasGivenUp);
         waiting.Past.DrawId();
         Client = new Client(dispatcher.Server.Clients, connection, new Login(access, certificate), _sessions, waiting);
         _pipeline = new Pipeline(dispatcher, Client, connection.Output);
@@ -48,6 +50,9 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     public bool IsLoggedIn => Client.Login.IsComplete;
 
     public bool IsIdle => _pipeline.IsIdle;
+
+    /// <summary>A proxy repeats the logouts of its clients itself.</summary>
+    public bool OnlyLogsOut => _pipeline.OnlyDeletes && !FailsOver;
 
     public bool IsSubscribed => Client.Inbox.IsSubscribed;
 
@@ -131,5 +136,6 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     {
         Client.Dispose();
         _pipeline.Abandon();
+        _departure.Dispose();
     }
 }

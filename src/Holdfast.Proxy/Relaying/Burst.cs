@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Proxying;
 
@@ -35,6 +36,10 @@ internal sealed class Burst
             return strictest;
         }
     }
+
+    /// <summary>Whether all pending commands are plain deletes.</summary>
+    public bool OnlyDeletes =>
+        _requests.FindIndex(_answered, static request => request is not { Name.Length: > 0, Operation: Operation.Delete }) < 0;
 
     /// <summary>Whether this burst or an earlier one has had a command about subscriptions.</summary>
     public bool UsesSubscriptions { get; private set; }

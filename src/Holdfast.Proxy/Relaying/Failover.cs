@@ -192,14 +192,14 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
     /// <summary>Returns false if the time is over, or the client has left. Its writes must then not be sent any more.</summary>
     private async Task<bool> TryPauseAsync()
     {
-        if (context.IsLate || context.HasClosed())
+        if (context.IsLate || context.HasGivenUp())
         {
             return false;
         }
 
         await watch.PauseAsync(s_pause);
         context.Attempts.StartOver();
-        return !context.HasClosed();
+        return !context.HasGivenUp();
     }
 
     private async Task<Preparation> PrepareAsync(Instance instance)
@@ -281,7 +281,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
             instance.Links.CloseIdle(); // they have probably ended too
         }
 
-        if (Link is not null && remedy == Remedy.GiveUp && context.HasClosed())
+        if (Link is not null && remedy == Remedy.GiveUp && context.HasGivenUp())
         {
             instance.Links.ExpectClient();
         }

@@ -62,7 +62,7 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
     /// <summary>Whether one of them works on a whole database or very many keys. Its first attempt on a serving instance may take any time.</summary>
     public bool MayTakeLong { get; init; }
 
-    /// <summary>Whether the client has closed its connection, and no instance can both read and write.</summary>
+    /// <summary>Whether the client has given up, and no instance can both read and write.</summary>
     public bool ClientLeftInOutage { get; init; }
 
     /// <summary>Whether <see cref="ExpectedWait"/> matters.</summary>

@@ -53,7 +53,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
             IsOverdue = context.IsOverdue,
             HasFailed = context.Attempts.HasFailed,
             MayTakeLong = link is not null && MayTakeLong(context, underWay),
-            ClientLeftInOutage = pool.Choose(one => one.CanWrite) is null && context.HasClosed(),
+            ClientLeftInOutage = pool.Choose(one => one.CanWrite) is null && context.HasGivenUp(),
         };
         var target = untried ?? instance;
         return (hang with { ExpectedWait = hang.MayTryNewLink ? ExpectedWaitOn(target, waited) : null }, target);

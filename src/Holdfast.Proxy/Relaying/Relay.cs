@@ -49,6 +49,9 @@ internal sealed class Relay : IDisposable
 
     public bool IsLoggedIn => _context.IsLoggedIn;
 
+    /// <inheritdoc cref="ICommandHandler.OnlyLogsOut"/>
+    public bool OnlyLogsOut => _burst.OnlyDeletes && _context.Client.Queued is null;
+
     public bool IsSubscribed => _context.Client.IsSubscribed;
 
     /// <inheritdoc cref="HangWatch.Tick"/>

@@ -11,6 +11,7 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
     /// <summary>An instance answers within this time after its own wait is over. Its answer leaves less in doubt than the proxy's.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
 
+    private readonly Departure _departure = new(connection, services.Limits, services.Refusals);
     private volatile RelayState _state;
 
     public RelayState State => _state;
@@ -19,8 +20,8 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
 
     public ClientConnection Connection => connection;
 
-    /// <summary>Whether the client has closed its side of the connection.</summary>
-    public bool HasClosed() => connection.Wire.HasClosed();
+    /// <inheritdoc cref="Departure.HasGivenUp"/>
+    public bool HasGivenUp() => _departure.HasGivenUp();
 
     public Burst Burst { get; } = new();
 
@@ -77,5 +78,9 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
     public void Listen(Link link) =>
         link.OnMessage ??= push => connection.Output.WriteMessage(push.Span, Client.Handshake.IsResp3);
 
-    public void Dispose() => Client.Dispose();
+    public void Dispose()
+    {
+        Client.Dispose();
+        _departure.Dispose();
+    }
 }

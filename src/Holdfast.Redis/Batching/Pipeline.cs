@@ -29,6 +29,10 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
     /// <summary>What the replies in the output have reserved in the budget.</summary>
     public long Reserved { get; private set; }
 
+    /// <summary>Whether all unanswered commands are plain deletes.</summary>
+    public bool OnlyDeletes =>
+        Array.FindIndex(_commands, _answered, _count - _answered, static command => command.Operation != Operation.Delete) < 0;
+
     private ArraySegment<PendingCommand> Unanswered => new(_commands, _answered, _count - _answered);
 
     /// <summary>Whether the commands so far must run before this one is added.</summary>

@@ -34,6 +34,7 @@ internal sealed class ClientConnection : IDisposable
     private readonly TimeProvider _time;
     private readonly Receiver _receiver;
     private volatile ConnectionState _state;
+    private volatile bool _runsOnlyLogouts;
     private Task _receiving = Task.CompletedTask;
     private Task _pushing = Task.CompletedTask;
     private ITimer? _login;
@@ -65,6 +66,9 @@ internal sealed class ClientConnection : IDisposable
     public CommandBuffer Input { get; }
 
     public OutputBuffer Output { get; } = new();
+
+    /// <summary>Whether only logouts are unanswered, and nothing has arrived behind them. Any thread may ask.</summary>
+    public bool EndsWithLogouts => _runsOnlyLogouts && Backlog.Bytes == 0;
 
     /// <summary>For how long the present send has waited for the client.</summary>
     public TimeSpan BlockedFor =>
@@ -139,6 +143,10 @@ internal sealed class ClientConnection : IDisposable
             }
         }
     }
+
+    /// <summary>Call this before the handler runs.</summary>
+    /// <param name="hasAllInput">Whether the handler has got all that the loop has taken from the backlog.</param>
+    public void NoteRun(bool hasAllInput) => _runsOnlyLogouts = hasAllInput && Handler!.OnlyLogsOut;
 
     /// <summary>Sets the idle timeout; zero for none. A command that has arrived by then still gets its reply.</summary>
     public void StopWhenIdle(TimeSpan timeout) => Idle = timeout > TimeSpan.Zero ? new(timeout, Stop, _time) : null;

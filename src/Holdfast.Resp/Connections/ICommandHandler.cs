@@ -21,6 +21,9 @@ internal interface ICommandHandler
     /// <summary>Whether all added commands are answered.</summary>
     bool IsIdle => true;
 
+    /// <summary>Whether each unanswered command is a plain delete, which should go on after the client's <see cref="Departure"/>.</summary>
+    bool OnlyLogsOut => false;
+
     bool IsSubscribed => false;
 
     /// <summary>Whether the unsent replies count in the budget, and so must not wait for further replies.</summary>

@@ -207,6 +207,30 @@ public sealed class StorageWaitTests
     }
 
     [Fact]
+    public async Task The_logouts_of_clients_that_have_closed_go_on_up_to_a_limit()
+    {
+        var options = Patient();
+        options.Limits.MaxConnectionsPerClient = 8;
+        await using var server = await TestServer.StartAsync(options);
+        await using var first = await ConnectAsync(server);
+        await using var second = await ConnectAsync(server);
+        await first.AskAsync("MSET", "a", "in", "b", "in");
+        server.Store.Intercept = _ => new(s_away);
+        await first.SendAsync(RedisSocket.Encode("DEL", "a"));
+        await second.SendAsync(RedisSocket.Encode("DEL", "b"));
+        await WaitingAsync(server, 2);
+
+        first.FinishSending();
+        second.FinishSending();
+
+        Task<string>[] replies = [first.ReadReplyAsync(), second.ReadReplyAsync()];
+        await Task.WhenAny(replies);
+        server.Store.Intercept = null;
+        Assert.Equal([Loading, ":1\r\n"], (await Task.WhenAll(replies)).Order(StringComparer.Ordinal));
+        Assert.Contains("may have been a logout", $"{await server.LogLineAsync("Refused a request")}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_commit_in_doubt_is_resolved_and_not_sent_again()
     {
         await using var server = await StartAwayAsync();

@@ -8,7 +8,7 @@ namespace Holdfast.Transactions.Running;
 
 /// <summary>The timeout, the cancellation and the fence for all requests of one connection. Thread-safe.</summary>
 /// <param name="requests">Counts the commands that begin to wait. Null for a client that never waits, and that nothing stops.</param>
-/// <param name="hasClosed">Whether the client has closed its side of the connection.</param>
+/// <param name="hasClosed">Whether the client has closed its side of the connection, and has left no logout that must go on.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and another thread may cancel it at any time.")]
 internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestCounter? requests, Func<bool> hasClosed)
 {

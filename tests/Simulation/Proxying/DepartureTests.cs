@@ -1,0 +1,43 @@
+using Holdfast.Simulation.Tests.Proxying.World;
+using Xunit;
+
+namespace Holdfast.Simulation.Tests.Proxying;
+
+/// <summary>Clients that close their connection in an outage of the storage, as Rails does after a second.</summary>
+public sealed class DepartureTests
+{
+    [Theory]
+    [InlineData("DEL key", "$-1")]
+    [InlineData("UNLINK other key", "$-1")]
+    [InlineData("SET key late XX", "$2 in")] // the commit of a plain SET would be under way already
+    [InlineData("DEL key; SET key late", "$2 in")]
+    [InlineData("MULTI; DEL key; EXEC", "$2 in")]
+    public void Only_a_last_logout_outlasts_its_client(string commands, string left)
+    {
+        foreach (var (isDirect, secondsApart) in ((bool, double)[])[(false, 0), (false, 0.3), (true, 0), (true, 0.3)])
+        {
+            ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
+            {
+                var proxy = await site.StartAsync();
+                var page = isDirect ? site.Instances[0].Connect() : proxy.Connect();
+                await page.ExpectAsync("SET key in -> +OK");
+                site.Instances.ForEach(instance => instance.Storage.Cut());
+                await site.PassAsync(5);
+                foreach (var command in commands.Split("; "))
+                {
+                    await page.SendAsync(RedisSocket.Encode(command.Split(' ')));
+                    await site.PassAsync(secondsApart);
+                }
+
+                await site.PassAsync(1);
+                await page.DisposeAsync();
+                await site.PassAsync(30);
+
+                site.Instances.ForEach(instance => instance.Storage.Mend());
+
+                await site.PassAsync(10);
+                await proxy.Connect().ExpectAsync($"GET key -> {left}");
+            });
+        }
+    }
+}
