@@ -62,7 +62,7 @@ internal sealed class Day(TimeSpan pause) : IDisposable
     private async Task<EventResult> WatchAsync(Event happening, IStore store, Dictionary<string, Crowd> crowds)
     {
         using StallWatch watch = new(); // from before the logins, because a stall can leave an instance out of the pool
-        await Task.WhenAll(crowds.Values.Select(crowd => crowd.LogInAsync()));
+        await Task.WhenAll(crowds.Values.Select(crowd => crowd.LogInAsync(hasLeavers: happening.HasLogoutsThroughout)));
         await store.AfterLoginsAsync();
         await Task.WhenAll(crowds.Values.Select(crowd => crowd.BrowseAsync(happening.PageTimeout)));
 

@@ -32,7 +32,14 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
         select $"{Event.Name}, {column.Key}: {column.Value.LostSessions} idle sessions lost, {column.Value.UndoneLogouts} logouts undone";
 
     /// <summary>Broken promises about pages. They hold only on a machine that runs.</summary>
-    public IEnumerable<string> Disruptions => Noticed.Concat(LateFailures).Concat(NoticedBehindProxy).Concat(LostUsers);
+    public IEnumerable<string> Disruptions =>
+        Noticed.Concat(LateFailures).Concat(NoticedBehindProxy).Concat(LostUsers).Concat(LostLogouts);
+
+    /// <summary>After a read that has timed out, ASP.NET Core's own session sends no logout at all.</summary>
+    private IEnumerable<string> LostLogouts =>
+        from column in Outcomes
+        where Event.MustKeepUsers && column.Value.LostLogouts > 0 && column.Key != Framework.Named("aspnetcore").Title
+        select $"{Event.Name}, {column.Key}: {column.Value.LostLogouts} logouts were confirmed, and had no effect";
 
     private IEnumerable<string> LostUsers =>
         from column in Outcomes
@@ -41,7 +48,7 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
 
     private IEnumerable<string> Noticed =>
         from column in Outcomes
-        where Event.MustGoUnnoticed && Framework.All.Any(framework => framework.Title == column.Key && framework.WaitsForStore)
+        where MustNotNotice(column.Key)
         where column.Value.LoggedOut + column.Value.Failed.Count > 0
         select $"{Event.Name}, {column.Key}: {column.Value.LoggedOut} users logged out, and {Describe(column.Value.Failed)}";
 
@@ -77,4 +84,10 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
             select $"{kind.Count()} × {kind.Key} from {kind.Min():F1} to {kind.Max():F1} s";
         return pages.Count == 0 ? "no failed page" : string.Join(", ", kinds);
     }
+
+    /// <summary>When a machine is lost, only Holdfast's own package promises that no page fails.</summary>
+    private bool MustNotNotice(string title) =>
+        Event.MustGoUnnoticed
+            ? Framework.OfWholeDay.Any(framework => framework.Title == title && framework.WaitsForStore)
+            : Event.MustKeepUsers && title == Framework.WithPackage.Title;
 }

@@ -92,13 +92,15 @@ internal sealed partial record Framework(
             ReadPackagesAsync
         );
 
+    /// <summary>The columns of the whole day.</summary>
+    public static IReadOnlyList<Framework> OfWholeDay { get; } = [.. All, WithPackage];
+
     public string Setup { get; private init; } = "usual";
 
     /// <summary>Whether its Redis client waits for a reply for longer than PostgreSQL is away.</summary>
     public bool WaitsForStore { get; init; } = true;
 
-    public static Framework Named(string name) =>
-        Assert.Single(All.Concat(WithLocks).Append(WithPackage), framework => framework.Name == name);
+    public static Framework Named(string name) => Assert.Single(OfWholeDay.Concat(WithLocks), one => one.Name == name);
 
     private static string Source(string file) => RepositoryRoot.Combine("tests", "EndToEnd", "GameDay", "Applications", file);
 

@@ -15,14 +15,15 @@ internal static class ResultTable
                 + $"The machine had {Environment.ProcessorCount} processors.",
             "A cell is: users logged out / failed pages.",
             "",
-            Row(["event", .. columns, "longest page", "logouts undone"]),
-            $"|{string.Concat(Enumerable.Repeat("---|", columns.Length + 3))}",
+            Row(["event", .. columns, "longest page", "logouts undone", "logouts lost"]),
+            $"|{string.Concat(Enumerable.Repeat("---|", columns.Length + 4))}",
             .. results.Select(result =>
                 Row([
                     result.Event.Title,
                     .. columns.Select(column => Cell(result, column)),
                     $"{result.Outcomes.Values.Max(outcome => outcome.LongestWait.TotalSeconds):F1} s",
                     $"{result.Outcomes.Values.Sum(outcome => outcome.UndoneLogouts)}",
+                    DescribeLostLogouts(result),
                 ])
             ),
             "",
@@ -35,6 +36,15 @@ internal static class ResultTable
     }
 
     private static string Row(string[] cells) => $"| {string.Join(" | ", cells)} |";
+
+    private static string DescribeLostLogouts(EventResult result) =>
+        string.Join(
+            ", ",
+            result
+                .Outcomes.Where(column => column.Value.LostLogouts > 0)
+                .Select(column => $"{column.Value.LostLogouts} of {column.Key}")
+                .DefaultIfEmpty("0")
+        );
 
     private static string Cell(EventResult result, string column) =>
         result.Outcomes.GetValueOrDefault(column) switch

@@ -40,7 +40,7 @@ public sealed class WholeDayTests
             StoreComesFirst = true,
             AlarmWait = TimeSpan.FromSeconds(20),
         };
-        await day.AddAsync(Option("APPLICATIONS")?.Split(',').Distinct().Select(Framework.Named) ?? Framework.All);
+        await day.AddAsync(Option("APPLICATIONS")?.Split(',').Distinct().Select(Framework.Named) ?? Framework.OfWholeDay);
         string[] versions = [.. await day.ReadVersionsAsync(), await ServerVersions.ReadAsync()];
 
         List<EventResult> results = [];

@@ -10,18 +10,23 @@ internal sealed class Crowd(Func<IUser> createUser, TimeSpan pause) : IAsyncDisp
     private const int Latecomers = 4;
     private const int IdleUsers = 4;
     private const int FormerUsers = 2;
+    private const int Leavers = 60;
 
     private readonly Accounts _accounts = new(createUser);
     private IUser[] _active = [];
     private IUser[] _late = [];
     private IUser[] _idle = [];
     private IUser[] _former = [];
+    private IUser[] _leavers = [];
+    private IUser[] _toldOfLogout = [];
     private Visit[] _visits = [];
     private Visit[] _lateVisits = [];
     private TimeSpan? _pageTimeout;
 
-    public async Task LogInAsync()
+    /// <param name="hasLeavers">Whether <see cref="KeepLoggingOutAsync"/> follows.</param>
+    public async Task LogInAsync(bool hasLeavers)
     {
+        _leavers = await RepeatAsync(hasLeavers ? Leavers : 0, _accounts.LogInAsync);
         _active = await RepeatAsync(ActiveUsers, _accounts.LogInAsync);
         _late = await RepeatAsync(Latecomers, _accounts.LogInAsync);
         _idle = await RepeatAsync(IdleUsers, _accounts.LogInAsync);
@@ -38,15 +43,8 @@ internal sealed class Crowd(Func<IUser> createUser, TimeSpan pause) : IAsyncDisp
     /// <summary>The event may have logged out all active users. These users then show whether a session can be read.</summary>
     public void AdmitLatecomers() => _lateVisits = Start(_late);
 
-    /// <summary>Adds a former user every few seconds.</summary>
-    public async Task KeepLoggingOutAsync(Task until)
-    {
-        while (!until.IsCompleted)
-        {
-            _former = [.. _former, await _accounts.LogInAndOutAsync()];
-            await Task.Delay(pause * 10, TimeProvider.System);
-        }
-    }
+    /// <summary>Every few seconds, a new user logs in and out, and a user from before the event logs out.</summary>
+    public Task KeepLoggingOutAsync(Task until) => Task.WhenAll(AddFormerUsersAsync(until), LetLeaversGoAsync(until));
 
     /// <summary>Waits until a login works again, and every user has loaded further pages.</summary>
     public async Task RecoverAsync()
@@ -76,6 +74,7 @@ internal sealed class Crowd(Func<IUser> createUser, TimeSpan pause) : IAsyncDisp
         )
         {
             LongestWait = _visits.Max(visit => visit.LongestWait),
+            LostLogouts = await CountLoggedInAsync(_toldOfLogout),
         };
     }
 
@@ -95,6 +94,30 @@ internal sealed class Crowd(Func<IUser> createUser, TimeSpan pause) : IAsyncDisp
         }
 
         return users;
+    }
+
+    private async Task AddFormerUsersAsync(Task until)
+    {
+        while (!until.IsCompleted)
+        {
+            _former = [.. _former, await _accounts.LogInAndOutAsync()];
+            await Task.Delay(pause * 10, TimeProvider.System);
+        }
+    }
+
+    /// <summary>They believe the page, and do not try their old cookie.</summary>
+    private async Task LetLeaversGoAsync(Task until)
+    {
+        foreach (var user in _leavers.TakeWhile(_ => !until.IsCompleted))
+        {
+            using var browser = user.Copy();
+            if (await Pages.TryAsync(browser.LogOutAsync) == Pages.Nobody)
+            {
+                _toldOfLogout = [.. _toldOfLogout, user];
+            }
+
+            await Task.WhenAny(until, Task.Delay(pause * 3, TimeProvider.System));
+        }
     }
 
     /// <summary>Spreads their pages evenly.</summary>

@@ -16,4 +16,7 @@ internal sealed record Outcome(
 {
     /// <summary>Of any page of an active user.</summary>
     public TimeSpan LongestWait { get; init; }
+
+    /// <summary>Users whose page confirmed a logout during the event, and whose old session id still works.</summary>
+    public int LostLogouts { get; init; }
 }
