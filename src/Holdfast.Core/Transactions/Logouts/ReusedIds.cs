@@ -2,49 +2,44 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Transactions.Logouts;
 
-/// <summary>Detects an application that reuses its session ids. Slow pages write after few final logouts, and new logins write after many. Thread-safe.</summary>
+/// <summary>Tells an application that reuses its session ids from slow pages: those follow few final logouts, and new logins follow many. Thread-safe.</summary>
+/// <remarks>It compares two counts of keys, and pairs none, because a logout and the next write often go to different instances.</remarks>
 internal sealed class ReusedIds
 {
-    private const int MaxLogouts = 200;
+    private const int MaxKeys = 200;
     private const int MinReused = 5;
     private const long WindowMs = 15 * TimeSpan.MillisecondsPerMinute;
 
-    /// <summary>The latest final logouts of this instance's clients, by a hash of their keys.</summary>
-    private readonly List<(int Key, long AtMs, bool IsReused)> _logouts = [];
+    private readonly Lock _lock = new();
+    private readonly List<Event> _logouts = [];
+    private readonly List<Event> _dropped = [];
 
-    public void NoteLogout(in SessionKey key, long nowMs)
-    {
-        var hash = key.GetHashCode();
-        lock (_logouts)
-        {
-            if (!_logouts.Exists(logout => logout.Key == hash))
-            {
-                _logouts.Add((hash, nowMs, IsReused: false));
-                _logouts.RemoveRange(0, Math.Max(0, _logouts.Count - MaxLogouts));
-            }
-        }
-    }
+    public void NoteLogout(in SessionKey key, long nowMs) => Note(_logouts, new(key.GetHashCode(), nowMs));
 
-    public void NoteDropped(in SessionKey key)
-    {
-        var hash = key.GetHashCode();
-        lock (_logouts)
-        {
-            if (_logouts.FindIndex(logout => logout.Key == hash) is >= 0 and var index)
-            {
-                _logouts[index] = _logouts[index] with { IsReused = true };
-            }
-        }
-    }
+    public void NoteDropped(in SessionKey key, long nowMs) => Note(_dropped, new(key.GetHashCode(), nowMs));
 
-    /// <summary>The share of recent logouts after which this instance has dropped a write; 0 for too few such logouts.</summary>
+    /// <summary>The keys with a dropped write, as a share of those with a logout; 0 while they are too few to tell.</summary>
     public double ReadShare(long nowMs)
     {
-        lock (_logouts)
+        lock (_lock)
         {
-            _logouts.RemoveAll(logout => nowMs - logout.AtMs > WindowMs);
-            var reused = _logouts.Count(logout => logout.IsReused);
-            return reused < MinReused ? 0 : (double)reused / _logouts.Count;
+            var fromMs = Math.Max(nowMs - WindowMs, Math.Max(CompleteFromMs(_logouts), CompleteFromMs(_dropped)));
+            var (logouts, reused) = (_logouts.Count(one => one.AtMs >= fromMs), _dropped.Count(one => one.AtMs >= fromMs));
+            return reused < MinReused ? 0 : (double)reused / Math.Max(logouts, reused);
+        }
+
+        static long CompleteFromMs(List<Event> events) => events.Count == MaxKeys ? events[0].AtMs : long.MinValue;
+    }
+
+    private void Note(List<Event> events, Event next)
+    {
+        lock (_lock)
+        {
+            events.RemoveAll(earlier => earlier.KeyHash == next.KeyHash);
+            events.Add(next);
+            events.RemoveRange(0, Math.Max(0, events.Count - MaxKeys));
         }
     }
+
+    private readonly record struct Event(int KeyHash, long AtMs);
 }

@@ -98,7 +98,7 @@ internal sealed class Tombstones
     {
         if (cause == TombstoneKind.Final)
         {
-            Reuse.NoteDropped(key);
+            Reuse.NoteDropped(key, _store.NowMs);
         }
 
         (cause == TombstoneKind.Final ? _afterFinal : _overtaken).Add(1);
