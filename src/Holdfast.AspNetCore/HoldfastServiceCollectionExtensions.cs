@@ -4,6 +4,7 @@ using Holdfast.AspNetCore.Session;
 using Holdfast.AspNetCore.Storage;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.AspNetCore.Session;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -34,10 +35,7 @@ public static class HoldfastServiceCollectionExtensions
         services.AddKeyedSingleton(options, (provider, _) => new CookieSetup(options, connection, provider));
         services.PostConfigure<AuthenticationOptions>(schemes => CookieSetup.ReplaceHandler(schemes, options));
         services.AddSingleton<IPostConfigureOptions<CookieAuthenticationOptions>>(SetupOf);
-        services.AddSingleton<IHostedService>(provider => new StartCheck(
-            SetupOf(provider).Store.Index.Connection,
-            LoginIndex.Prefix
-        ));
+        services.AddSingleton<IHostedService>(provider => SetupOf(provider).CreateStartCheck());
         services.AddScoped<CircuitHandler>(provider =>
             ActivatorUtilities.CreateInstance<TabWatch>(provider, SetupOf(provider).Store)
         );
@@ -68,7 +66,11 @@ public static class HoldfastServiceCollectionExtensions
         ArgumentException.ThrowIfNullOrWhiteSpace(connection);
         services.AddSession().AddHttpContextAccessor();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<Connection>(provider, connection));
-        services.AddSingleton<IHostedService>(provider => new StartCheck(provider.GetRequiredService<Connection>(), keyPrefix));
+        services.AddSingleton<IHostedService>(provider => new StartCheck(
+            provider.GetRequiredService<Connection>(),
+            keyPrefix,
+            provider.GetRequiredService<IOptions<SessionOptions>>().Value.IdleTimeout
+        ));
         return services.Replace(
             ServiceDescriptor.Singleton<ISessionStore>(provider =>
                 ActivatorUtilities.CreateInstance<SessionStore>(provider, keyPrefix)

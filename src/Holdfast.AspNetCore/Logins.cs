@@ -15,7 +15,7 @@ public sealed class Logins
     internal Logins(TicketStore store) => _store = store;
 
     /// <summary>The <see cref="Login.Id"/> of the user of a request or a circuit. Null if this scheme has not authenticated that user.</summary>
-    public string? IdOf(ClaimsPrincipal user) => _store.FindLogin(user)?.Id;
+    public string? IdOf(ClaimsPrincipal user) => _store.FindCookie(user)?.Login.Id;
 
     /// <summary>The live logins, with the last used one first.</summary>
     public async Task<IReadOnlyList<Login>> ListAsync(string userId, CancellationToken cancellationToken = default) =>
@@ -39,9 +39,13 @@ public sealed class Logins
         _store.Index.EndAllAsync(_store.Names.OwnerOf(userId), exceptId: null, _store.TakesOver);
 
     /// <summary>As <see cref="EndAllAsync"/>, but keeps the login of this request or circuit.</summary>
+    /// <remarks>A request whose response has not started also gets a new cookie. Its first use ends all copies of the present one.</remarks>
     /// <exception cref="ArgumentException">This scheme has not authenticated the user.</exception>
-    public Task EndOthersAsync(ClaimsPrincipal user) =>
-        _store.FindLogin(user) is { } own
-            ? _store.Index.EndAllAsync(own.Owner, own.Id, _store.TakesOver)
-            : throw new ArgumentException("This user has no login of this scheme.", nameof(user));
+    public async Task EndOthersAsync(ClaimsPrincipal user)
+    {
+        var own = _store.FindCookie(user)?.Login
+            ?? throw new ArgumentException("This user has no login of this scheme.", nameof(user));
+        await _store.Index.EndAllAsync(own.Owner, own.Id, _store.TakesOver);
+        await _store.ReplaceCookieAsync(own);
+    }
 }

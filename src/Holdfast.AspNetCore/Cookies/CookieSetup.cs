@@ -18,12 +18,15 @@ internal sealed class CookieSetup(LoginOptions login, string connection, IServic
     private readonly Connection _connection = new(connection, services.GetRequiredService<ILoggerFactory>());
 
     public TicketStore Store =>
-        services.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>().Get(Scheme).SessionStore as TicketStore
+        Cookies.SessionStore as TicketStore
         ?? throw new InvalidOperationException(
             $"Other code has replaced the SessionStore of the scheme '{Scheme}'. Call AddHoldfastLogins after that code."
         );
 
     private string Scheme => Choose(OptionsOf<AuthenticationOptions>(), login).Name;
+
+    private CookieAuthenticationOptions Cookies =>
+        services.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>().Get(Scheme);
 
     public static void ReplaceHandler(AuthenticationOptions schemes, LoginOptions login)
     {
@@ -59,6 +62,10 @@ internal sealed class CookieSetup(LoginOptions login, string connection, IServic
         options.TicketDataFormat = new KeyFormat(name, seals, options.TicketDataFormat);
         options.CookieManager = new CookieWriter(store, options.CookieManager);
     }
+
+    /// <summary>The end of all logins must outlast every old cookie, whose age the site may have chosen freely.</summary>
+    public StartCheck CreateStartCheck() =>
+        new(_connection, LoginIndex.Prefix, LoginIndex.TtlFor(Store.TakesOver ? TimeSpan.MaxValue : Cookies.ExpireTimeSpan));
 
     public void Dispose() => _connection.Dispose();
 

@@ -16,12 +16,22 @@ internal sealed class LoginHandler(
 {
     private TicketStore Store => (TicketStore)Options.SessionStore!;
 
+    /// <summary>Sends the cookie of the last save as a renewal would. A sign-in would also raise the site's events, and could redirect.</summary>
+    public void SendCookie(AuthenticationProperties properties)
+    {
+        var cookie = Options.Cookie.Build(Context);
+        cookie.Expires = properties.IsPersistent ? properties.ExpiresUtc : null;
+        Options.CookieManager.AppendResponseCookie(Context, Options.Cookie.Name!, value: null, cookie);
+        Response.Headers.CacheControl = "no-cache,no-store";
+    }
+
     protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
     {
+        Store.VisitOf(Context).Handler = this;
         var result = await base.HandleAuthenticateAsync();
         if (result.Succeeded && Store.VisitOf(Context).Key is { } key)
         {
-            Store.Names.WriteLabel(result.Principal, key.Address); // only now, because Identity may have replaced the user
+            Store.Names.WriteLabel(result.Principal, key.Name); // only now, because Identity may have replaced the user
         }
 
         return result;

@@ -9,7 +9,7 @@ internal sealed class LoginKey(LoginAddress address, string secret)
 {
     public LoginAddress Address => address;
 
-    public string SecretHash => Hash(secret);
+    public CookieName Name => new(address, Hash(secret));
 
     /// <param name="owner">Null for a user without an id. That login has an index of its own.</param>
     public static LoginKey Of(string? owner, string secret) => new(new(owner ?? Hash(secret), Hash(secret)), secret);

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Components.Server.Circuits;
 
 namespace Holdfast.AspNetCore.Cookies;
 
-/// <summary>Makes the user of a Blazor Server tab anonymous when the login has ended. Such a tab sends no further cookie.</summary>
+/// <summary>Makes the user of a Blazor Server tab anonymous when its login has ended, or its cookie was replaced. Such a tab sends no further cookie.</summary>
 internal sealed class TabWatch(TicketStore store, AuthenticationStateProvider states) : CircuitHandler, IDisposable
 {
     private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(10), store.Index.Time);
@@ -20,9 +20,9 @@ internal sealed class TabWatch(TicketStore store, AuthenticationStateProvider st
     public override async Task OnConnectionUpAsync(Circuit circuit, CancellationToken cancellationToken)
     {
         var user = (await states.GetAuthenticationStateAsync()).User;
-        if (store.Names.ReadLabel(user) is null && store.FindLogin(user) is { } login)
+        if (store.Names.ReadLabel(user) is null && store.FindCookie(user) is { } cookie)
         {
-            store.Names.WriteLabel(user, login);
+            store.Names.WriteLabel(user, cookie);
         }
     }
 
@@ -45,25 +45,27 @@ internal sealed class TabWatch(TicketStore store, AuthenticationStateProvider st
 
     private async Task CheckAsync()
     {
-        if (await FindLoginAsync() is not { } login)
+        if (await FindCookieAsync() is not { } cookie)
         {
             return;
         }
 
-        if (await store.Index.FindAsync(login, CancellationToken.None) is { } record)
+        if (
+            await store.Index.FindAsync(cookie.Login, CancellationToken.None) is { } record
+            && record.TicketOf(cookie.SecretHash) is not null
+        )
         {
-            store.Index.NoteUse(login, record, isTab: true);
+            await store.Index.NoteUseAsync(cookie, record, isTab: true);
         }
         else if (states is not IHostEnvironmentAuthenticationStateProvider host)
         {
             store.Index.Connection.Logger.TabNotEnded();
         }
-        else if (await FindLoginAsync() == login) // the tab may have reconnected with a new login
+        else if (await FindCookieAsync() == cookie) // the tab may have reconnected with a new login
         {
             host.SetAuthenticationState(Task.FromResult(new AuthenticationState(new(new ClaimsIdentity()))));
         }
     }
 
-    private async Task<LoginAddress?> FindLoginAsync() =>
-        store.Names.ReadLabel((await states.GetAuthenticationStateAsync()).User);
+    private async Task<CookieName?> FindCookieAsync() => store.Names.ReadLabel((await states.GetAuthenticationStateAsync()).User);
 }

@@ -29,9 +29,9 @@ internal sealed class TicketStore(
     public Visit VisitOf(HttpContext context) => (Visit)(context.Items[this] ??= new Visit());
 
     /// <summary>The request knows best, because a new login or a transformation of claims leaves the user without the right label.</summary>
-    public LoginAddress? FindLogin(ClaimsPrincipal user) =>
-        requests.HttpContext?.Items[this] is Visit { Key.Address: var login } && login.Owner == names.OwnerOf(user)
-            ? login
+    public CookieName? FindCookie(ClaimsPrincipal user) =>
+        requests.HttpContext?.Items[this] is Visit { Key.Name: var cookie } && cookie.Login.Owner == names.OwnerOf(user)
+            ? cookie
             : names.ReadLabel(user);
 
     public async Task<AuthenticationTicket?> RetrieveAsync(
@@ -56,13 +56,13 @@ internal sealed class TicketStore(
             ?? await TakeOverAsync(login, oldTicket, httpContext);
         var visit = VisitOf(httpContext);
         visit.Address = login.Address;
-        if (record is null || seals.OpenTicket(record.Ticket, login) is not { } ticket)
+        if (record?.TicketOf(login.Name.SecretHash) is not { } stored || seals.OpenTicket(stored, login) is not { } ticket)
         {
             return null;
         }
 
-        index.NoteUse(login.Address, record, isTab: false);
-        visit.Key = login;
+        await index.NoteUseAsync(login.Name, record, isTab: false);
+        (visit.Key, visit.SealedTicket) = (login, stored);
         visit.Remember(ticket);
         return ticket;
     }
@@ -85,18 +85,30 @@ internal sealed class TicketStore(
     )
     {
         var visit = VisitOf(httpContext);
-        try
-        {
-            visit.Saved = await (
-                visit.Key is { } login && (!visit.IsSigningIn || Continues(visit, ticket))
-                    ? TryRenewAsync(login, ticket, changesSecret: visit.IsSigningIn && !visit.HasClaimsOf(ticket))
-                    : TryBeginAsync(visit, ticket, httpContext)
+        await (visit.IsSigningIn ? SaveAsync() : index.Connection.RenewOrWarnAsync(SaveAsync));
+
+        async Task SaveAsync() =>
+            visit.NoteSave(
+                await (
+                    visit.Key is { } login && (!visit.IsSigningIn || Continues(visit, ticket))
+                        ? TryRenewAsync(login, ticket, changesSecret: visit.IsSigningIn && !visit.HasClaimsOf(ticket))
+                        : TryBeginAsync(visit, ticket, httpContext)
+                )
             );
-            visit.Key = visit.Saved ?? visit.Key;
-        }
-        catch (Exception failure) when (!visit.IsSigningIn && Connection.IsFailure(failure))
+    }
+
+    /// <summary>Gives the browser of this request a new cookie, so that the copies of its present one end. A circuit cannot set a cookie.</summary>
+    public async Task ReplaceCookieAsync(LoginAddress login)
+    {
+        if (
+            requests.HttpContext is { Response.HasStarted: false } context
+            && context.Items[this] is Visit { Key: { } key, SealedTicket: { } stored, Handler: { } handler } visit
+            && key.Address == login
+            && seals.OpenTicket(stored, key) is { } ticket // as it was before any transformation of its claims
+        )
         {
-            index.Connection.Logger.NotRenewed(failure); // the page is complete, and its login is still valid
+            visit.NoteSave(await TryRenewAsync(key, ticket, changesSecret: true));
+            handler.SendCookie(ticket.Properties);
         }
     }
 
@@ -131,20 +143,14 @@ internal sealed class TicketStore(
 
     /// <summary>Whether a sign-in only updates the request's login, as Identity's <c>RefreshSignInAsync</c> does.</summary>
     private bool Continues(Visit visit, AuthenticationTicket ticket) =>
-        (visit.HasPropertiesOf(ticket) || names.ReadLabel(ticket.Principal) == visit.Address)
+        (visit.HasPropertiesOf(ticket) || names.ReadLabel(ticket.Principal)?.Login == visit.Address)
         && (names.OwnerOf(ticket.Principal) is not { } owner || owner == visit.Address?.Owner);
 
     /// <param name="changesSecret">True for changed claims. Otherwise a thief's cookie would get the security stamp of a new password.</param>
     private async Task<LoginKey?> TryRenewAsync(LoginKey known, AuthenticationTicket ticket, bool changesSecret)
     {
         var next = changesSecret ? new(known.Address, LoginKey.NewSecret()) : known;
-        var isLive = await index.TryRenewAsync(
-            known.Address,
-            ExpiryOf(ticket, Now),
-            (known.SecretHash, next.SecretHash),
-            seals.SealTicket(ticket, next)
-        );
-        return isLive ? next : null;
+        return await index.TryRenewAsync(known.Name, ExpiryOf(ticket, Now), seals.SealTicket(ticket, next)) ? next : null;
     }
 
     /// <summary>The request's earlier login ends, because its browser forgets that cookie and could never log it out.</summary>
@@ -185,8 +191,7 @@ internal sealed class TicketStore(
             Now,
             Now,
             seals.SealBrowser(context.Request.Headers.UserAgent.ToString()),
-            login.SecretHash,
-            seals.SealTicket(ticket, login)
+            [seals.SealTicket(ticket, login)]
         );
 
     private static DateTimeOffset ExpiryOf(AuthenticationTicket ticket, DateTimeOffset issued) =>

@@ -21,16 +21,18 @@ internal sealed class UserNames(string? site, string scheme, string userIdClaim)
             : null;
 
     /// <summary>A label reaches Blazor's circuits with the user. A claim would too, but can invalidate antiforgery tokens.</summary>
-    public void WriteLabel(ClaimsPrincipal user, LoginAddress login) =>
-        user.Identities.FirstOrDefault()?.Label = $"{LabelStart} {login.Owner} {login.Id} {scheme}";
+    public void WriteLabel(ClaimsPrincipal user, CookieName cookie) =>
+        user
+            .Identities.FirstOrDefault()
+            ?.Label = $"{LabelStart} {cookie.Login.Owner} {cookie.Login.Id} {cookie.SecretHash} {scheme}";
 
-    public LoginAddress? ReadLabel(ClaimsPrincipal user)
+    public CookieName? ReadLabel(ClaimsPrincipal user)
     {
         foreach (var identity in user.Identities)
         {
-            if (identity.Label?.Split(' ', 4) is [LabelStart, var owner, var id, var name] && name == scheme)
+            if (identity.Label?.Split(' ', 5) is [LabelStart, var owner, var id, var secretHash, var name] && name == scheme)
             {
-                return new(owner, id);
+                return new(new(owner, id), secretHash);
             }
         }
 

@@ -18,9 +18,17 @@ internal sealed class Visit
     public LoginKey? Key { get; set; }
 
     /// <summary>The key of the last save; null if that was refused.</summary>
-    public LoginKey? Saved { get; set; }
+    public LoginKey? Saved { get; private set; }
+
+    /// <summary>As the request has read it. It opens only with the key of the request's own cookie.</summary>
+    public string? SealedTicket { get; set; }
+
+    public LoginHandler? Handler { get; set; }
 
     public bool IsSigningIn { get; set; }
+
+    /// <param name="key">Null if the save was refused.</param>
+    public void NoteSave(LoginKey? key) => (Saved, Key) = (key, key ?? Key);
 
     /// <summary>Copies the claims, because a site can change them in place.</summary>
     public void Remember(AuthenticationTicket ticket) =>

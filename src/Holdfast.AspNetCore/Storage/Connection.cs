@@ -49,6 +49,19 @@ internal sealed class Connection : IDisposable
     public async Task<long> RunAsync(string script, RedisKey key, params RedisValue[] arguments) =>
         (long)await WriteAsync(redis => redis.ScriptEvaluateAsync(script, [key], arguments));
 
+    /// <summary>A renewal that fails leaves its login valid, so it must not fail the page.</summary>
+    public async Task RenewOrWarnAsync(Func<Task> renew)
+    {
+        try
+        {
+            await renew();
+        }
+        catch (Exception failure) when (IsFailure(failure))
+        {
+            Logger.NotRenewed(failure);
+        }
+    }
+
     /// <summary>Starts a renewal that no page waits for. While writes are held up, a later page makes up for a skipped one.</summary>
     public void RenewInBackground(string name, Func<Task> renew)
     {
@@ -77,11 +90,7 @@ internal sealed class Connection : IDisposable
     {
         try
         {
-            await renew();
-        }
-        catch (Exception failure) when (IsFailure(failure))
-        {
-            Logger.NotRenewed(failure);
+            await RenewOrWarnAsync(renew);
         }
         finally
         {

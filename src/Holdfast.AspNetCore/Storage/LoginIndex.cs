@@ -14,8 +14,8 @@ internal sealed class LoginIndex(Connection connection, TimeProvider time)
 
     private const string LoginField = "login:";
 
-    /// <summary>The longest life of a cookie in a browser.</summary>
-    public static readonly TimeSpan MaxCookieAge = TimeSpan.FromDays(400);
+    /// <summary>Browsers keep a cookie for at most 400 days, and <c>limits.max_ttl</c> often has that value too.</summary>
+    public static readonly TimeSpan MaxCookieAge = TimeSpan.FromDays(399);
 
     /// <summary>Longer than a lost command can be under way, and than the clocks of two web servers differ.</summary>
     private static readonly TimeSpan s_margin = TimeSpan.FromMinutes(10);
@@ -27,6 +27,9 @@ internal sealed class LoginIndex(Connection connection, TimeProvider time)
     public TimeProvider Time => time;
 
     private DateTimeOffset Now => time.GetUtcNow();
+
+    /// <summary>The TTL that a hash can get for a cookie of this age.</summary>
+    public static TimeSpan TtlFor(TimeSpan cookieAge) => (cookieAge < MaxCookieAge ? cookieAge : MaxCookieAge) + (2 * s_margin);
 
     /// <summary>Returns null if the login has ended.</summary>
     public async Task<LoginRecord?> FindAsync(LoginAddress login, CancellationToken cancellationToken)
@@ -52,32 +55,33 @@ internal sealed class LoginIndex(Connection connection, TimeProvider time)
     public Task<bool> TryTakeOverAsync(string owner, LoginRecord record) =>
         TryAddAsync(owner, record, "old:", markedUntil: record.Expires);
 
-    /// <summary>Returns false if the login has ended, or another request has changed its secret.</summary>
-    public async Task<bool> TryRenewAsync(
-        LoginAddress login,
-        DateTimeOffset expires,
-        (string Known, string Next) secretHash,
-        string ticket
-    ) =>
+    /// <summary>Returns false if the login has ended, or a later cookie has replaced the used one.</summary>
+    /// <param name="ticket">That of the used cookie, or of a new one.</param>
+    public async Task<bool> TryRenewAsync(CookieName used, DateTimeOffset expires, StoredTicket ticket) =>
         await RunAsync(
             LoginScripts.Renew,
-            login.Owner,
-            LoginField + login.Id,
+            used.Login.Owner,
+            LoginField + used.Login.Id,
             expires.ToUnixTimeMilliseconds(),
-            secretHash.Known,
-            secretHash.Next,
-            ticket
+            used.SecretHash,
+            ticket.SecretHash,
+            ticket.Sealed
         ) == 1;
 
+    /// <summary>Only the first use of a new cookie waits for its write, which ends the earlier cookies of the login.</summary>
     /// <param name="isTab">A Blazor tab outlives its ticket. Its login must stay listed, so that it can still be ended.</param>
-    public void NoteUse(LoginAddress login, LoginRecord record, bool isTab)
+    public async Task NoteUseAsync(CookieName cookie, LoginRecord record, bool isTab)
     {
-        if (Now - record.LastUsed >= s_lastUseStep || (isTab && record.Expires - Now < s_margin / 2))
+        if (record.Tickets[0].SecretHash != cookie.SecretHash)
         {
-            connection.RenewInBackground(login.Id, () =>
-                TryRenewAsync(login, isTab ? Now + s_margin : Now, (record.SecretHash, record.SecretHash), ticket: "")
-            );
+            await connection.RenewOrWarnAsync(WriteAsync);
         }
+        else if (Now - record.LastUsed >= s_lastUseStep || (isTab && record.Expires - Now < s_margin / 2))
+        {
+            connection.RenewInBackground(cookie.Login.Id, WriteAsync);
+        }
+
+        Task WriteAsync() => TryRenewAsync(cookie, isTab ? Now + s_margin : Now, new(SecretHash: "", Sealed: ""));
     }
 
     public Task EndAsync(LoginAddress login) =>

@@ -37,19 +37,36 @@ internal static class LoginScripts
             return ended
             """;
 
-    /// <summary>Returns 0 if the login has ended, or has another secret. An empty ticket keeps the stored one.</summary>
+    /// <summary>
+    /// Stores a ticket for the used cookie, or for a new one. Without a ticket, it only notes the use, and a new cookie then replaces all others.
+    /// Returns 0 if the login has ended, or the used cookie was replaced.
+    /// </summary>
     public const string Renew =
         Common
         + """
-            local name, expires, knownSecret, secret, ticket = ARGV[2], ARGV[3], ARGV[4], ARGV[5], ARGV[6]
+            local name, expires, used, secret, ticket = ARGV[2], ARGV[3], ARGV[4], ARGV[5], ARGV[6]
+            local maxCookies = 4
             local record = redis.call('HGET', key, name)
             if not record then return 0 end
 
-            local oldExpires, fixed, storedSecret, ticketAt = string.match(record, '^(%d+) %d+ (%S+ %S+) (%S+) ()')
+            local oldExpires, fixed, rest = string.match(record, '^(%d+) %d+ (%S+ %S+) ()')
             if tonumber(oldExpires) > tonumber(expires) then expires = oldExpires end
-            if storedSecret ~= knownSecret and storedSecret ~= secret then return 0 end
-            if ticket == '' then ticket = string.sub(record, ticketAt) end
-            put(name, table.concat({expires, ARGV[1], fixed, secret, ticket}, ' '))
+            local secrets, tickets = {}, {}
+            for stored, sealed in string.gmatch(string.sub(record, rest), '(%S+) (%S+)') do
+              secrets[#secrets + 1], tickets[stored] = stored, sealed
+            end
+
+            if not tickets[used] then return 0 end
+            if ticket == '' and secrets[1] ~= used then secrets = {used} end
+            if ticket ~= '' then
+              if not tickets[secret] then secrets[#secrets + 1] = secret end
+              if #secrets > maxCookies then table.remove(secrets, 2) end
+              tickets[secret] = ticket
+            end
+
+            local parts = {expires, ARGV[1], fixed}
+            for _, kept in ipairs(secrets) do parts[#parts + 1] = kept .. ' ' .. tickets[kept] end
+            put(name, table.concat(parts, ' '))
             return 1
             """;
 

@@ -5,12 +5,15 @@ using StackExchange.Redis;
 namespace Holdfast.AspNetCore.Storage;
 
 /// <summary>Stops the start if Holdfast refuses what the package needs. An outage only causes a warning.</summary>
-internal sealed class StartCheck(Connection connection, string prefix) : IHostedService
+/// <param name="ttl">The longest that the package will ask for.</param>
+internal sealed class StartCheck(Connection connection, string prefix, TimeSpan ttl) : IHostedService
 {
     private const string Trial = """
         redis.call('HSET', KEYS[1], 'a', redis.call('HLEN', KEYS[1]), 'b', '')
         redis.call('HDEL', KEYS[1], 'b')
-        return redis.call('PEXPIRE', KEYS[1], 1000)
+        local longest = redis.pcall('PEXPIRE', KEYS[1], ARGV[1])
+        redis.call('PEXPIRE', KEYS[1], 1000)
+        return longest
         """;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
@@ -20,12 +23,23 @@ internal sealed class StartCheck(Connection connection, string prefix) : IHosted
         try
         {
             await connection
-                .RunAsync(Trial, $"{prefix}{RandomNumberGenerator.GetHexString(32, lowercase: true)}")
+                .RunAsync(
+                    Trial,
+                    $"{prefix}{RandomNumberGenerator.GetHexString(32, lowercase: true)}",
+                    (long)ttl.TotalMilliseconds
+                )
                 .WaitAsync(s_timeout, TimeProvider.System, cancellationToken);
         }
         catch (Exception failure) when (Connection.IsOutage(failure) || Connection.IsDiskFull(failure))
         {
             connection.Logger.NotChecked(failure);
+        }
+        catch (RedisServerException refusal) when (refusal.Message.Contains("max_ttl", StringComparison.Ordinal))
+        {
+            throw new InvalidOperationException(
+                $"The keys '{prefix}*' need a TTL of up to {Math.Ceiling(ttl.TotalDays)} days. Raise limits.max_ttl of Holdfast, or remove it.",
+                refusal
+            );
         }
         catch (RedisServerException refusal)
         {

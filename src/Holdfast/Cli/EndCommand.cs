@@ -133,7 +133,7 @@ internal static partial class EndCommand
                 : $"could not read {ListingFindings.Keys(total.Unreadable)}: damaged, or too large for limits.max_buffered_bytes.",
             total.Matched > 0 ? null
             : request.IsSearch
-                ? "nothing matches. Check the text, and that the application neither encrypts nor compresses its sessions."
+                ? "nothing matches. Check the prefix, the text, and that the application neither encrypts nor compresses its sessions."
             : "no live session has this key. Give only the session's cookie, add --key-prefix, or see 'holdfast sessions why'.",
         ];
         return string.Join('\n', gaps.OfType<string>()) is [_, ..] problem

@@ -76,7 +76,7 @@ public abstract class PackageContract : IAsyncLifetime
         Assert.Equal("nobody ada", await Site.WhoAsync(first, second));
 
         var (_, stamped) = await Site.VisitAsync(second, Refresh(new Claim("stamp", "2")));
-        Assert.Equal("nobody ada", await Site.WhoAsync(second, stamped));
+        Assert.Equal(("ada", "nobody"), (await Site.WhoAsync(stamped), await Site.WhoAsync(second)));
 
         var (_, other) = await Site.VisitAsync(stamped, context => context.SignInAsync(Site.User("bob")));
         Assert.Equal("nobody bob", await Site.WhoAsync(stamped, other));
@@ -92,12 +92,32 @@ public abstract class PackageContract : IAsyncLifetime
         var before = await Site.LogInAsync("ada");
         var finish = await Site.BeginSlowPageAsync(before, Refresh());
         var (_, after) = await Site.VisitAsync(before, Refresh(new Claim("stamp", "2")));
-        await finish();
+        Assert.Equal("ada", await Site.WhoAsync(after));
+        Assert.Null((await finish()).Cookie);
         Assert.Equal("nobody ada", await Site.WhoAsync(before, after));
 
         await Site.LogOutAsync(before);
 
         Assert.Equal("nobody", await Site.WhoAsync(after));
+    }
+
+    [Fact]
+    public async Task A_browser_that_misses_new_cookies_stays_logged_in_with_its_earlier_claims()
+    {
+        var before = await Site.LogInAsync("ada");
+        List<string?> clicks = [];
+        foreach (var stamp in Enumerable.Range(2, 5))
+        {
+            clicks.Add((await Site.VisitAsync(before, Refresh(new Claim("stamp", $"{stamp}")))).Cookie);
+        }
+
+        Assert.Equal(("ada", null), await Site.VisitAsync(before, HasStamp(null)));
+        Assert.Equal(("ada", null), await Site.VisitAsync(clicks[3], HasStamp("5")));
+        Assert.Equal("nobody nobody nobody nobody ada nobody", await Site.WhoAsync([before, .. clicks]));
+        Assert.Single(await Site.Logins.ListAsync("ada"));
+
+        static RequestDelegate HasStamp(string? stamp) =>
+            context => Task.Run(() => Assert.Equal(stamp, context.User.FindFirstValue("stamp")));
     }
 
     [Fact]
@@ -115,8 +135,10 @@ public abstract class PackageContract : IAsyncLifetime
         await Site.Logins.EndAsync("170", logins[1].Id);
         await Site.Logins.EndAsync("17", logins[0].Id);
         Assert.Equal("nobody 17 17 170", await Site.WhoAsync(cookies));
-        await Site.VisitAsync(cookies[1], context => Site.Logins.EndOthersAsync(Site.User("17")));
+        var copy = cookies[1];
+        (_, cookies[1]) = await Site.VisitAsync(copy, context => Site.Logins.EndOthersAsync(Site.User("17")));
         Assert.Equal("nobody 17 nobody 170", await Site.WhoAsync(cookies));
+        Assert.Equal("nobody", await Site.WhoAsync(copy));
         await Site.Logins.EndAllAsync("17");
         Assert.Equal("nobody nobody nobody 170", await Site.WhoAsync(cookies));
     }
@@ -181,6 +203,19 @@ public abstract class PackageContract : IAsyncLifetime
         Assert.Equal(("ada", "bob"), ((await finishSecond()).User, await Site.WhoAsync(cookie)));
     }
 
+    [Fact]
+    public async Task No_slow_page_saves_into_a_session_that_has_ended_and_begun_again()
+    {
+        var (_, cookie) = await Site.VisitAsync(null, SetUser("ada"));
+        var finish = await Site.BeginSlowPageAsync(cookie, SetUser("ada"));
+        Assert.Equal(":1\r\n", await Store.AskAsync(0, "DEL", $"shop:{Site.SessionKeyOf(cookie!)}"));
+        await Site.VisitAsync(cookie, context => Task.Run(() => context.Session.SetString("cart", "empty")));
+
+        await finish();
+
+        Assert.Equal("nobody", await Site.WhoAsync(cookie));
+    }
+
     private protected static RequestDelegate SetUser(string name) =>
         context => Task.Run(() => context.Session.SetString("user", name));
 
@@ -188,6 +223,6 @@ public abstract class PackageContract : IAsyncLifetime
         Site.StartAsync(services => services.AddHoldfastLogins(Address + options).AddHoldfastSession(Address + options, "shop:"));
 
     /// <summary>As Identity's <c>RefreshSignInAsync</c>.</summary>
-    private static RequestDelegate Refresh(params Claim[] claims) =>
+    private protected static RequestDelegate Refresh(params Claim[] claims) =>
         async context => await context.SignInAsync(Site.User("ada", claims), (await context.AuthenticateAsync()).Properties);
 }

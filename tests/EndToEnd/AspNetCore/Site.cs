@@ -21,7 +21,9 @@ internal sealed class Site : IAsyncDisposable
 
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
-    public Logins Logins => _app!.Services.GetRequiredService<Logins>();
+    public IServiceProvider Services => _app!.Services;
+
+    public Logins Logins => Services.GetRequiredService<Logins>();
 
     public static ClaimsPrincipal User(string name, params Claim[] more) =>
         new(new ClaimsIdentity([new(ClaimTypes.Name, name), .. more], "password"));
@@ -89,6 +91,14 @@ internal sealed class Site : IAsyncDisposable
     /// <summary>The user of each cookie, with spaces between them.</summary>
     public async Task<string> WhoAsync(params string?[] cookies) =>
         string.Join(' ', (await Task.WhenAll(cookies.Select(cookie => VisitAsync(cookie)))).Select(page => page.User));
+
+    /// <summary>Decrypts the cookie as the session's middleware does.</summary>
+    public string SessionKeyOf(string cookie)
+    {
+        var text = Uri.UnescapeDataString(cookie.Split('=', 2)[1]);
+        var bytes = Convert.FromBase64String(text.PadRight((text.Length + 3) / 4 * 4, '='));
+        return System.Text.Encoding.UTF8.GetString(Services.GetDataProtector("SessionMiddleware").Unprotect(bytes));
+    }
 
     public async ValueTask DisposeAsync()
     {
