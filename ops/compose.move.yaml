@@ -3,6 +3,7 @@
 #
 #   1. Put the password of Redis into .env as REDIS_PASSWORD, if it has one. Give the service below the networks of Redis.
 #      If Redis has another name or port, change redis://redis:6379 below and in step 2.
+#      Copy other flags or the redis.conf of Redis into the command below, above all for key events, databases and TLS.
 #   2. Read what this prints. Job queues and caches must stay on a Redis of their own.
 #        docker compose run --rm holdfast move check redis://redis:6379
 #   3. docker compose up --detach --wait holdfast

@@ -13,7 +13,7 @@ static const char *const folders[] = {
     "/data", "/backups", "/secrets", "/bitnami", "/bitnami/redis", "/bitnami/redis/data", "/bitnami/valkey", "/bitnami/valkey/data", NULL,
 };
 
-static const char *const harmless_names[] = {".", "..", "lost+found", "redis.conf", "valkey.conf", NULL};
+static const char *const harmless_names[] = {".", "..", "lost+found", "redis.conf", "valkey.conf", ".gitkeep", ".gitignore", NULL};
 
 static bool is_new(DIR *folder)
 {

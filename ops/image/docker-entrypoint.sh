@@ -2,6 +2,9 @@
 # Takes the arguments of holdfast, or those of the image of Redis. Compose files call that image's script by this name.
 /usr/lib/holdfast/claim-volumes
 
+# The shell of redis:alpine.
+case ${1:-} in ash | */ash) shift && set -- sh "$@" ;; esac
+
 case ${1:-} in
   --help | -h | '-?' | --version) ;;
   -*) exec /usr/local/bin/redis-server "$@" ;;

@@ -52,6 +52,9 @@ internal sealed class RedisTranslation
         }
     }
 
+    /// <summary>Where Redis would keep its data without a <c>dir</c>. Null to keep Holdfast's default.</summary>
+    public string? WorkingFolder { get; init; }
+
     public List<(string Option, string Path, string Text)> Settings { get; } = [];
 
     public List<string> Errors { get; }
@@ -70,6 +73,11 @@ internal sealed class RedisTranslation
         SetDefault("shutdown.drain", () => options.Shutdown.Drain = TimeSpan.Zero); // no balancer asks /readyz
         SetDefault("redis.listen_port", () => redis.ListenPort = Has("port", "0") ? null : RedisOptions.UsualPort);
         SetDefault("redis.listen_address", () => redis.ListenAddress = "::");
+        if (WorkingFolder is not null)
+        {
+            SetDefault("storage.embedded.path", () => options.Storage.Embedded.Path = WorkingFolder);
+        }
+
         if (_isProtected && !options.RequiresLogin && !Hosts.AreLoopback(redis.ListenAddress))
         {
             redis.ListenAddress = "localhost";

@@ -316,7 +316,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     private static string Sentence(string what, string? remedy) => remedy is null ? what : $"{what.TrimEnd('.')}. {remedy}";
 
-    private static bool IsIgnored(string entry) => Ignored.Contains(System.IO.Path.GetFileName(entry)) || RedisFiles.IsConfiguration(entry);
+    private static bool IsIgnored(string entry) => Ignored.Contains(System.IO.Path.GetFileName(entry)) || RedisFiles.IsOfSite(entry);
 
     /// <summary>Creates and locks the folder.</summary>
     /// <param name="check">Throws if the folder cannot be used. Called again after the lock, because another process may have used the folder before.</param>

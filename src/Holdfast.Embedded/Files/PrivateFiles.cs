@@ -27,6 +27,6 @@ public static class PrivateFiles
             .Count(system.Restrict);
         return (restricted, system.IsAnyReadableByAll(folder, Directory.GetFiles(folder, "*", everything).Where(IsOurs)));
 
-        static bool IsOurs(string entry) => !RedisFiles.IsConfiguration(entry);
+        static bool IsOurs(string entry) => !RedisFiles.IsOfSite(entry);
     }
 }

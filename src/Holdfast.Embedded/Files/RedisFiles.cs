@@ -17,6 +17,7 @@ internal static class RedisFiles
     public static bool IsData(string entry) =>
         Path.GetExtension(entry) is ".rdb" or ".aof" || Path.GetFileName(entry) == "appendonlydir";
 
-    /// <summary>Containers mount it into the data folder, which is the working folder of Redis.</summary>
-    public static bool IsConfiguration(string entry) => Path.GetFileName(entry) is "redis.conf" or "valkey.conf";
+    /// <summary>A site keeps these in the folder that it mounts for Redis.</summary>
+    public static bool IsOfSite(string entry) =>
+        Path.GetFileName(entry) is "redis.conf" or "valkey.conf" or ".gitkeep" or ".gitignore";
 }

@@ -20,7 +20,9 @@ internal static class RedisServerArguments
             .Distinct()
             .ToList();
         var hasFile = unmatched.Any(argument => argument.EndsWith(".conf", StringComparison.Ordinal));
-        var hasProgram = unmatched.Any(argument => Path.GetFileName(argument) is "redis-server" or "valkey-server");
+        var hasProgram = unmatched
+            .SelectMany(argument => argument.Split()) // the script of a shell is one argument
+            .Any(word => Path.GetFileName(word) is "redis-server" or "valkey-server" or "--requirepass");
 
         // Holdfast has --port too, for HTTP.
         if (flags is [] or ["port"] && !hasFile && !hasProgram)

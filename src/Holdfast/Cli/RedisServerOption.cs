@@ -48,5 +48,9 @@ internal static class RedisServerOption
                 ),
                 isContainer
             )
+            {
+                // A service with its own working_dir has its volume there. In /data, its sessions would end with the container.
+                WorkingFolder = isContainer && Environment.CurrentDirectory is not ("/" or "/data") and var own ? own : null,
+            }
             : null;
 }
