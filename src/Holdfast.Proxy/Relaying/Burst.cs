@@ -37,9 +37,10 @@ internal sealed class Burst
         }
     }
 
-    /// <summary>Whether all pending commands are plain deletes.</summary>
+    /// <summary>Whether commands are pending, and all of them are plain deletes.</summary>
     public bool OnlyDeletes =>
-        _requests.FindIndex(_answered, static request => request is not { Name.Length: > 0, Operation: Operation.Delete }) < 0;
+        !IsEmpty
+        && _requests.FindIndex(_answered, static request => request is not { Name.Length: > 0, Operation: Operation.Delete }) < 0;
 
     /// <summary>Whether this burst or an earlier one has had a command about subscriptions.</summary>
     public bool UsesSubscriptions { get; private set; }

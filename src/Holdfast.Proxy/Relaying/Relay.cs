@@ -329,6 +329,7 @@ internal sealed class Relay : IDisposable
     {
         _ages.NoteAnswered(_burst.First, answeredBy?.Name);
         _burst.Advance();
+        _context.Connection.NoteProgress();
         _context.Attempts.Forget();
     }
 

@@ -35,6 +35,7 @@ internal sealed class ClientConnection : IDisposable
     private readonly Receiver _receiver;
     private volatile ConnectionState _state;
     private volatile bool _runsOnlyLogouts;
+    private bool _handlerHasAllInput;
     private Task _receiving = Task.CompletedTask;
     private Task _pushing = Task.CompletedTask;
     private ITimer? _login;
@@ -146,7 +147,14 @@ internal sealed class ClientConnection : IDisposable
 
     /// <summary>Call this before the handler runs.</summary>
     /// <param name="hasAllInput">Whether the handler has got all that the loop has taken from the backlog.</param>
-    public void NoteRun(bool hasAllInput) => _runsOnlyLogouts = hasAllInput && Handler!.OnlyLogsOut;
+    public void NoteRun(bool hasAllInput)
+    {
+        _handlerHasAllInput = hasAllInput;
+        NoteProgress();
+    }
+
+    /// <summary>A handler calls this if it answers some commands, and then waits for others within the same run.</summary>
+    public void NoteProgress() => _runsOnlyLogouts = _handlerHasAllInput && Handler!.OnlyLogsOut;
 
     /// <summary>Sets the idle timeout; zero for none. A command that has arrived by then still gets its reply.</summary>
     public void StopWhenIdle(TimeSpan timeout) => Idle = timeout > TimeSpan.Zero ? new(timeout, Stop, _time) : null;

@@ -9,6 +9,7 @@ public sealed class DepartureTests
     [Theory]
     [InlineData("DEL key", "$-1")]
     [InlineData("UNLINK other key", "$-1")]
+    [InlineData("ECHO first; DEL key", "$-1")]
     [InlineData("SET key late XX", "$2 in")] // the commit of a plain SET would be under way already
     [InlineData("DEL key; SET key late", "$2 in")]
     [InlineData("MULTI; DEL key; EXEC", "$2 in")]
