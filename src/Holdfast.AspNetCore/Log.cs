@@ -52,4 +52,11 @@ internal static partial class Log
         "A login has no claim NameIdentifier, sub or Name, so it cannot be listed or ended with its user. Add such a claim"
     )]
     public static partial void NoUserId(this ILogger logger);
+
+    [LoggerMessage(
+        8,
+        LogLevel.Information,
+        "A page's new ticket was dropped, because its login has ended meanwhile, or another page has just replaced its cookie"
+    )]
+    public static partial void TicketDropped(this ILogger logger);
 }

@@ -150,7 +150,13 @@ internal sealed class TicketStore(
     private async Task<LoginKey?> TryRenewAsync(LoginKey known, AuthenticationTicket ticket, bool changesSecret)
     {
         var next = changesSecret ? new(known.Address, LoginKey.NewSecret()) : known;
-        return await index.TryRenewAsync(known.Name, ExpiryOf(ticket, Now), seals.SealTicket(ticket, next)) ? next : null;
+        if (await index.TryRenewAsync(known.Name, ExpiryOf(ticket, Now), seals.SealTicket(ticket, next)))
+        {
+            return next;
+        }
+
+        index.Connection.Logger.TicketDropped();
+        return null;
     }
 
     /// <summary>The request's earlier login ends, because its browser forgets that cookie and could never log it out.</summary>
@@ -191,7 +197,7 @@ internal sealed class TicketStore(
             Now,
             Now,
             seals.SealBrowser(context.Request.Headers.UserAgent.ToString()),
-            [seals.SealTicket(ticket, login)]
+            seals.SealTicket(ticket, login)
         );
 
     private static DateTimeOffset ExpiryOf(AuthenticationTicket ticket, DateTimeOffset issued) =>

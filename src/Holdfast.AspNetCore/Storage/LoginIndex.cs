@@ -55,7 +55,7 @@ internal sealed class LoginIndex(Connection connection, TimeProvider time)
     public Task<bool> TryTakeOverAsync(string owner, LoginRecord record) =>
         TryAddAsync(owner, record, "old:", markedUntil: record.Expires);
 
-    /// <summary>Returns false if the login has ended, or a later cookie has replaced the used one.</summary>
+    /// <summary>Returns false if the login has ended, or the used cookie has a successor that must stay.</summary>
     /// <param name="ticket">That of the used cookie, or of a new one.</param>
     public async Task<bool> TryRenewAsync(CookieName used, DateTimeOffset expires, StoredTicket ticket) =>
         await RunAsync(
@@ -68,11 +68,11 @@ internal sealed class LoginIndex(Connection connection, TimeProvider time)
             ticket.Sealed
         ) == 1;
 
-    /// <summary>Only the first use of a new cookie waits for its write, which ends the earlier cookies of the login.</summary>
+    /// <summary>Only the first use of a new cookie waits for its write, which ends the earlier cookie of the login.</summary>
     /// <param name="isTab">A Blazor tab outlives its ticket. Its login must stay listed, so that it can still be ended.</param>
     public async Task NoteUseAsync(CookieName cookie, LoginRecord record, bool isTab)
     {
-        if (record.Tickets[0].SecretHash != cookie.SecretHash)
+        if (record.Successor?.SecretHash == cookie.SecretHash)
         {
             await connection.RenewOrWarnAsync(WriteAsync);
         }

@@ -38,34 +38,36 @@ internal static class LoginScripts
             """;
 
     /// <summary>
-    /// Stores a ticket for the used cookie, or for a new one. Without a ticket, it only notes the use, and a new cookie then replaces all others.
-    /// Returns 0 if the login has ended, or the used cookie was replaced.
+    /// Stores a ticket for the used cookie, or for a new one. Without a ticket, it only notes the use, and a new cookie then replaces the earlier one.
+    /// Returns 0 if the login has ended, or the used cookie was replaced. It also does so for ten seconds after that cookie has got a
+    /// successor, because a parallel response would overwrite the successor in the browser.
     /// </summary>
     public const string Renew =
         Common
         + """
             local name, expires, used, secret, ticket = ARGV[2], ARGV[3], ARGV[4], ARGV[5], ARGV[6]
-            local maxCookies = 4
             local record = redis.call('HGET', key, name)
             if not record then return 0 end
 
-            local oldExpires, fixed, rest = string.match(record, '^(%d+) %d+ (%S+ %S+) ()')
-            if tonumber(oldExpires) > tonumber(expires) then expires = oldExpires end
-            local secrets, tickets = {}, {}
-            for stored, sealed in string.gmatch(string.sub(record, rest), '(%S+) (%S+)') do
-              secrets[#secrets + 1], tickets[stored] = stored, sealed
+            local parts = {}
+            for part in string.gmatch(record, '%S+') do parts[#parts + 1] = part end
+            local current, successor, issued = parts[5], parts[7], tonumber(parts[9] or 0)
+            if ticket ~= '' and secret == successor then
+              parts[8] = ticket
+            elseif used ~= current and used ~= successor then
+              return 0
+            elseif ticket == '' then
+              if used == successor then parts = {parts[1], parts[2], parts[3], parts[4], successor, parts[8]} end
+            elseif used == current and math.abs(now - issued) < 10000 then
+              return 0
+            elseif secret == current then
+              parts[6] = ticket
+            else
+              parts[7], parts[8], parts[9] = secret, ticket, ARGV[1]
             end
 
-            if not tickets[used] then return 0 end
-            if ticket == '' and secrets[1] ~= used then secrets = {used} end
-            if ticket ~= '' then
-              if not tickets[secret] then secrets[#secrets + 1] = secret end
-              if #secrets > maxCookies then table.remove(secrets, 2) end
-              tickets[secret] = ticket
-            end
-
-            local parts = {expires, ARGV[1], fixed}
-            for _, kept in ipairs(secrets) do parts[#parts + 1] = kept .. ' ' .. tickets[kept] end
+            if tonumber(expires) > tonumber(parts[1]) then parts[1] = expires end
+            parts[2] = ARGV[1]
             put(name, table.concat(parts, ' '))
             return 1
             """;

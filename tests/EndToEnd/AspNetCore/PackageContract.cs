@@ -102,18 +102,20 @@ public abstract class PackageContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_browser_that_misses_new_cookies_stays_logged_in_with_its_earlier_claims()
+    public async Task A_browser_that_misses_a_new_cookie_stays_logged_in_with_its_earlier_claims()
     {
         var before = await Site.LogInAsync("ada");
-        List<string?> clicks = [];
-        foreach (var stamp in Enumerable.Range(2, 5))
-        {
-            clicks.Add((await Site.VisitAsync(before, Refresh(new Claim("stamp", $"{stamp}")))).Cookie);
-        }
+        var (_, missed) = await Site.VisitAsync(before, Refresh(new Claim("stamp", "2")));
 
+        // A parallel response must not overwrite the new cookie, which the browser may have got.
+        Assert.Equal(("ada", null), await Site.VisitAsync(before, Refresh(new Claim("stamp", "3"))));
+        Assert.Equal(("ada", null), await Site.VisitAsync(before, Refresh()));
         Assert.Equal(("ada", null), await Site.VisitAsync(before, HasStamp(null)));
-        Assert.Equal(("ada", null), await Site.VisitAsync(clicks[3], HasStamp("5")));
-        Assert.Equal("nobody nobody nobody nobody ada nobody", await Site.WhoAsync([before, .. clicks]));
+
+        Site.Time.Advance(TimeSpan.FromSeconds(10));
+        var (_, received) = await Site.VisitAsync(before, Refresh(new Claim("stamp", "4")));
+        Assert.Equal(("ada", null), await Site.VisitAsync(received, HasStamp("4")));
+        Assert.Equal("nobody nobody ada", await Site.WhoAsync(before, missed, received));
         Assert.Single(await Site.Logins.ListAsync("ada"));
 
         static RequestDelegate HasStamp(string? stamp) =>
