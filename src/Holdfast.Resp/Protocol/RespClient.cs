@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using Holdfast.Limiting;
+using Holdfast.Systems;
 
 namespace Holdfast.Resp.Protocol;
 
@@ -18,7 +20,9 @@ internal class RespClient(Stream stream, BufferBudget budget) : IDisposable
     private ReplyScanner _scanner;
     private int _consumed;
     private long _reserved;
-    private Task? _readable;
+
+    /// <summary>The bytes that <see cref="WhenReadableAsync"/> receives for the next exchange. It gets none if the connection has ended.</summary>
+    private Task<ReadOnlyMemory<byte>>? _early;
     private volatile State _state;
 
     /// <summary>The first cause that ends a connection stays its state.</summary>
@@ -70,19 +74,24 @@ internal class RespClient(Stream stream, BufferBudget budget) : IDisposable
     }
 
     /// <summary>Completes when the next exchange has something to receive. It never fails.</summary>
+    /// <remarks>It takes the first bytes, because a read of no bytes can complete without input, after a late event of the socket.</remarks>
     public Task WhenReadableAsync()
     {
-        return _readable ??= WaitAsync();
+        return _early ??= ReceiveAsync();
 
-        async Task WaitAsync()
+        async Task<ReadOnlyMemory<byte>> ReceiveAsync()
         {
             try
             {
-                _ = await stream.ReadAsync(Memory<byte>.Empty);
+                _ = await stream.ReadAsync(Memory<byte>.Empty); // an idle connection needs no buffer
+                var buffer = ArrayPool<byte>.Shared.Rent(BufferBudget.ExemptBytes);
+                var bytes = buffer[..await stream.ReadAsync(buffer)];
+                ValuePool.Return(buffer);
+                return bytes;
             }
             catch (Exception failure) when (IsDisconnect(failure))
             {
-                // The next exchange reports the failure.
+                return default; // the next exchange reports the failure
             }
         }
     }
@@ -109,9 +118,9 @@ internal class RespClient(Stream stream, BufferBudget budget) : IDisposable
 
         try
         {
-            await (_readable ?? Task.CompletedTask);
-            _readable = null;
-            var count = await stream.ReadAsync(_received.Room);
+            var early = _early is null ? default : await _early;
+            _early = null;
+            var count = early.IsEmpty ? await stream.ReadAsync(_received.Room) : TakeEarly(early);
             _received.Advance(count);
             if (count == 0)
             {
@@ -197,6 +206,15 @@ internal class RespClient(Stream stream, BufferBudget budget) : IDisposable
 
     private static bool IsDisconnect(Exception failure) =>
         failure is IOException or ObjectDisposedException or AuthenticationException;
+
+    /// <summary>What has no room yet is left for the next exchange.</summary>
+    private int TakeEarly(ReadOnlyMemory<byte> early)
+    {
+        var count = Math.Min(early.Length, _received.Room.Length);
+        early[..count].CopyTo(_received.Room);
+        _early = count < early.Length ? Task.FromResult(early[count..]) : null;
+        return count;
+    }
 
     /// <summary>Drops the replies that were read, and counts the rest in the budget.</summary>
     private void Compact()

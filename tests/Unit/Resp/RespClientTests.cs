@@ -41,6 +41,21 @@ public sealed class RespClientTests : IAsyncLifetime
         Assert.Equal(("*1\r\n$4\r\nPING\r\n", "+PONG\r\n"), (Encoding.Latin1.GetString(command), await reading));
     }
 
+    [Fact]
+    public async Task A_read_of_no_bytes_that_completes_early_does_not_make_it_readable()
+    {
+        System.IO.Pipelines.Pipe replies = new();
+        using RespClient client = new(new Hasty(replies.Reader.AsStream()), new BufferBudget(maxBytes: 0));
+        var reply = $"$10000\r\n{new string('x', 10_000)}\r\n";
+
+        var readable = client.WhenReadableAsync();
+
+        Assert.False(readable.IsCompleted);
+        await replies.Writer.WriteAsync(Encoding.Latin1.GetBytes(reply));
+        await readable.WithinLimitAsync();
+        Assert.Equal(reply, Encoding.Latin1.GetString((await client.ReadAsync(CancellationToken.None)).Span));
+    }
+
     [Theory]
     [InlineData("$3\r\n", 1, true, false)]
     [InlineData("HTTP/1.1 400\r\n", 0, false, false)]
@@ -87,4 +102,10 @@ public sealed class RespClientTests : IAsyncLifetime
 
     private async Task<string> ReadAsync() =>
         Encoding.Latin1.GetString((await _client.ReadAsync(CancellationToken.None).WithinLimitAsync()).Span);
+
+    private sealed class Hasty(Stream input) : MemoryStream
+    {
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            buffer.IsEmpty ? new(0) : input.ReadAsync(buffer, cancellationToken);
+    }
 }
