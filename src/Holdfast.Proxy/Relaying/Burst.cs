@@ -37,10 +37,25 @@ internal sealed class Burst
         }
     }
 
-    /// <summary>Whether commands are pending, and all of them are plain deletes.</summary>
-    public bool OnlyDeletes =>
-        !IsEmpty
-        && _requests.FindIndex(_answered, static request => request is not { Name.Length: > 0, Operation: Operation.Delete }) < 0;
+    /// <summary>Whether the pending commands write, and all of their writes are plain deletes.</summary>
+    public bool OnlyDeletes
+    {
+        get
+        {
+            var deletes = false;
+            foreach (var request in Pending)
+            {
+                if (request is { MayWrite: true } and not { Name.Length: > 0, Operation: Operation.Delete })
+                {
+                    return false;
+                }
+
+                deletes |= request.MayWrite;
+            }
+
+            return deletes;
+        }
+    }
 
     /// <summary>Whether this burst or an earlier one has had a command about subscriptions.</summary>
     public bool UsesSubscriptions { get; private set; }

@@ -329,7 +329,6 @@ internal sealed class Relay : IDisposable
     {
         _ages.NoteAnswered(_burst.First, answeredBy?.Name);
         _burst.Advance();
-        _context.Connection.NoteProgress();
         _context.Attempts.Forget();
     }
 

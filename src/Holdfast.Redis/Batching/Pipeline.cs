@@ -29,9 +29,10 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
     /// <summary>What the replies in the output have reserved in the budget.</summary>
     public long Reserved { get; private set; }
 
-    /// <summary>Whether all unanswered commands are plain deletes.</summary>
+    /// <summary>Whether the unanswered commands write, and all of their writes are plain deletes.</summary>
     public bool OnlyDeletes =>
-        Array.FindIndex(_commands, _answered, _count - _answered, static command => command.Operation != Operation.Delete) < 0;
+        Has(static command => command.Operation == Operation.Delete)
+        && !Has(static command => command is { Operation: not Operation.Delete, IsFinished: false, Call.MayWrite: true });
 
     private ArraySegment<PendingCommand> Unanswered => new(_commands, _answered, _count - _answered);
 
@@ -116,6 +117,9 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
         DropUnanswered();
         ReleaseReplies();
     }
+
+    private bool Has(Predicate<PendingCommand> isSought) =>
+        Array.FindIndex(_commands, _answered, _count - _answered, isSought) >= 0;
 
     /// <summary>Leaves a failed command and all behind it to the proxy, which can keep their order on another instance.</summary>
     private void HandBack()

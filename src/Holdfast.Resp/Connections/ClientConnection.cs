@@ -35,7 +35,6 @@ internal sealed class ClientConnection : IDisposable
     private readonly Receiver _receiver;
     private volatile ConnectionState _state;
     private volatile bool _runsOnlyLogouts;
-    private bool _handlerHasAllInput;
     private Task _receiving = Task.CompletedTask;
     private Task _pushing = Task.CompletedTask;
     private ITimer? _login;
@@ -68,7 +67,7 @@ internal sealed class ClientConnection : IDisposable
 
     public OutputBuffer Output { get; } = new();
 
-    /// <summary>Whether only logouts are unanswered, and nothing has arrived behind them. Any thread may ask.</summary>
+    /// <summary>Whether the only unanswered writes are logouts, and nothing has arrived behind them. Any thread may ask.</summary>
     public bool EndsWithLogouts => _runsOnlyLogouts && Backlog.Bytes == 0;
 
     /// <summary>For how long the present send has waited for the client.</summary>
@@ -147,14 +146,7 @@ internal sealed class ClientConnection : IDisposable
 
     /// <summary>Call this before the handler runs.</summary>
     /// <param name="hasAllInput">Whether the handler has got all that the loop has taken from the backlog.</param>
-    public void NoteRun(bool hasAllInput)
-    {
-        _handlerHasAllInput = hasAllInput;
-        NoteProgress();
-    }
-
-    /// <summary>A handler calls this if it answers some commands, and then waits for others within the same run.</summary>
-    public void NoteProgress() => _runsOnlyLogouts = _handlerHasAllInput && Handler!.OnlyLogsOut;
+    public void NoteRun(bool hasAllInput) => _runsOnlyLogouts = hasAllInput && Handler!.OnlyLogsOut;
 
     /// <summary>Sets the idle timeout; zero for none. A command that has arrived by then still gets its reply.</summary>
     public void StopWhenIdle(TimeSpan timeout) => Idle = timeout > TimeSpan.Zero ? new(timeout, Stop, _time) : null;

@@ -21,7 +21,7 @@ internal interface ICommandHandler
     /// <summary>Whether all added commands are answered.</summary>
     bool IsIdle => true;
 
-    /// <summary>Whether each unanswered command is a plain delete, which should go on after the client's <see cref="Departure"/>.</summary>
+    /// <summary>Whether the only unanswered writes are plain deletes, which should go on after the client's <see cref="Departure"/>.</summary>
     bool OnlyLogsOut => false;
 
     bool IsSubscribed => false;
