@@ -32,7 +32,14 @@ internal sealed class HistoryClient(Uri[] instances, Random random, bool hasProx
             }
 
             // A script has two seconds, and a freeze or a pause of the machine can fall into them.
-            if (replies is [var late] && late.Contains("a script ran for more than 2 s", StringComparison.Ordinal))
+            // After one second it counts as long, and only a few long scripts may run at once.
+            if (
+                replies is [var late]
+                && (
+                    late.Contains("a script ran for more than 2 s", StringComparison.Ordinal)
+                    || late.Contains("too many long scripts", StringComparison.Ordinal)
+                )
+            )
             {
                 return null;
             }
