@@ -18,7 +18,7 @@ internal sealed class ReusedIds
 
     public void NoteDropped(in SessionKey key, long nowMs) => Note(_dropped, new(key.GetHashCode(), nowMs));
 
-    /// <summary>The keys with a dropped write, as a share of those with a logout; 0 while they are too few to tell.</summary>
+    /// <summary>Divides the keys with a dropped write by the keys with a logout. Returns 0 if too few writes were dropped.</summary>
     public double ReadShare(long nowMs)
     {
         lock (_lock)
