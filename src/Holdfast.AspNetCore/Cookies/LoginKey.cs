@@ -21,5 +21,9 @@ internal sealed class LoginKey(LoginAddress address, string secret)
 
     public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 20);
 
+    /// <summary>Parallel requests agree on the time, and so send the same new cookie. A thief cannot compute it, because cookies are encrypted.</summary>
+    public LoginKey SuccessorAt(DateTimeOffset issued) =>
+        new(address, Hash(FormattableString.Invariant($"{secret} {issued.ToUnixTimeMilliseconds()}")));
+
     public string Format() => $"{address.Owner} {address.Id} {secret}";
 }

@@ -62,7 +62,7 @@ internal sealed class TicketStore(
         }
 
         await index.NoteUseAsync(login.Name, record, isTab: false);
-        (visit.Key, visit.SealedTicket) = (login, stored);
+        (visit.Key, visit.SealedTicket, visit.MissedSuccessor) = (login, stored, record.FindMissedSuccessor(Now));
         visit.Remember(ticket);
         return ticket;
     }
@@ -91,7 +91,7 @@ internal sealed class TicketStore(
             visit.NoteSave(
                 await (
                     visit.Key is { } login && (!visit.IsSigningIn || Continues(visit, ticket))
-                        ? TryRenewAsync(login, ticket, changesSecret: visit.IsSigningIn && !visit.HasClaimsOf(ticket))
+                        ? TryRenewAsync(visit, login, ticket, changesSecret: visit.IsSigningIn && !visit.HasClaimsOf(ticket))
                         : TryBeginAsync(visit, ticket, httpContext)
                 )
             );
@@ -107,7 +107,7 @@ internal sealed class TicketStore(
             && seals.OpenTicket(stored, key) is { } ticket // as it was before any transformation of its claims
         )
         {
-            visit.NoteSave(await TryRenewAsync(key, ticket, changesSecret: true));
+            visit.NoteSave(await TryRenewAsync(visit, key, ticket, changesSecret: true));
             handler.SendCookie(ticket.Properties);
         }
     }
@@ -147,16 +147,29 @@ internal sealed class TicketStore(
         && (names.OwnerOf(ticket.Principal) is not { } owner || owner == visit.Address?.Owner);
 
     /// <param name="changesSecret">True for changed claims. Otherwise a thief's cookie would get the security stamp of a new password.</param>
-    private async Task<LoginKey?> TryRenewAsync(LoginKey known, AuthenticationTicket ticket, bool changesSecret)
+    private async Task<LoginKey?> TryRenewAsync(Visit visit, LoginKey known, AuthenticationTicket ticket, bool changesSecret)
     {
-        var next = changesSecret ? new(known.Address, LoginKey.NewSecret()) : known;
-        if (await index.TryRenewAsync(known.Name, ExpiryOf(ticket, Now), seals.SealTicket(ticket, next)))
+        var needsKey = changesSecret && !visit.HasNewKey;
+        var (saved, parallel) = await SaveAsync(Now);
+        if (needsKey && parallel is { } issued)
         {
-            return next;
+            (saved, _) = await SaveAsync(issued); // after a double click, the browser takes only the second response
         }
 
-        index.Connection.Logger.TicketDropped();
-        return null;
+        if (saved is null)
+        {
+            index.Connection.Logger.TicketDropped();
+        }
+
+        return saved;
+
+        async Task<(LoginKey? Saved, DateTimeOffset? Parallel)> SaveAsync(DateTimeOffset issued)
+        {
+            var next = needsKey ? known.SuccessorAt(issued) : known;
+            var stored = seals.SealTicket(ticket, next) with { Issued = issued };
+            var (isStored, successor) = await index.RenewAsync(known.Name, ExpiryOf(ticket, Now), stored, visit.MissedSuccessor);
+            return (isStored ? next : null, successor);
+        }
     }
 
     /// <summary>The request's earlier login ends, because its browser forgets that cookie and could never log it out.</summary>

@@ -23,12 +23,22 @@ internal sealed class Visit
     /// <summary>As the request has read it. It opens only with the key of the request's own cookie.</summary>
     public string? SealedTicket { get; set; }
 
+    /// <summary>As <see cref="LoginRecord.FindMissedSuccessor"/>, when the request read its ticket.</summary>
+    public StoredTicket? MissedSuccessor { get; set; }
+
+    /// <summary>Whether this request has already made a new cookie.</summary>
+    public bool HasNewKey { get; private set; }
+
     public LoginHandler? Handler { get; set; }
 
     public bool IsSigningIn { get; set; }
 
     /// <param name="key">Null if the save was refused.</param>
-    public void NoteSave(LoginKey? key) => (Saved, Key) = (key, key ?? Key);
+    public void NoteSave(LoginKey? key)
+    {
+        HasNewKey |= key is not null && key != Key;
+        (Saved, Key) = (key, key ?? Key);
+    }
 
     /// <summary>Copies the claims, because a site can change them in place.</summary>
     public void Remember(AuthenticationTicket ticket) =>

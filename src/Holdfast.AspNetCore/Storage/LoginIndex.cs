@@ -55,18 +55,29 @@ internal sealed class LoginIndex(Connection connection, TimeProvider time)
     public Task<bool> TryTakeOverAsync(string owner, LoginRecord record) =>
         TryAddAsync(owner, record, "old:", markedUntil: record.Expires);
 
-    /// <summary>Returns false if the login has ended, or the used cookie has a successor that must stay.</summary>
+    /// <summary>Stores nothing if the login has ended, or the used cookie has a successor that must stay. Returns the time of that successor.</summary>
     /// <param name="ticket">That of the used cookie, or of a new one.</param>
-    public async Task<bool> TryRenewAsync(CookieName used, DateTimeOffset expires, StoredTicket ticket) =>
-        await RunAsync(
+    /// <param name="missed">A successor that may be replaced.</param>
+    public async Task<(bool IsStored, DateTimeOffset? Successor)> RenewAsync(
+        CookieName used,
+        DateTimeOffset expires,
+        StoredTicket ticket,
+        StoredTicket? missed = null
+    )
+    {
+        var reply = await RunAsync(
             LoginScripts.Renew,
             used.Login.Owner,
             LoginField + used.Login.Id,
             expires.ToUnixTimeMilliseconds(),
             used.SecretHash,
+            missed?.SecretHash ?? "",
             ticket.SecretHash,
-            ticket.Sealed
-        ) == 1;
+            ticket.Sealed,
+            ticket.Issued.ToUnixTimeMilliseconds()
+        );
+        return (reply == 1, reply > 1 ? DateTimeOffset.FromUnixTimeMilliseconds(reply) : null);
+    }
 
     /// <summary>Only the first use of a new cookie waits for its write, which ends the earlier cookie of the login.</summary>
     /// <param name="isTab">A Blazor tab outlives its ticket. Its login must stay listed, so that it can still be ended.</param>
@@ -81,7 +92,7 @@ internal sealed class LoginIndex(Connection connection, TimeProvider time)
             connection.RenewInBackground(cookie.Login.Id, WriteAsync);
         }
 
-        Task WriteAsync() => TryRenewAsync(cookie, isTab ? Now + s_margin : Now, new(SecretHash: "", Sealed: ""));
+        Task WriteAsync() => RenewAsync(cookie, isTab ? Now + s_margin : Now, new(SecretHash: "", Sealed: ""));
     }
 
     public Task EndAsync(LoginAddress login) =>

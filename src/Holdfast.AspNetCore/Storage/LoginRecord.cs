@@ -3,7 +3,11 @@ using System.Globalization;
 namespace Holdfast.AspNetCore.Storage;
 
 /// <summary>The sealed ticket of one cookie.</summary>
-internal sealed record StoredTicket(string SecretHash, string Sealed);
+internal sealed record StoredTicket(string SecretHash, string Sealed)
+{
+    /// <summary>Only a successor has this time, from which its secret is derived.</summary>
+    public DateTimeOffset Issued { get; init; }
+}
 
 /// <summary>A stored login: three times in Unix milliseconds, the sealed browser, and both parts of its ticket, with spaces between them.</summary>
 /// <param name="Expires">That of the ticket, or later while a Blazor tab is open.</param>
@@ -16,6 +20,9 @@ internal sealed record LoginRecord(
     StoredTicket Ticket
 )
 {
+    /// <summary>A response can be under way for so long.</summary>
+    private static readonly TimeSpan s_delivery = TimeSpan.FromSeconds(10);
+
     /// <summary>That of a new cookie, which may never have reached the browser. <see cref="LoginScripts.Renew"/> appends it, with its time.</summary>
     public StoredTicket? Successor { get; private init; }
 
@@ -23,7 +30,9 @@ internal sealed record LoginRecord(
         text.Split(' ') is [var expires, var lastUsed, var started, var browser, var secretHash, var ticket, .. var rest]
             ? new(id, ParseTime(expires), ParseTime(lastUsed), ParseTime(started), browser, new(secretHash, ticket))
             {
-                Successor = rest is [var nextHash, var nextTicket, ..] ? new(nextHash, nextTicket) : null,
+                Successor = rest is [var nextHash, var nextTicket, var issued]
+                    ? new(nextHash, nextTicket) { Issued = ParseTime(issued) }
+                    : null,
             }
             : throw new InvalidDataException($"Another program has written to the keys {LoginIndex.Prefix}*.");
 
@@ -32,6 +41,9 @@ internal sealed record LoginRecord(
         secretHash == Ticket.SecretHash ? Ticket.Sealed
         : secretHash == Successor?.SecretHash ? Successor.Sealed
         : null;
+
+    /// <summary>For a request that comes with the earlier cookie. Returns null while the browser may still get the successor.</summary>
+    public StoredTicket? FindMissedSuccessor(DateTimeOffset now) => now - Successor?.Issued >= s_delivery ? Successor : null;
 
     public string Format() =>
         string.Create(

@@ -39,31 +39,32 @@ internal static class LoginScripts
 
     /// <summary>
     /// Stores a ticket for the used cookie, or for a new one. Without a ticket, it only notes the use, and a new cookie then replaces the earlier one.
-    /// Returns 0 if the login has ended, or the used cookie was replaced. It also does so for ten seconds after that cookie has got a
-    /// successor, because a parallel response would overwrite the successor in the browser.
+    /// Returns 1 if it has done so, and 0 if the login has ended or the used cookie was replaced. If that cookie has a successor that the browser
+    /// may have, the script changes nothing, and returns the successor's time. A response with another cookie would overwrite the successor.
     /// </summary>
     public const string Renew =
         Common
         + """
-            local name, expires, used, secret, ticket = ARGV[2], ARGV[3], ARGV[4], ARGV[5], ARGV[6]
+            local name, expires, used, missed = ARGV[2], ARGV[3], ARGV[4], ARGV[5]
+            local secret, ticket, issued = ARGV[6], ARGV[7], ARGV[8]
             local record = redis.call('HGET', key, name)
             if not record then return 0 end
 
             local parts = {}
             for part in string.gmatch(record, '%S+') do parts[#parts + 1] = part end
-            local current, successor, issued = parts[5], parts[7], tonumber(parts[9] or 0)
+            local current, successor = parts[5], parts[7]
             if ticket ~= '' and secret == successor then
               parts[8] = ticket
             elseif used ~= current and used ~= successor then
               return 0
             elseif ticket == '' then
               if used == successor then parts = {parts[1], parts[2], parts[3], parts[4], successor, parts[8]} end
-            elseif used == current and math.abs(now - issued) < 10000 then
-              return 0
+            elseif used == current and successor and successor ~= missed then
+              return tonumber(parts[9])
             elseif secret == current then
               parts[6] = ticket
             else
-              parts[7], parts[8], parts[9] = secret, ticket, ARGV[1]
+              parts[7], parts[8], parts[9] = secret, ticket, issued
             end
 
             if tonumber(expires) > tonumber(parts[1]) then parts[1] = expires end

@@ -108,7 +108,6 @@ public abstract class PackageContract : IAsyncLifetime
         var (_, missed) = await Site.VisitAsync(before, Refresh(new Claim("stamp", "2")));
 
         // A parallel response must not overwrite the new cookie, which the browser may have got.
-        Assert.Equal(("ada", null), await Site.VisitAsync(before, Refresh(new Claim("stamp", "3"))));
         Assert.Equal(("ada", null), await Site.VisitAsync(before, Refresh()));
         Assert.Equal(("ada", null), await Site.VisitAsync(before, HasStamp(null)));
 
@@ -120,6 +119,44 @@ public abstract class PackageContract : IAsyncLifetime
 
         static RequestDelegate HasStamp(string? stamp) =>
             context => Task.Run(() => Assert.Equal(stamp, context.User.FindFirstValue("stamp")));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Each_response_of_a_double_click_has_a_cookie_that_ends_the_copies(int firstUsed)
+    {
+        var before = await Site.LogInAsync("ada");
+        List<string?> clicks = [];
+        foreach (var stamp in (string[])["2", "3"])
+        {
+            var (_, cookie) = await Site.VisitAsync(before, async context =>
+            {
+                await Site.Logins.EndOthersAsync(context.User);
+                await Refresh(new Claim("stamp", stamp))(context);
+            });
+            clicks.Add(Assert.IsType<string>(cookie));
+            Site.Time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal("ada", await Site.WhoAsync(clicks[firstUsed]));
+        Assert.Equal("nobody ada ada", await Site.WhoAsync([before, .. clicks]));
+    }
+
+    [Fact]
+    public async Task A_page_that_began_before_a_new_cookie_does_not_overwrite_it_however_slow_it_is()
+    {
+        var before = await Site.LogInAsync("ada");
+        var finishRenewal = await Site.BeginSlowPageAsync(before, Refresh());
+        var finishChange = await Site.BeginSlowPageAsync(before, Refresh(new Claim("stamp", "3")));
+        var (_, after) = await Site.VisitAsync(before, Refresh(new Claim("stamp", "2")));
+        Site.Time.Advance(TimeSpan.FromSeconds(30));
+
+        Assert.Null((await finishRenewal()).Cookie);
+        var (_, late) = await finishChange();
+
+        Assert.Equal("ada", await Site.WhoAsync(after));
+        Assert.Equal("nobody ada", await Site.WhoAsync(before, late));
     }
 
     [Fact]
