@@ -3,7 +3,7 @@ using Holdfast.Acceptance.Cluster;
 
 namespace Holdfast.Acceptance.GameDay.Stores;
 
-/// <summary>The lab's cluster. Database 0 lies in Kask's table, except for the hashes of ASP.NET Core. Django's database 1 is atomic.</summary>
+/// <summary>The lab's cluster. Database 0 lies in Kask's table, except for the hashes of ASP.NET Core and of its package. Django's database 1 is atomic.</summary>
 internal sealed class LabCassandra : ICuttableStorage
 {
     private static readonly string[] s_tables = ["/proc/net/tcp", "/proc/net/tcp6"];
@@ -14,7 +14,7 @@ internal sealed class LabCassandra : ICuttableStorage
     {
         _cluster = await ClusterOnSockets.StartAsync(seed: 19);
         var settings =
-            $"cassandra: {{hosts: [{string.Join(", ", _cluster.Hosts)}], port: {_cluster.Port}, local_dc: eqiad, atomic_keys: ['????????-????-*']}}";
+            $"cassandra: {{hosts: [{string.Join(", ", _cluster.Hosts)}], port: {_cluster.Port}, local_dc: eqiad, atomic_keys: ['????????-????-*', 'holdfast:logins:*']}}";
         return [settings, settings];
     }
 
