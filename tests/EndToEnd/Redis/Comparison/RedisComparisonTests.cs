@@ -30,7 +30,8 @@ public sealed class RedisComparisonTests
         await using var holdfast = await HoldfastProcess.StartOnPostgresAsync(
             RealPostgres.UrlOf(postgres.Address),
             ("HOLDFAST__LISTING__KEY_FILE", folder.Write("listing.key", new string('k', 32))),
-            HoldfastProcess.LongDeadline
+            HoldfastProcess.LongDeadline,
+            HoldfastProcess.LongPostgresTimeout
         );
 
         await AssertSameAsync(holdfast.Redis!, redis.Address, sequencesWhenSoak: 300);
@@ -58,7 +59,10 @@ public sealed class RedisComparisonTests
         await using var postgres = isOnPostgres ? await RealPostgres.StartPrimaryAsync() : null;
         await using var holdfast = postgres is null
             ? await HoldfastProcess.StartAsync(folder.Combine("data"), durability: "relaxed", environment: settings)
-            : await HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(postgres.Address), settings);
+            : await HoldfastProcess.StartOnPostgresAsync(
+                RealPostgres.UrlOf(postgres.Address),
+                [.. settings, HoldfastProcess.LongPostgresTimeout]
+            );
         await TinyPages.WaitUntilUsedAsync(holdfast.Redis!);
 
         Random seeds = new(TestRun.Seed + pageBytes);
