@@ -54,7 +54,7 @@ public sealed class OneOrderInPairsTests
                 await Task.WhenAll(hasTinyPages ? addresses.Select(TinyPages.WaitUntilUsedAsync) : []);
             }
 
-            Round round = new(number, [proxy, otherProxy]);
+            Round round = new(number, [proxy, otherProxy], mayLackReceipts: fillsDisk || (moves && number < (Rounds / 2) + 2));
             await round.BeginAsync();
             await (
                 moves && number == Rounds / 2

@@ -5,7 +5,8 @@ using Xunit;
 namespace Holdfast.Acceptance.Ordering;
 
 /// <summary>One history on real processes. Each round uses a new database, so late requests cannot disturb the next round.</summary>
-internal sealed class Round(int database, ProxyProcess[] proxies)
+/// <param name="mayLackReceipts">True with a full disk, and while a move forwards.</param>
+internal sealed class Round(int database, ProxyProcess[] proxies, bool mayLackReceipts)
 {
     private const int PipelinesPerClient = 4;
 
@@ -61,12 +62,13 @@ internal sealed class Round(int database, ProxyProcess[] proxies)
                     {
                         Client = exchange.Reply is null ? int.MaxValue - index : exchange.Client,
                         MayBeRepeated = hasRepeated,
+                        MayLackReceipt = mayLackReceipts,
                     }
             ),
         ];
         Assert.True(
             SerialOrder.Explains(history, checksLogouts: false),
-            $"No serial order explains round {database}:\n{string.Join('\n', _exchanges)}"
+            $"No serial order explains round {database}, in which a proxy has repeated {(hasRepeated ? "commands" : "nothing")}:\n{string.Join('\n', _exchanges)}"
         );
     }
 

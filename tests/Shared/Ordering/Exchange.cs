@@ -11,6 +11,12 @@ internal sealed record Exchange(int Client, Request Request, TimeSpan SentAt)
     /// <summary>Whether the client's proxy has repeated any command while this request was under way.</summary>
     public bool MayBeRepeated { get; set; }
 
+    /// <summary>Whether its store may have had no receipts. The proxy then also repeats a DEL.</summary>
+    public bool MayLackReceipt { get; init; }
+
+    public bool MayHaveRunTwice =>
+        MayBeRepeated && (Request.IsRepeatable || (MayLackReceipt && Request is { Form: Form.Command, Commands: [["DEL", ..]] }));
+
     public bool IsRefused => Reply is ['-', ..];
 
     /// <summary>False after an error, and for a script whose condition has failed.</summary>

@@ -20,7 +20,7 @@ internal sealed class SerialOrder
     {
         _clearlyLater = clearlyLater;
         var lostAttempts = history
-            .Where(exchange => exchange.MayBeRepeated && exchange.Request.IsRepeatable)
+            .Where(exchange => exchange.MayHaveRunTwice)
             .Select((exchange, index) => exchange with { Client = ~index, Reply = null });
         (_history, _steps) = (history, [.. history.Where(exchange => !exchange.IsRefused), .. lostAttempts]);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(_steps.Count, 128);

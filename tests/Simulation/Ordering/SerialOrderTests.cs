@@ -51,6 +51,31 @@ public sealed class SerialOrderTests
         Assert.False(SerialOrder.Explains([.. lines.Select(line => Parse(line, impossible))]));
     }
 
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public void A_DEL_runs_twice_only_if_a_proxy_has_repeated_it_without_a_receipt(
+        bool isRepeated,
+        bool lacksReceipt,
+        bool isPossible
+    )
+    {
+        string[] lines =
+        [
+            "3 20 35 DEL :a :b -> :1",
+            "1 21 32 MSET :a 1200 :b 1200 -> +OK",
+            "2 24 26 SET :a 2200 -> +OK",
+            "2 28 30 INCR :b -> :1",
+            "2 29 31 SET :b 2300 -> +OK",
+            "1 33 34 GETDEL :a -> $4 2200",
+            "0 38 39 MULTI GET :a, GET :b -> *2 $-1 $-1",
+        ];
+        var history = lines.Select(line => Parse(line, "") with { MayBeRepeated = isRepeated, MayLackReceipt = lacksReceipt });
+
+        Assert.Equal(isPossible, SerialOrder.Explains([.. history], checksLogouts: false));
+    }
+
     private static Exchange Parse(string line, string asked)
     {
         var halves = line.Replace("?", asked, StringComparison.Ordinal).Split(" -> ");
