@@ -23,7 +23,7 @@ internal sealed class Visit
     /// <summary>As the request has read it. It opens only with the key of the request's own cookie.</summary>
     public string? SealedTicket { get; set; }
 
-    /// <summary>As <see cref="LoginRecord.FindMissedSuccessor"/>, when the request read its ticket.</summary>
+    /// <summary>A newer cookie that the browser had missed when this request read its ticket. The request may replace it.</summary>
     public StoredTicket? MissedSuccessor { get; set; }
 
     /// <summary>Whether this request has already made a new cookie.</summary>

@@ -5,7 +5,7 @@ namespace Holdfast.AspNetCore.Storage;
 /// <summary>The sealed ticket of one cookie.</summary>
 internal sealed record StoredTicket(string SecretHash, string Sealed)
 {
-    /// <summary>Only a successor has this time, from which its secret is derived.</summary>
+    /// <summary>The secret of a new cookie is derived from this time. Holdfast stores it only for a successor.</summary>
     public DateTimeOffset Issued { get; init; }
 }
 
@@ -20,7 +20,7 @@ internal sealed record LoginRecord(
     StoredTicket Ticket
 )
 {
-    /// <summary>A response can be under way for so long.</summary>
+    /// <summary>The longest time that a response with a new cookie may need to reach the browser.</summary>
     private static readonly TimeSpan s_delivery = TimeSpan.FromSeconds(10);
 
     /// <summary>That of a new cookie, which may never have reached the browser. <see cref="LoginScripts.Renew"/> appends it, with its time.</summary>
