@@ -53,7 +53,8 @@ internal static class StandbyCheck
             : new(
                 StopVerdict.NotNow,
                 $"without {asked.Address}, no write would succeed: a commit needs {copies.Required} synchronous standby, and "
-                    + $"{left} would be left. Add a standby, or clear synchronous_standby_names on the primary first."
+                    + $"{left} would be left. Add a standby first. Only if no instance has postgres.standby_reads, "
+                    + "you can clear synchronous_standby_names on the primary instead."
             );
     }
 
