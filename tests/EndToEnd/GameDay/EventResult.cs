@@ -43,7 +43,7 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
 
     private IEnumerable<string> LostUsers =>
         from column in Outcomes
-        where Event.MustKeepUsers && column.Value.LoggedOut > 0
+        where MustKeepUsersOf(column.Key) && column.Value.LoggedOut > 0
         select $"{Event.Name}, {column.Key}: {column.Value.LoggedOut} users logged out, and {Describe(column.Value.Failed)}";
 
     private IEnumerable<string> Noticed =>
@@ -84,6 +84,9 @@ internal sealed record EventResult(Event Event, TimeSpan Began, IReadOnlyDiction
             select $"{kind.Count()} × {kind.Key} from {kind.Min():F1} to {kind.Max():F1} s";
         return pages.Count == 0 ? "no failed page" : string.Join(", ", kinds);
     }
+
+    private bool MustKeepUsersOf(string title) =>
+        Event.MustKeepUsers || Event.MayLoseUsersOf?.Any(name => Framework.Named(name).Title == title) is false;
 
     /// <summary>When a machine is lost, only Holdfast's own package promises that no page fails.</summary>
     private bool MustNotNotice(string title) =>

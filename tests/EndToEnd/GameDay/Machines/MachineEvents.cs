@@ -39,8 +39,14 @@ internal static class MachineEvents
                     $"a provider fails over in {ProviderSeconds} s",
                     () => new ProxiedInstances(new ProviderPostgres()),
                     store => ((ProviderPostgres)store.Storage).FailOverAsync(ProviderSeconds)
-                ),
-                Event.Of("proxy-upgrade", "the proxy is upgraded under systemd", () => new ShippedSite(), UpgradeProxyAsync),
+                ) with
+                {
+                    MayLoseUsersOf = ["rails"],
+                },
+                Event.Of("proxy-upgrade", "the proxy is upgraded under systemd", () => new ShippedSite(), UpgradeProxyAsync) with
+                {
+                    MayLoseUsersOf = ["rails", "django", "symfony"],
+                },
             ]
         select happening with
         {
