@@ -17,29 +17,35 @@ public sealed class CassandraPackageTests : PackageContract
         : base(new KillableHoldfast((_, port) => lab.StartAsync("holdfast:logins:*,shop:*", port))) => _lab = lab;
 
     [Fact]
-    public async Task Without_atomic_keys_the_start_names_the_setting()
+    public Task Without_atomic_keys_the_start_of_sessions_names_the_setting() =>
+        AssertRefusedAsync("other:", services => services.AddHoldfastSession(Address, "other:"));
+
+    [Fact]
+    public async Task Without_atomic_keys_the_start_of_logins_names_the_setting()
     {
-        InvalidOperationException? refusal = null;
+        await using LabWithAtomicKeys lab = new();
+        await using var holdfast = await lab.StartAsync("shop:*");
 
-        // On a machine that stands still, the check times out and only warns.
-        await Eventually.TrueAsync(
-            async () =>
-                (
-                    refusal =
-                        await Record.ExceptionAsync(() =>
-                            Site.StartAsync(services => services.AddHoldfastSession(Address, "other:"))
-                        ) as InvalidOperationException
-                )
-                    is not null,
-            "a refused start"
-        );
-
-        Assert.Matches(@"'other:\*'.*cassandra.atomic_keys", refusal!.Message);
+        await AssertRefusedAsync("holdfast:logins:", services => services.AddHoldfastLogins(holdfast.Redis!.Authority));
     }
 
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
         await _lab.DisposeAsync();
+    }
+
+    private async Task AssertRefusedAsync(string prefix, Action<IServiceCollection> add)
+    {
+        InvalidOperationException? refusal = null;
+
+        // On a machine that stands still, the check times out and only warns.
+        await Eventually.TrueAsync(
+            async () =>
+                (refusal = await Record.ExceptionAsync(() => Site.StartAsync(add)) as InvalidOperationException) is not null,
+            "a refused start"
+        );
+
+        Assert.Matches($@"'{prefix}\*'.*cassandra.atomic_keys", refusal!.Message);
     }
 }

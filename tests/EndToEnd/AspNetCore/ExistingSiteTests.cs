@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Components.Authorization;
 using Microsoft.AspNetCore.Components.Server;
 using Microsoft.AspNetCore.Components.Server.Circuits;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
@@ -45,6 +46,28 @@ public sealed class ExistingSiteTests : IAsyncLifetime
 
         IServiceCollection AddTickets(IServiceCollection services) =>
             services.Configure<CookieAuthenticationOptions>("Cookies", options => options.SessionStore = tickets);
+    }
+
+    [Fact]
+    public async Task The_sessions_of_Microsofts_cache_are_taken_over_and_their_logout_holds()
+    {
+        await _site.StartAsync(services =>
+            services.AddStackExchangeRedisCache(options =>
+                (options.Configuration, options.InstanceName) = ($"{Address},asyncTimeout=60000,connectTimeout=60000", "shop:")
+            )
+        );
+        var (_, cookie) = await _site.VisitAsync(null, SaveAda);
+        await Eventually.TrueAsync(async () => await _site.WhoAsync(cookie) == "ada", "the save after the response");
+
+        await _site.StartAsync(services => services.AddHoldfastSession(Address, "shop:"));
+
+        Assert.Equal("ada", await _site.WhoAsync(cookie));
+        var finish = await _site.BeginSlowPageAsync(cookie, SaveAda);
+        await _site.VisitAsync(cookie, context => Task.Run(context.Session.Clear));
+        await finish();
+        Assert.Equal("nobody", await _site.WhoAsync(cookie));
+
+        static Task SaveAda(HttpContext context) => Task.Run(() => context.Session.SetString("user", "ada"));
     }
 
     [Fact]

@@ -47,6 +47,29 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
     }
 
     [Fact]
+    public async Task Over_HTTP_a_renewal_and_a_save_of_the_same_bytes_get_the_slack()
+    {
+        using HttpClient http = new() { BaseAddress = _holdfast.Sessions };
+        http.DefaultRequestHeaders.Add("Holdfast-TTL", "36000");
+        foreach (var method in (HttpMethod[])[HttpMethod.Get, HttpMethod.Post])
+        {
+            await AssertTtlAsync(30_000, "DEL k", "SETEX k 30000 v");
+            using HttpRequestMessage request = new(method, "k")
+            {
+                Content = method == HttpMethod.Post ? new StringContent("v") : null,
+            };
+
+            using var response = await http.SendAsync(request, TestContext.Current.CancellationToken);
+
+            response.EnsureSuccessStatusCode();
+            await Eventually.TrueAsync(
+                async () => (await _client.AskAsync("TTL", "k")).StartsWith(":37", StringComparison.Ordinal),
+                "the slack"
+            );
+        }
+    }
+
+    [Fact]
     public async Task New_values_shorter_ttls_absolute_times_and_locks_stay_exact()
     {
         await AssertTtlAsync(36_000, "SET k v", "EXPIRE k 36000");

@@ -30,6 +30,7 @@ public sealed class ReleasedSurfaceTests : IDisposable
         "Holdfast.Engines",
         "Holdfast.Move",
         "Holdfast.Proxy",
+        "Holdfast.AspNetCore",
     ];
 
     private readonly TemporaryFolder _folder = new();
