@@ -43,9 +43,12 @@ internal static class ExportCommands
     private static async ValueTask<Reply> ExportSealedAsync(Call call)
     {
         var (cursor, service) = (Admit(call), call.Server.Sessions);
+        var database = call.Client.Database;
+
+        // After a start, the store offers no export until it knows that it is in no move. A read of any key waits for that.
+        await call.Transaction.Calls.ExistsAsync(Databases.KeyOf(database, "any"u8.ToArray()));
         var export = service.Store.Capabilities.SealedExport
             ?? throw Errors.NotOffered("this Holdfast has not finished its own move", "Run 'holdfast move finish' there first.");
-        var database = call.Client.Database;
         var page = await call.Transaction.Calls.AskAsync(
             token => export.ExportAsync(database, cursor, token),
             page => page.Result

@@ -90,6 +90,24 @@ public sealed class MoveRulesTests
     }
 
     [Fact]
+    public async Task An_export_right_after_a_start_waits_for_the_state_of_the_move()
+    {
+        TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        StoreRecorder recorder = new()
+        {
+            BeforeSingleRead = key => key.Utf8.Span.IndexOf("move"u8) >= 0 ? released.Task : Task.CompletedTask,
+        };
+        await using var server = await EmbeddedServer.StartAsync(recorder: recorder);
+        await using var client = await server.ConnectAsync();
+
+        var reply = client.AskAsync("EXPORTSEALED", "0");
+        await Task.Delay(200, TestContext.Current.CancellationToken);
+        released.SetResult();
+
+        Assert.StartsWith("*", await reply);
+    }
+
+    [Fact]
     public void The_moving_store_takes_no_default_for_a_member_of_the_store_behind_it()
     {
         var members = typeof(MovingStore).GetInterfaceMap(typeof(IEntryStore));

@@ -20,6 +20,9 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
     /// <summary>The caller of a read continues on the thread that completes this.</summary>
     public Func<Task> AfterRead { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>Also runs for Holdfast's own keys.</summary>
+    public Func<SessionKey, Task> BeforeSingleRead { get; set; } = _ => Task.CompletedTask;
+
     /// <summary>The key of database 0 that the store reports as damaged.</summary>
     public string? DamagedKey { get; set; }
 
@@ -78,6 +81,7 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
 
     public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
+        await BeforeSingleRead(key);
         var read =
             Encoding.Latin1.GetString(key.Utf8.Span) == DamagedKey
                 ? EntryResult.Failed(WriteResult.Damaged("a bit has flipped"))
