@@ -13,7 +13,7 @@ namespace Holdfast.Acceptance.GameDay;
 [Collection(nameof(WholeDayTests))]
 public sealed class WholeDayTests
 {
-    /// <summary>Each kind of fault and each set-up with a promise, for the hour of a long run.</summary>
+    /// <summary>Each kind of fault and each set-up with a promise, for a long run.</summary>
     private static readonly string[] s_eventsOfLongRun =
     [
         "crash",
