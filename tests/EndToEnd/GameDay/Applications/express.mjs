@@ -11,7 +11,8 @@ await client.connect();
 const page = ({ user }) => (user ? `Hello, ${user}. Items in your cart: 0.` : 'Log in');
 
 const app = express();
-app.use(session({ store: new RedisStore({ client }), secret: 'only for tests', resave: false, saveUninitialized: false }));
+const secret = process.env.SECRET ?? 'only for tests';
+app.use(session({ store: new RedisStore({ client }), secret, resave: false, saveUninitialized: false }));
 app.get('/', (request, response) => response.send(page(request.session)));
 app.post('/login', express.urlencoded(), (request, response) => {
   request.session.user = request.body.user;

@@ -8,7 +8,7 @@ require "rack/handler/webrick"
 class Site < Rails::Application
   config.eager_load = true
   config.cache_classes = true
-  config.secret_key_base = "only for tests"
+  config.secret_key_base = ENV.fetch("SECRET", "only for tests")
   config.logger = Logger.new($stderr)
   config.log_level = :warn
   config.cache_store = :redis_cache_store, { url: "redis://#{ENV["STORE_LOGIN"]}#{ENV.fetch("STORE")}" }

@@ -1,10 +1,13 @@
-"""Django with its sessions in database 1, through django-redis."""
+"""Django with its sessions in database 1, through django-redis. With SECRET, django.contrib.auth checks each login."""
 import os
 
 from django.conf import settings
+from django.contrib import auth
 from django.core.management import execute_from_command_line
 from django.http import HttpResponse
 from django.urls import path
+
+SECRET = os.environ.get("SECRET")
 
 settings.configure(
     CACHES={"default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://{os.environ.get('STORE_LOGIN', '')}{os.environ['STORE']}/1"}},
@@ -12,18 +15,33 @@ settings.configure(
     MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware"],
     ROOT_URLCONF=__name__,
     ALLOWED_HOSTS=["127.0.0.1"],
-    SECRET_KEY="only for tests",
+    SECRET_KEY=SECRET or "only for tests",
+    INSTALLED_APPS=["django.contrib.auth", "django.contrib.contenttypes"] if SECRET else [],
+    AUTHENTICATION_BACKENDS=[f"{__name__}.OneUser"],
 )
 
 
+class OneUser:
+    """Stands in for the table of users."""
+
+    def get_user(self, user_id):
+        return auth.get_user_model()(pk=user_id, password="a hash")
+
+
 def page(request):
+    if SECRET:
+        auth.get_user(request)
     if "user" not in request.session:
         return HttpResponse("Log in")
     return HttpResponse("Hello, {user}. Items in your cart: {items}.".format(**request.session))
 
 
 def login(request):
-    request.session.cycle_key()
+    if SECRET:
+        auth.user_logged_in.disconnect(dispatch_uid="update_last_login")
+        auth.login(request, OneUser().get_user(1))
+    else:
+        request.session.cycle_key()
     request.session.update({"user": request.POST["user"], "items": 0})
     return page(request)
 

@@ -1,6 +1,6 @@
 <?php
 // Laravel with sessions in database 0 and its cache in database 1, as in a new Laravel project. With SETUP=usual, logins have no limit.
-// With SETUP=locks, each page also locks its session.
+// With SETUP=locks, each page also locks its session. With SECRET, the cookie is encrypted.
 use Illuminate\Http\Request;
 use Illuminate\Support\Facades\{Cache, Facade, Route};
 
@@ -42,7 +42,13 @@ function page(): string
     return session()->has('user') ? sprintf('Hello, %s. Items in your cart: %d.', session('user'), session('items')) : 'Log in';
 }
 
-Route::middleware(Illuminate\Session\Middleware\StartSession::class)->group(function () {
+$middleware = [Illuminate\Session\Middleware\StartSession::class];
+if (getenv('SECRET')) {
+    $app->instance('encrypter', new Illuminate\Encryption\Encrypter(getenv('SECRET'), 'AES-256-CBC'));
+    array_unshift($middleware, Illuminate\Cookie\Middleware\EncryptCookies::class);
+}
+
+Route::middleware($middleware)->group(function () {
     $home = Route::get('/', fn () => page());
     if (getenv('SETUP') === 'locks') {
         $home->block(600, 2);
