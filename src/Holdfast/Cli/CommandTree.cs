@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Help;
+using System.CommandLine.Invocation;
 
 namespace Holdfast.Cli;
 
@@ -14,27 +16,48 @@ internal static class CommandTree
           78  the configuration is wrong: every mistake is on standard error as FILE:LINE: key: message
         """;
 
-    public static RootCommand Create(Terminal terminal) =>
-        new($"Holdfast is a server that keeps web sessions.{Environment.NewLine}{Environment.NewLine}{ExitCodes}")
+    public static RootCommand Create(Terminal terminal)
+    {
+        RootCommand root = [];
+        var groups = CreateGroups(terminal);
+        foreach (var command in groups.SelectMany(group => group.Commands))
         {
-            ServeCommand.Create(terminal),
-            ProxyCommand.Create(terminal),
-            SetupCommand.Create(terminal),
-            ConfigCommand.Create(terminal),
-            TokenCommand.Create(terminal),
-            ListingKeyCommand.Create(terminal),
-            SchemaCommand.Create(terminal),
-            StatusCommand.Create(terminal),
-            HealthcheckCommand.Create(terminal),
-            SessionsCommand.Create(terminal),
-            MoveCommand.Create(terminal),
-            OkToStopCommand.Create(terminal),
-            PoolCommands.Depool(terminal),
-            PoolCommands.Pool(terminal),
-            CoordinatorsCommand.Create(terminal),
-            TopCommand.Create(terminal),
-            BackupCommands.Backup(terminal),
-            BackupCommands.Restore(terminal),
-            RepairCommand.Create(terminal),
-        };
+            root.Add(command);
+        }
+
+        var help = root.Options.OfType<HelpOption>().Single();
+        help.Action = new Overview(groups, (SynchronousCommandLineAction)help.Action!);
+        return root;
+    }
+
+    private static (string Title, Command[] Commands)[] CreateGroups(Terminal terminal) =>
+        [
+            ("to run it", [ServeCommand.Create(terminal), ProxyCommand.Create(terminal)]),
+            (
+                "to set it up",
+                [
+                    SetupCommand.Create(terminal),
+                    ConfigCommand.Create(terminal),
+                    TokenCommand.Create(terminal),
+                    ListingKeyCommand.Create(terminal),
+                    SchemaCommand.Create(terminal),
+                    MoveCommand.Create(terminal),
+                ]
+            ),
+            (
+                "to see how users are doing",
+                [
+                    StatusCommand.Create(terminal),
+                    SessionsCommand.Create(terminal),
+                    TopCommand.Create(terminal),
+                    CoordinatorsCommand.Create(terminal),
+                    HealthcheckCommand.Create(terminal),
+                ]
+            ),
+            ("for maintenance", [OkToStopCommand.Create(terminal), PoolCommands.Depool(terminal), PoolCommands.Pool(terminal)]),
+            (
+                "for the embedded store",
+                [BackupCommands.Backup(terminal), BackupCommands.Restore(terminal), RepairCommand.Create(terminal)]
+            ),
+        ];
 }

@@ -12,12 +12,12 @@ internal static partial class CommandLineHelp
         Assert.True(help.ExitCode == 0, help.Error);
         string name = string.Join(' ', command.Prepend("holdfast"));
         List<string> lines = [name];
-        foreach (string row in FirstColumn(help.Output, "Options:"))
+        foreach (string row in FirstColumn(help.Output, "Options"))
         {
             lines.AddRange(Option().Matches(row).Select(option => $"{name} {option.Value}"));
         }
 
-        foreach (string row in FirstColumn(help.Output, "Commands:"))
+        foreach (string row in FirstColumn(help.Output, "Commands"))
         {
             lines.AddRange(await ListAsync([.. command, row.Split(' ', ',')[0]]));
         }
@@ -26,10 +26,9 @@ internal static partial class CommandLineHelp
     }
 
     private static IEnumerable<string> FirstColumn(string help, string heading) =>
-        help.Split('\n')
-            .SkipWhile(line => line != heading)
-            .Skip(1)
-            .TakeWhile(line => line.Length > 0)
+        help.Split("\n\n")
+            .Where(section => section.StartsWith(heading, StringComparison.Ordinal))
+            .SelectMany(section => section.Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(1))
             .Select(line => line[2..].Split("  ")[0])
             .Where(cell => cell.Length > 0);
 
