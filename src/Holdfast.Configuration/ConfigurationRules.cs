@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.Postgres.Connecting;
 using Holdfast.Sessions;
 
@@ -167,6 +168,11 @@ internal static class ConfigurationRules
         foreach (var (path, _) in intervals.Where(one => one.Interval > TimeSpan.Zero && one.Interval < TimeSpan.FromSeconds(1)))
         {
             yield return ([path], "once a second at most: give 1s or more, or 0s for never");
+        }
+
+        if (options.SessionKeys.Databases.Any(text => int.Parse(text, CultureInfo.InvariantCulture) >= options.Redis.DatabaseCount))
+        {
+            yield return (["sessions.key_databases"], $"no client can use that database: give numbers below redis.databases ({options.Redis.DatabaseCount})");
         }
 
         foreach (var error in options.FinalLogout.Check())

@@ -28,6 +28,8 @@ internal sealed class HoldfastOptions
     public RedisOptions Redis { get; } = new();
     public FinalLogoutOptions FinalLogout { get; } = new();
 
+    public SessionKeyOptions SessionKeys { get; } = new();
+
     public TimeSpan History = TimeSpan.FromHours(1);
     public MoveOptions Move { get; } = new();
     public ProxyOptions Proxy { get; } = new();
@@ -55,7 +57,7 @@ internal sealed class HoldfastOptions
 
     public bool RequiresLogin => (AccessFile ?? Redis.Password ?? Service.TlsClientCaPath) is not null;
 
-    public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout, History);
+    public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout, History, SessionKeys);
 
     public AccessOptions Access => new(AccessFile, Redis.Password, NeedsCertificate: Service.TlsClientCaPath is not null)
     {

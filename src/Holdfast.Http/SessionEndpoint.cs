@@ -59,6 +59,15 @@ internal sealed class SessionEndpoint(
             }
 
             var problem = _checks.FindProblem(context, path, operation, out var caller, out var life, out var wait);
+            if (caller is not null)
+            {
+                sessions.Users.Applications.NoteServed(Refusals.NameOf(context.Connection.RemoteIpAddress));
+            }
+            else if (problem == ProblemDetails.NotAuthorized)
+            {
+                sessions.Users.Applications.NoteRefused(Refusals.NameOf(context.Connection.RemoteIpAddress));
+            }
+
             if (wait > TimeSpan.Zero)
             {
                 await Task.Delay(wait, time); // also if the client leaves, so that its connection still counts
@@ -71,7 +80,7 @@ internal sealed class SessionEndpoint(
             }
             else if (operation == Operation.Read)
             {
-                var read = await sessions.ReadAsync(key, context.RequestAborted);
+                var read = await sessions.ReadAsync(key, context.Connection.RemoteIpAddress, context.RequestAborted);
                 value = read.Entry?.Value;
                 status = read.Entry is { } entry
                     ? WriteValue(context, path, entry, ref unsentBytes)
@@ -79,7 +88,7 @@ internal sealed class SessionEndpoint(
                 if (life is { } renewed && status == StatusCodes.Status200OK)
                 {
                     value = null; // the renewal disposes of it
-                    renewal = sessions.RenewServedAsync(key, read.Entry!.Value, renewed);
+                    renewal = sessions.RenewServedAsync(key, read.Entry!.Value, renewed, context.Connection.RemoteIpAddress);
                 }
             }
             else if (operation == Operation.Delete)
@@ -106,7 +115,7 @@ internal sealed class SessionEndpoint(
                     var condition = Preconditions.Of(request.Headers);
                     var outcome = condition is null
                         ? Outcome.Missing
-                        : await sessions.WriteAsync(key, body.Bytes, life, condition.Value, ArrivalOf(context));
+                        : await sessions.WriteAsync(key, body.Bytes, life, condition.Value, ArrivalOf(context), context.Connection.RemoteIpAddress);
                     if (outcome is not (Outcome.Missing or Outcome.Exists))
                     {
                         sessions.Writers.Count(
@@ -145,7 +154,7 @@ internal sealed class SessionEndpoint(
             value?.Dispose();
             body.Release();
             var (hasFailed, took) = (status is >= StatusCodes.Status500InternalServerError or RequestMetrics.ClientGone, time.GetElapsedTime(started));
-            metrics.Record(method, status, took);
+            metrics.RecordHttp(method, status, took);
             if (UserWatch.MayCostCookie(hasFailed, took) && !key.Utf8.IsEmpty)
             {
                 sessions.Users.NoteTrouble([key], hasFailed, took);

@@ -53,6 +53,10 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         if (command.Failure is null)
         {
             metrics.CountLookups(command.Effect, operation);
+            if (call.KeyCount > 0 && client.Login.Credential is not null)
+            {
+                server.Sessions.Users.Applications.NoteServed(client.Address);
+            }
         }
 
         if (command.Effect.Written.Writes > 0)
@@ -134,7 +138,23 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
     private (Outcome Outcome, Reply Reply) Fail(PendingCommand command, Exception failure)
     {
         var (call, client) = (command.Call, command.Call.Client);
-        var (outcome, reply) = Fail(client, failure);
+
+        // A GUI lists keys again and again, and hurts nobody. An application has also written.
+        var isBrowsing = call.Command?.Operation == Operation.List && client.WrittenTo is null;
+        var (outcome, reply) = Fail(client, failure, isBrowsing);
+
+        // A health check sends PING without a password.
+        if (
+            outcome == Outcome.NotLoggedIn
+            && (
+                call.Command?.Operation is not (null or Operation.None)
+                || failure.Message.StartsWith("WRONGPASS", StringComparison.Ordinal)
+            )
+        )
+        {
+            server.Sessions.Users.Applications.NoteRefused(client.Address);
+        }
+
         client.Database = command.Database;
         if (client.Pending.Queued is null)
         {
@@ -148,7 +168,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         return (outcome, command.IsAdmitted ? reply : TransactionCommands.NoteRefused(call, reply));
     }
 
-    private (Outcome Outcome, Reply Reply) Fail(Client client, Exception failure)
+    private (Outcome Outcome, Reply Reply) Fail(Client client, Exception failure, bool isBrowsing = false)
     {
         if (failure is not (CommandException or OperationException))
         {
@@ -158,7 +178,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         var error = failure as CommandException ?? Errors.Of((OperationException)failure);
         if (error.Refusal is { } refusal)
         {
-            server.Sessions.Refusals.Report(refusal, client.Address, client.Login.IsComplete);
+            server.Sessions.Refusals.Report(refusal, client.Address, client.Login.IsComplete && !isBrowsing);
         }
 
         return (error.Outcome, Reply.Error(error.Message));

@@ -6,5 +6,6 @@ internal sealed record SessionServiceOptions(
     LimitsOptions Limits,
     RedisOptions Redis,
     FinalLogoutOptions FinalLogout,
-    TimeSpan History
+    TimeSpan History,
+    SessionKeyOptions SessionKeys
 );

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Net;
+using Holdfast.Sessions.Counting;
 
 namespace Holdfast.Telemetry;
 
@@ -31,6 +32,7 @@ internal sealed class RequestMetrics
     private readonly Series[] _series;
     private readonly DurationTally _tally;
     private readonly Histogram<double> _duration;
+    private readonly StripedCounters _ofHttp = new(s_methods.Length * s_codes.Length);
 
     public RequestMetrics(IMeterFactory meters)
     {
@@ -52,12 +54,18 @@ internal sealed class RequestMetrics
     /// <summary>The method, if it is one of the few that have a name here.</summary>
     public static string MethodLabel(string method) => s_methods[MethodIndex(method)];
 
-    public void Record(string method, int code, TimeSpan duration)
+    public void Record(string method, int code, TimeSpan duration) => _tally.Add(SeriesOf(method, code), duration);
+
+    /// <summary>For a request that has come by HTTP, and does not stand for a Redis command.</summary>
+    public void RecordHttp(string method, int code, TimeSpan duration)
     {
-        // Any other code is Kestrel's own, for a request that it gave up.
-        var known = s_codes.Contains(code) ? code : (int)HttpStatusCode.BadRequest;
-        _tally.Add((MethodIndex(method) * s_codes.Length) + Array.IndexOf(s_codes, known), duration);
+        var series = SeriesOf(method, code);
+        _tally.Add(series, duration);
+        _ofHttp.Add(series, 1);
     }
+
+    public IReadOnlyList<RequestCount> ReadHttpCounts() =>
+        [.. _series.Select((series, at) => new RequestCount(series.Method, series.Code, _ofHttp.Read(at))).Where(one => one.Count > 0)];
 
     /// <summary>The requests since the start, by method and status code.</summary>
     public IReadOnlyList<RequestCount> ReadCounts() =>
@@ -77,6 +85,10 @@ internal sealed class RequestMetrics
             _duration.Record(duration.TotalSeconds, _series[series].Tags);
         }
     });
+
+    /// <summary>An unknown code is Kestrel's own, for a request that it gave up.</summary>
+    private static int SeriesOf(string method, int code) =>
+        (MethodIndex(method) * s_codes.Length) + Array.IndexOf(s_codes, s_codes.Contains(code) ? code : (int)HttpStatusCode.BadRequest);
 
     /// <summary>The last one stands for all other methods.</summary>
     private static int MethodIndex(string method) => Array.IndexOf(s_methods, method) is >= 0 and var index ? index : s_methods.Length - 1;

@@ -8,6 +8,15 @@ internal sealed record RequestReport(double Seconds, IReadOnlyList<RequestCount>
 {
     /// <summary>They cover only the last minute. A server of an older version sends none.</summary>
     public WriterReport? Writers { get; init; }
+
+    /// <summary>The Redis commands by name. <see cref="Requests"/> has them too, as the HTTP requests that would do the same.</summary>
+    public IReadOnlyList<CommandCount>? Commands { get; init; }
+
+    /// <summary>Only the requests of HTTP clients.</summary>
+    public IReadOnlyList<RequestCount>? HttpRequests { get; init; }
 }
 
 internal sealed record RequestCount(string Method, int Status, long Count);
+
+/// <param name="Result">As in <c>holdfast_redis_commands_total</c>.</param>
+internal sealed record CommandCount(string Command, string Result, long Count);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Pages;
 using Holdfast.Sessions;
+using Holdfast.Users.History;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;
@@ -12,6 +13,9 @@ internal sealed class KeySlot(SessionKey key)
     private bool _holdsValue;
 
     public SessionKey Key => key;
+
+    /// <summary>The client of the last command that has named it. A batch can have commands of several.</summary>
+    public IRequester Requester { get; set; } = null!;
 
     /// <summary>Whether the store was asked.</summary>
     public bool IsRead { get; private set; }

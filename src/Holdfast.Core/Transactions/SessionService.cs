@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.Metrics;
+using System.Net;
 using System.Runtime.CompilerServices;
 using Holdfast.Access;
 using Holdfast.Configuration;
@@ -84,7 +85,8 @@ internal sealed class SessionService(
 
     public Tombstones Tombstones { get; } = new(options, store, meters, time, logger);
 
-    public UserWatch Users { get; } = new(store, options.History, meters, time, logger, options.Redis.DatabaseCount);
+    public UserWatch Users { get; } =
+        new(store, options.History, meters, time, logger, options.Redis.DatabaseCount, options.SessionKeys);
 
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
     public IKeyListing? Listing => store.Capabilities.Listing ?? store.Capabilities.SlowListing;
@@ -126,7 +128,14 @@ internal sealed class SessionService(
     /// <returns>An entry exactly if the outcome is <see cref="Outcome.Done"/>. Dispose of its value.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        new SingleRequest.Read(this, key, cancellationToken).FetchAsync();
+        ReadAsync(key, client: null, cancellationToken);
+
+    /// <inheritdoc cref="ReadAsync(SessionKey, CancellationToken)"/>
+    public ValueTask<(Outcome Outcome, Entry? Entry)> ReadAsync(
+        SessionKey key,
+        IPAddress? client,
+        CancellationToken cancellationToken
+    ) => new SingleRequest.Read(this, key, cancellationToken) { Client = client }.FetchAsync();
 
     /// <inheritdoc cref="SingleRequest.ServeAsync"/>
     /// <param name="ttl">Null for <c>default_ttl</c>.</param>
@@ -136,8 +145,13 @@ internal sealed class SessionService(
         in ReadOnlySequence<byte> value,
         SessionTtl? ttl,
         Condition condition,
-        ArrivalTime? arrival = null
-    ) => new SingleRequest.Write(this, key, value, ttl ?? options.Service.DefaultTtl, condition, arrival).ServeAsync();
+        ArrivalTime? arrival = null,
+        IPAddress? client = null
+    ) =>
+        new SingleRequest.Write(this, key, value, ttl ?? options.Service.DefaultTtl, condition, arrival)
+        {
+            Client = client,
+        }.ServeAsync();
 
     /// <inheritdoc cref="SingleRequest.ServeAsync"/>
     /// <param name="origin">As <see cref="IRequester.Origin"/>.</param>
@@ -150,12 +164,12 @@ internal sealed class SessionService(
     /// <summary>Renews an entry that is being served, unless it was replaced since. A failure must not cost the client its value.</summary>
     /// <param name="key">Must stay valid until the task has completed.</param>
     /// <param name="served">This method disposes of its value.</param>
-    public async Task RenewServedAsync(SessionKey key, Entry served, SessionTtl ttl)
+    public async Task RenewServedAsync(SessionKey key, Entry served, SessionTtl ttl, IPAddress? client = null)
     {
         using var value = served.Value;
         if (!ttl.IsMetBy(value.TtlSecondsLeft))
         {
-            await new SingleRequest.Renew(this, key, served, ttl).ServeAsync();
+            await new SingleRequest.Renew(this, key, served, ttl) { Client = client }.ServeAsync();
         }
     }
 

@@ -1,9 +1,12 @@
 using System.Buffers;
+using System.Net;
 using System.Runtime.CompilerServices;
+using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Threading;
 using Holdfast.Transactions.Running;
+using Holdfast.Users;
 using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
@@ -32,6 +35,13 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
     public long ArrivedAt { get; }
 
     public string Origin { get; init; } = "";
+
+    /// <summary>Null on a Unix socket.</summary>
+    public IPAddress? Client { get; init; }
+
+    public string Address => Refusals.NameOf(Client);
+
+    public IdChanges? IdChanges => null;
 
     public int CommandCount => 1;
 
@@ -88,7 +98,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
     {
         private Entry? _entry;
 
-        /// <inheritdoc cref="SessionService.ReadAsync"/>
+        /// <inheritdoc cref="SessionService.ReadAsync(SessionKey, CancellationToken)"/>
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
         public async ValueTask<(Outcome Outcome, Entry? Entry)> FetchAsync()
         {

@@ -226,6 +226,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
             _slots.Add(slot = new KeySlot(key));
         }
 
+        slot.Requester = Requester;
         return slot;
     }
 

@@ -19,7 +19,12 @@ internal readonly struct UserNotes(SessionService service, SortedList<int, KeyRe
                 slot.Deletes && (slot.DeletedBy?.Keys >= KeyRecord.BulkKeys || IsFlushed(slot)) ? KeyWrite.None : WriteOf(slot);
             if (slot.IsLookedUp || slot.Misses > 0 || write != KeyWrite.None)
             {
-                users.Note(slot.Key, new(ReadOf(slot), write, slot.ExpiresAtMs, slot.Expired) { Misses = slot.Misses }, nowMs);
+                KeyUse use = new(ReadOf(slot), write, slot.ExpiresAtMs, slot.Expired)
+                {
+                    Misses = slot.Misses,
+                    Size = slot.Value?.Size ?? slot.Body.Length,
+                };
+                users.Note(slot.Key, use, slot.Requester, nowMs);
             }
         }
 
@@ -67,6 +72,7 @@ internal readonly struct UserNotes(SessionService service, SortedList<int, KeyRe
         {
             ChangeKind.Delete => slot.IsRenamed ? KeyWrite.Rename : KeyWrite.Delete,
             _ when !slot.Stores => KeyWrite.None,
+            ChangeKind.Renew => KeyWrite.Renew,
             _ => (slot.Intent & (Intent.Edit | Intent.Remove)) == 0 || slot.Value?.Kind == EntryKind.Hash
                 ? KeyWrite.Save
                 : KeyWrite.Edit,

@@ -13,8 +13,11 @@ internal enum KeyWrite : byte
 {
     None,
 
-    /// <summary>A new value or a new expiry, as a page gives its session.</summary>
+    /// <summary>A new value, as a page gives its session.</summary>
     Save,
+
+    /// <summary>Only a new expiry.</summary>
+    Renew,
 
     /// <summary>A change of a counter, set or list.</summary>
     Edit,
@@ -29,4 +32,9 @@ internal readonly record struct KeyUse(KeyRead Read, KeyWrite Write, long Expire
 {
     /// <summary>The commands of one pipeline can miss a key several times, and after its delete.</summary>
     public int Misses { get; init; } = Read == KeyRead.Miss ? 1 : 0;
+
+    /// <summary>The size of the value afterwards; 0 if it is unknown.</summary>
+    public long Size { get; init; }
+
+    public bool GivesTtl => Write is KeyWrite.Save or KeyWrite.Renew;
 }

@@ -1,5 +1,6 @@
 using Holdfast.Sessions;
 using Holdfast.Users.History;
+using Holdfast.Users.Recognition;
 using Holdfast.Users.Sampling;
 
 namespace Holdfast.Users;
@@ -10,11 +11,10 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
 {
     private readonly int _sampleSize = history.LookupsPerSecond;
     private readonly FlushBudget?[] _budgets = new FlushBudget?[Databases.MaxCount];
-    private readonly Lock _lock = new();
-    private List<(SessionKey Key, long AtMs)> _sample = [];
+    private volatile HashSample<Miss> _sample = new(history.LookupsPerSecond);
 
     /// <summary>A sample and the number of misses that it stands for. It stays here until the storage has answered.</summary>
-    private (List<(SessionKey Key, long AtMs)> Sample, long Misses)? _asked;
+    private (List<Miss> Sample, long Misses)? _asked;
     private long _missesOfSample;
     private int _recordedExpiries;
     private long _expired;
@@ -47,12 +47,10 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
     public async Task LookUpAsync(CancellationToken cancellationToken)
     {
         Volatile.Write(ref _recordedExpiries, 0);
-        lock (_lock)
+        if (_asked is null && _sample.Items.ToList() is [_, ..] taken)
         {
-            if (_asked is null && _sample.Count > 0)
-            {
-                (_asked, _sample) = ((_sample, Interlocked.Exchange(ref _missesOfSample, 0)), []);
-            }
+            _sample = new(_sampleSize);
+            _asked = (taken, Interlocked.Exchange(ref _missesOfSample, 0));
         }
 
         if (_asked is not var (sample, misses))
@@ -80,26 +78,12 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
         _asked = null;
     }
 
-    /// <summary>Reservoir sampling. Most reads of some sites miss, so only a chosen one takes the lock.</summary>
     private void AddToSample(in SessionKey key, long nowMs)
     {
-        var misses = (ulong)Interlocked.Increment(ref _missesOfSample);
-        var place = KeyNames.Mix(KeyNames.Mix(misses) + (ulong)nowMs) % misses;
-        if (place >= (ulong)_sampleSize)
+        var hash = KeyNames.Mix(KeyNames.Mix((ulong)Interlocked.Increment(ref _missesOfSample)) + (ulong)nowMs);
+        if (_sample.Covers(hash))
         {
-            return;
-        }
-
-        lock (_lock)
-        {
-            if (_sample.Count < _sampleSize)
-            {
-                _sample.Add((new(key.Utf8.ToArray()), nowMs));
-            }
-            else
-            {
-                _sample[(int)place] = (new(key.Utf8.ToArray()), nowMs);
-            }
+            _sample.Add(hash, new(new(key.Utf8.ToArray()), nowMs));
         }
     }
 
@@ -117,4 +101,6 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
                 return ref _unknown;
         }
     }
+
+    private sealed record Miss(SessionKey Key, long AtMs);
 }

@@ -33,4 +33,12 @@ internal static partial class UserLog
         "This process stood still for about {Seconds:0} s, so requests may have timed out. Check the machine's load, swap and snapshots"
     )]
     public static partial void StoodStill(this ILogger logger, double seconds);
+
+    [LoggerMessage(
+        775,
+        LogLevel.Warning,
+        "A record of the history of keys is damaged, and is skipped. The alarm for lost users may name a wrong cause for that session. "
+            + "Check the storage with 'holdfast status'"
+    )]
+    public static partial void RecordDamaged(this ILogger logger);
 }

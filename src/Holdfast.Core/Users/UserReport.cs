@@ -1,3 +1,5 @@
+using Holdfast.Users.Recognition;
+
 namespace Holdfast.Users;
 
 /// <summary>What one instance knows of its users. The counters begin at its start. It contains no key.</summary>
@@ -11,6 +13,16 @@ internal sealed record UserReport(long InUse, long Logins, long Logouts, MissCou
 
     /// <summary>The latest alarm of the last hour; null for none.</summary>
     public UserLoss? Loss { get; init; }
+
+    /// <summary>A loss of the last hour that may be harmless, and pages nobody; null for none.</summary>
+    public UserLoss? Suspicion { get; init; }
+
+    /// <summary>The keys that this instance takes for sessions.</summary>
+    public IReadOnlyList<SessionKeys> SessionKeys
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
 
     /// <summary>The last flush of each database through any instance, within <c>sessions.history</c>. The latest is first.</summary>
     public IReadOnlyList<FlushReport> Flushes

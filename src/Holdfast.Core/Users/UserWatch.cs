@@ -1,8 +1,10 @@
 using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
+using Holdfast.Configuration;
 using Holdfast.Sessions;
 using Holdfast.Users.History;
 using Holdfast.Users.Losses;
+using Holdfast.Users.Recognition;
 using Holdfast.Users.Sampling;
 
 namespace Holdfast.Users;
@@ -33,26 +35,34 @@ internal sealed class UserWatch
     private readonly LossAlarm _alarm;
     private long _ticks;
     private long _proxiedUntilTick;
-    private long _inUse;
-    private bool _isEstimate;
 
     /// <param name="retention"><c>sessions.history</c>.</param>
+    /// <param name="seed">Of the sample; null for a random one.</param>
     public UserWatch(
         IEntryStore store,
         TimeSpan retention,
         IMeterFactory meters,
         TimeProvider time,
         ILogger logger,
-        int databaseCount = Databases.Count
+        int databaseCount = Databases.Count,
+        SessionKeyOptions? sessionKeys = null,
+        ulong? seed = null
     )
     {
         (_store, _time, _logger, _alarm) = (store, time, logger, new(logger));
         History = new(store, retention, time, logger);
         Flushes = new(History, store, logger, databaseCount);
+        Applications = new(History, store);
         DatabaseCount = databaseCount;
         _misses = new(History, Flushes);
         _inquiry = new(store, History, Flushes);
-        Sample.RestoredAtMs = store.State.IsJustRestored ? store.NowMs : null;
+        Sample = new(
+            seed ?? BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),
+            new SessionKinds(sessionKeys ?? new())
+        )
+        {
+            RestoredAtMs = store.State.IsJustRestored ? store.NowMs : null,
+        };
         UserMetrics.Register(meters, this);
     }
 
@@ -63,7 +73,9 @@ internal sealed class UserWatch
 
     public FlushHistory Flushes { get; }
 
-    public SessionSample Sample { get; init; } = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+    public Applications Applications { get; }
+
+    public SessionSample Sample { get; }
 
     /// <summary>Whether another instance has run since a time of the store's clock.</summary>
     public Func<long, bool> HadPeerSince { get; set; } = static _ => false;
@@ -80,16 +92,18 @@ internal sealed class UserWatch
     public static bool MayCostCookie(bool hasFailed, TimeSpan took) => hasFailed || took >= s_shortestClientTimeout;
 
     public UserReport Read() =>
-        new(_inUse, Sample.Logins, Sample.Logouts, _misses.Read())
+        new(Sample.InUse, Sample.Logins, Sample.Logouts, _misses.Read())
         {
-            IsEstimate = _isEstimate,
+            IsEstimate = Sample.Weight > 1,
             Loss = _alarm.Current,
+            Suspicion = _alarm.Suspicion,
+            SessionKeys = Sample.Keys,
             Flushes = Flushes.Report(),
         };
 
-    public void Note(in SessionKey key, in KeyUse use, long nowMs)
+    public void Note(in SessionKey key, in KeyUse use, IRequester client, long nowMs)
     {
-        Sample.Note(key, use, nowMs);
+        Sample.Note(key, use, client, nowMs);
         for (var miss = 0; miss < use.Misses; miss++)
         {
             _misses.Note(key, use.Expired, nowMs);
@@ -106,7 +120,7 @@ internal sealed class UserWatch
         foreach (var key in keys.Take(MaxKeysOfTrouble))
         {
             History.Add(key, record);
-            Sample.Find(key)?.NoteFailure(record.AtMs);
+            Sample.Find(key)?.FailedAtMs = record.AtMs;
         }
     }
 
@@ -127,10 +141,10 @@ internal sealed class UserWatch
         }
         else
         {
-            active.ForEach(session => session.NoteFailure(nowMs));
+            active.ForEach(session => session.FailedAtMs = nowMs);
         }
 
-        if (active.Count >= SessionSample.MinCertain)
+        if (active.Count >= SessionSample.Several)
         {
             _logger.StoodStill(stall.TotalSeconds);
         }
@@ -162,6 +176,7 @@ internal sealed class UserWatch
 
             await _misses.LookUpAsync(cancellationToken);
             await _inquiry.RunAsync([.. Sample.Sessions], cancellationToken);
+            await Applications.TendAsync(cancellationToken);
         }
         catch (StoreFailedException)
         {
@@ -169,16 +184,13 @@ internal sealed class UserWatch
         }
 
         var nowMs = _store.NowMs;
-        Sample.Prune(nowMs, key =>
-            Flushes.LastOf(key.Database) is { By: Origins.Operator } flush && key.FirstUseMs <= flush.SeenAtMs
-        );
-        var weights = Sample
-            .Sessions.Where(session => session is { IsLive: true, Loss: not { IsElsewhere: true } })
-            .Select(Sample.WeightOf)
-            .ToList();
-        (_inUse, _isEstimate) = (weights.Sum(), weights.Exists(weight => weight > 1));
+        Sample.Count(nowMs);
         if (judges)
         {
+            Sample.Review(nowMs, session =>
+                Flushes.LastOf(session.Shape.Database) is { By: Origins.Operator } flush && session.FirstUseMs <= flush.SeenAtMs
+            );
+            NoteFlushes();
             var loss = FindLoss(nowMs);
             if (loss?.Example.Cause == LossCause.ChangedCookies)
             {
@@ -209,10 +221,10 @@ internal sealed class UserWatch
         {
             if (
                 await History.ReadEndsAsync([s_endedByOperator], cancellationToken) is [{ } ended]
-                && nowMs - ended.AtMs < SessionSample.InUseMs
+                && nowMs - ended.AtMs < Spans.InUseMs
             )
             {
-                Sample.Prune(nowMs, session => session.FirstUseMs <= ended.AtMs);
+                Sample.Review(nowMs, session => session.FirstUseMs <= ended.AtMs);
             }
         }
         catch (StoreFailedException)
@@ -223,20 +235,27 @@ internal sealed class UserWatch
 
     /// <summary>For failures that a proxy has repeated on another instance. Their users stay there, and only seem silent here.</summary>
     private void ForgetFailuresSince(long sinceMs) =>
-        Sample.Sessions.ToList().ForEach(session => session.ForgetFailureSince(sinceMs));
+        Sample.Sessions.Where(session => session.FailedAtMs >= sinceMs).ToList().ForEach(session => session.FailedAtMs = 0);
+
+    private void NoteFlushes()
+    {
+        foreach (var session in Sample.Sessions)
+        {
+            if (Flushes.LastOf(session.Shape.Database) is { By: not Origins.Operator } flush)
+            {
+                session.NoteFlush(flush);
+            }
+        }
+    }
 
     private MassLoss? FindLoss(long nowMs) =>
-        (
-            from session in Sample.Sessions
-            group session by (session.Database, Weight: Sample.WeightOf(session)) into sessions
-            let found = LossRule.Find([.. sessions], nowMs)
-            where found is not null
-            select found with
+        LossRule.Find(Sample.Sessions, nowMs) is { } found
+            ? found with
             {
-                Lost = found.Lost * sessions.Key.Weight,
-                Kept = found.Kept * sessions.Key.Weight,
+                Lost = found.Lost * Sample.Weight,
+                Kept = found.Kept * Sample.Weight,
             }
-        ).MaxBy(found => found.Lost);
+            : null;
 
     private async Task RunAsync(CancellationToken stopping)
     {

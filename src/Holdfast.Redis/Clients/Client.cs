@@ -5,6 +5,7 @@ using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Running;
+using Holdfast.Users;
 using Holdfast.Users.History;
 
 namespace Holdfast.Redis.Clients;
@@ -42,6 +43,8 @@ internal sealed class Client(
             return Origins.Of(caller, Address);
         }
     }
+
+    public IdChanges IdChanges { get; } = new();
 
     /// <summary>The user of its process, if it is on the Unix socket and the system tells.</summary>
     public uint? UnixUser { get; } = ClientSockets.UserOf(connection.Wire.Socket);

@@ -72,6 +72,15 @@ internal sealed class CommandMetrics
     /// <summary>The time of all calls of a command, with their waits for the storage.</summary>
     public TimeSpan ReadTime(Command command) => TimeSpan.FromTicks(_ticks.Read(command.Index));
 
+    public List<CommandCount> ReadCounts() =>
+        [
+            .. from name in s_names.Index()
+            from result in s_results.Index()
+            let count = _counts.Read((name.Index * s_results.Length) + result.Index)
+            where count > 0
+            select new CommandCount(name.Item, result.Item, count),
+        ];
+
     /// <summary>A command has series from its first use on, and unknown commands from the start.</summary>
     private IEnumerable<Measurement<long>> Observe()
     {

@@ -11,7 +11,8 @@ internal static class ProxiedUsers
         new(users.InUse, users.Logins, users.Logouts, users.Misses)
         {
             IsEstimate = users.IsEstimate,
-            Loss = users.Loss is { } loss ? Anonymize(loss) : null,
+            Loss = users.Loss is { } loss ? Anonymize(loss, "have") : null,
+            Suspicion = users.Suspicion is { } suspicion ? Anonymize(suspicion, "may have") : null,
             Flushes = [.. users.Flushes.Select(Anonymize)],
         };
 
@@ -33,6 +34,13 @@ internal static class ProxiedUsers
         {
             IsEstimate = all.Any(one => one.IsEstimate) || all.Count(one => one.InUse > 0) > 1,
             Loss = all.Select(one => one.Loss).OfType<UserLoss>().MaxBy(loss => (loss.IsActive, loss.Since)),
+            Suspicion = all.Select(one => one.Suspicion).OfType<UserLoss>().MaxBy(loss => loss.Since),
+            SessionKeys =
+            [
+                .. all.SelectMany(one => one.SessionKeys)
+                    .OrderByDescending(keys => keys.InUse)
+                    .DistinctBy(keys => (keys.Database, keys.Pattern)),
+            ],
             Flushes =
             [
                 .. all.SelectMany(one => one.Flushes).OrderByDescending(flush => flush.At).DistinctBy(flush => flush.Database),
@@ -40,10 +48,10 @@ internal static class ProxiedUsers
         };
     }
 
-    private static UserLoss Anonymize(UserLoss loss)
+    private static UserLoss Anonymize(UserLoss loss, string verb)
     {
         var summary =
-            $"Many users have lost their sessions. Likely cause: {loss.Cause.Replace('_', ' ')}. "
+            $"Many users {verb} lost their sessions. Likely cause: {loss.Cause.Replace('_', ' ')}. "
             + "Run 'holdfast status' on an instance for the details and the remedy.";
         return new(loss.Cause, summary, loss.Since, loss.IsActive);
     }

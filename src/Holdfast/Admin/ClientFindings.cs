@@ -8,13 +8,33 @@ internal static class ClientFindings
 {
     private const int MaxRefusals = 3;
 
-    public static IEnumerable<Finding> OfUsers(UserReport? users) =>
-        users?.Loss switch
+    public static IEnumerable<Finding> OfUsers(UserReport? users)
+    {
+        if (users?.Loss is { } loss)
         {
-            null => [],
-            { IsActive: true } loss => [new(Impact.UsersLost, loss.Summary)],
-            var loss => [new(Impact.Warning, $"Within the last hour: {loss.Summary}")],
-        };
+            yield return loss.IsActive
+                ? new(Impact.UsersLost, loss.Summary)
+                : new(Impact.Warning, $"Within the last hour: {loss.Summary}");
+        }
+
+        if (users?.Suspicion is { } suspicion)
+        {
+            yield return new(Impact.Warning, suspicion.Summary);
+        }
+    }
+
+    /// <param name="addresses">As <see cref="Applications.ListLockedOut"/>.</param>
+    public static IEnumerable<Finding> OfLockedOut(IEnumerable<string> addresses)
+    {
+        const string Problem =
+            "used to log in, and is now refused again and again, so its pages fail. Give it the present password or token, or add its old one again.";
+        return addresses
+            .Take(MaxRefusals)
+            .Select(address => new Finding(Impact.ClientsFail, $"The application at {address} {Problem}")
+            {
+                PublicText = $"An application {Problem}",
+            });
+    }
 
     /// <param name="share">As <see cref="Transactions.Logouts.ReusedIds.ReadShare"/>.</param>
     public static IEnumerable<Finding> OfReusedIds(double share)

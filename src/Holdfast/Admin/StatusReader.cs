@@ -105,5 +105,6 @@ internal sealed class StatusReader(
     private IEnumerable<Finding> FindRefusedClients() =>
         ClientFindings
             .Of(findLockout(), service.Refusals.ReadRecurring())
+            .Concat(ClientFindings.OfLockedOut(service.Users.Applications.ListLockedOut()))
             .Concat(ClientFindings.OfReusedIds(service.Tombstones.Reuse.ReadShare(service.Store.NowMs)));
 }

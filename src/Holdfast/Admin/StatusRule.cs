@@ -5,8 +5,8 @@ namespace Holdfast.Admin;
 /// <summary>Decides the state of an instance or a proxy.</summary>
 /// <remarks>
 /// The state does not change <c>/readyz</c>: a load balancer would move a leaking or refused client to the next instance, until
-/// none is left. Scripts wait for HEALTHY, and a port scanner or a typo must not block them. So a refusal counts only after a
-/// login, and only as a series. An application with a wrong password therefore leaves the state unchanged.
+/// none is left. Scripts wait for HEALTHY, and a port scanner or a typo must not block them. So a refusal counts only as a
+/// series, and only after a login or from an address that used to log in.
 /// </remarks>
 internal static class StatusRule
 {

@@ -252,6 +252,13 @@ internal static class StatusCommand
         var (expired, deleted, flushed, unknown) = users.Misses;
         var qualifier = (isLowerBound ? "at least " : "") + (users.IsEstimate ? "about " : "");
         console.WriteLine(Invariant($"users          sessions in use: {qualifier}{users.InUse:N0}"));
+        foreach (var keys in users.SessionKeys)
+        {
+            console.WriteLine(
+                Invariant($"session keys   {keys.Pattern} in database {keys.Database}: {keys.InUse:N0} ({keys.Basis})")
+            );
+        }
+
         console.WriteLine(Invariant($"since start    logins: {users.Logins:N0}, logouts: {users.Logouts:N0}"));
         console.WriteLine(
             Invariant(

@@ -6,7 +6,7 @@ using Spectre.Console;
 
 namespace Holdfast.Cli;
 
-/// <summary><c>holdfast top</c>: requests a second by method and status, and who writes most, live from the running server.</summary>
+/// <summary><c>holdfast top</c>: Redis commands and HTTP requests a second, and who writes most, live from the running server.</summary>
 internal static class TopCommand
 {
     /// <summary>The lines of a table beside its rows: titles, rule and margins.</summary>
@@ -25,7 +25,7 @@ internal static class TopCommand
             Description =
                 "Prints the counters since the start of the server and the writers of the last minute as JSON, and exits.",
         };
-        Command top = new("top", "Shows requests by method and status, and who writes most.") { once, json };
+        Command top = new("top", "Shows Redis commands and HTTP requests by their result, and who writes most.") { once, json };
         return AdminListener.Attach(terminal, top, changes: false, async (listener, parsed, cancellation) =>
         {
             try
@@ -87,25 +87,26 @@ internal static class TopCommand
     private static Table Rates(RequestReport? before, RequestReport after, int height)
     {
         before = before?.Seconds < after.Seconds ? before : new(0, []);
-        var earlier = before.Requests.ToDictionary(one => (one.Method, one.Status), one => one.Count);
-        var table = Terminal.CreateTable("method", "status", "requests/s");
-        foreach (
-            var (rate, one) in after
-                .Requests.Select(one =>
-                    ((one.Count - earlier.GetValueOrDefault((one.Method, one.Status))) / (after.Seconds - before.Seconds), one)
-                )
-                .Where(row => row.Item1 > 0)
-                .OrderByDescending(row => row.Item1)
-                .Take(Math.Max(1, height - TableFrameLines))
-        )
+        var earlier = CountsOf(before);
+        var rates =
+            from one in CountsOf(after)
+            let rate = (one.Value - earlier.GetValueOrDefault(one.Key)) / (after.Seconds - before.Seconds)
+            where rate > 0
+            orderby rate descending
+            select (one.Key.Request, one.Key.Result, rate.ToString(rate < 10 ? "0.#" : "0", CultureInfo.InvariantCulture));
+        var table = Terminal.CreateTable("request", "result", "requests/s");
+        foreach (var (request, result, rate) in rates.Take(Math.Max(1, height - TableFrameLines)))
         {
-            table.AddRow(
-                one.Method,
-                one.Status.ToString(CultureInfo.InvariantCulture),
-                rate.ToString(rate < 10 ? "0.#" : "0", CultureInfo.InvariantCulture)
-            );
+            table.AddRow(request, result, rate);
         }
 
         return table;
     }
+
+    /// <summary>A server of 0.5 reports its Redis commands only as HTTP requests.</summary>
+    private static Dictionary<(string Request, string Result), long> CountsOf(RequestReport report) =>
+        (report.HttpRequests ?? report.Requests)
+            .Select(one => (Key: (one.Method, one.Status.ToString(CultureInfo.InvariantCulture)), one.Count))
+            .Concat(report.Commands?.Select(one => ((one.Command, one.Result), one.Count)) ?? [])
+            .ToDictionary();
 }

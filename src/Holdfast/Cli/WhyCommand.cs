@@ -24,7 +24,7 @@ internal static class WhyCommand
         Argument<string?> key = new("KEY")
         {
             Description =
-                "A key, or the cookie of Express, PHP, Django or Rails. Leave it out to read standard input, which keeps it "
+                "A key, a cookie, or a whole Cookie header. Leave it out to read standard input, which keeps it "
                 + "out of the shell's history.",
             Arity = ArgumentArity.ZeroOrOne,
         };

@@ -329,6 +329,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
             () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, doors.Metrics.ReadCounts())
             {
                 Writers = doors.Sessions.Writers.Read(),
+                Commands = doors.RedisServer.Metrics.ReadCounts(),
+                HttpRequests = doors.Metrics.ReadHttpCounts(),
             },
             _depooling,
             _time,

@@ -53,6 +53,30 @@ public sealed class TopCommandTests : IDisposable
         Assert.DoesNotContain("busy", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Top_shows_Redis_commands_by_their_names()
+    {
+        await using var server = await Acceptance.HoldfastProcess.StartAsync(_folder.Combine("data"), environment: ("HOLDFAST__REDIS__LISTEN_PORT", "0"));
+        await using var redis = await RedisSocket.ConnectAsync(server.Redis!);
+        var output = "";
+
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                var top = HoldfastProcess.RunAsync(_folder.Path, ["top", "--once", "--admin", server.Admin.ToString()]);
+                while (!top.IsCompleted)
+                {
+                    await redis.PipelineAsync("SETEX busy 60 v", "GET missing");
+                    await Task.WhenAny(top, Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System));
+                }
+
+                return Regex.IsMatch(output = (await top).Output, @"(?m)^ +SETEX +ok +[\d.]+");
+            },
+            "the rate of SETEX");
+
+        Assert.DoesNotMatch("POST|GET +404", output);
+    }
+
     /// <summary>The table is drawn again every two seconds until Ctrl-C.</summary>
     [Fact]
     public async Task On_a_terminal_it_draws_itself_anew_until_it_is_interrupted()

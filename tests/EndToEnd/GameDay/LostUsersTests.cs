@@ -34,6 +34,56 @@ public sealed class LostUsersTests
         Assert.Equal("deleted", (string?)(await AskWhyAsync(store.Instance, cookie.Value))["state"]);
     }
 
+    [Theory]
+    [InlineData("laravel", "Laravel has encrypted")]
+    [InlineData("aspnetcore", "ASP.NET Core has encrypted")]
+    public async Task An_encrypted_cookie_is_called_so(string framework, string summary)
+    {
+        await using SingleInstance store = new(holdsPorts: false);
+        await store.StartAsync();
+        using var application = await StartAsync(framework, store.Instance, workers: 1, ("SECRET", new('a', 32)));
+        using Browser browser = new(application.Address);
+        await LogInAsync(browser);
+
+        var story = await AskWhyAsync(store.Instance, Assert.Single(browser.Cookies).Value);
+
+        Assert.StartsWith(summary, (string?)story["summary"]);
+    }
+
+    [Theory]
+    [InlineData("express")]
+    [InlineData("django")]
+    [InlineData("php")]
+    [InlineData("symfony")]
+    [InlineData("laravel")]
+    [InlineData("rails")]
+    [InlineData("aspnetcore")]
+    public async Task A_flush_raises_the_alarm_before_any_user_returns(string framework)
+    {
+        await using SingleInstance store = new(holdsPorts: false);
+        await store.StartAsync();
+        using var application = await StartAsync(framework, store.Instance, workers: 1);
+        for (var user = 0; user < 12; user++)
+        {
+            using Browser browser = new(application.Address);
+            await LogInAsync(browser);
+        }
+
+        await Eventually.TrueAsync(
+            async () => (await store.Instance.ReadStatusAsync()).Users!.SessionKeys is [{ Basis: "certain" }],
+            "the keys of the sessions"
+        );
+        Assert.Equal(0, (await store.Instance.ReadStatusAsync()).Users!.Logouts);
+        await using var redis = await RedisSocket.ConnectAsync(store.Redis);
+
+        await redis.AskAsync("FLUSHALL");
+
+        await Eventually.TrueAsync(
+            async () => (await store.Instance.ReadStatusAsync()).Users!.Loss?.Cause == "flush",
+            "the alarm"
+        );
+    }
+
     [Fact]
     public async Task Users_of_Rails_whom_an_outage_logs_out_raise_the_alarm()
     {
@@ -88,12 +138,17 @@ public sealed class LostUsersTests
         }
     }
 
-    private static async Task<Application> StartAsync(string framework, Instance instance, int workers)
+    private static async Task<Application> StartAsync(
+        string framework,
+        Instance instance,
+        int workers,
+        params (string, string)[] variables
+    )
     {
         var application = await Framework.Named(framework).Create(instance.Process.Redis!);
         try
         {
-            (application.Setup, application.Workers) = ("usual", workers);
+            (application.Setup, application.Workers, application.Variables) = ("usual", workers, variables);
             await application.StartAsync();
             return application;
         }

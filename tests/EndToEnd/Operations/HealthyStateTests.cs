@@ -168,7 +168,9 @@ public sealed class HealthyStateTests : IAsyncDisposable
         Assert.Matches(@"127.0.0.1\s+through\s+the\s+proxy", own);
         Assert.DoesNotMatch("through|default", ofProxy);
         Assert.Contains("sessions in use: at least ", ofProxy, StringComparison.Ordinal);
-        Assert.All([own, ofProxy], text => Assert.Matches(@"sessions in use: .*\n.*logins: .*\nmisses .*\nflush ", text));
+        Assert.All([own, ofProxy], text =>
+            Assert.Matches(@"sessions in use: .*\n(session keys .*\n)*.*logins: .*\nmisses .*\nflush ", text)
+        );
 
         Task BrowseAsync() => site.PipelineAsync([.. keys.Select(key => $"GET {key}")]);
     }
@@ -202,6 +204,42 @@ public sealed class HealthyStateTests : IAsyncDisposable
             await HoldAsync(proxy.Redis, "BRPOP", "queue", "1");
             await ReleaseAsync();
         }
+    }
+
+    [Fact]
+    public async Task An_application_with_a_wrong_password_is_degraded_until_it_logs_in_again()
+    {
+        await using var instance = await StartAsync(s_password);
+        await using var proxy = await ProxyProcess.StartAsync([instance.Redis!]);
+        await LoadPageAsync(Password);
+
+        await UntilAsync("^Degraded .*used to log in", instance, proxy, () => LoadPageAsync("the-old-password"));
+
+        await UntilAsync("^Healthy", instance, proxy, () => LoadPageAsync(Password));
+
+        async Task LoadPageAsync(string password)
+        {
+            await using var page = await RedisSocket.ConnectAsync(proxy.Redis);
+            await page.PipelineAsync($"AUTH {password}", "GET session");
+        }
+    }
+
+    [Fact]
+    public async Task A_refused_SCAN_counts_only_from_a_client_that_has_written()
+    {
+        await using var instance = await StartAsync();
+        await using var client = await RedisSocket.ConnectAsync(instance.Redis!);
+        for (var click = 0; click < 6; click++)
+        {
+            Assert.StartsWith("-ERR", await client.AskAsync("SCAN", "0"));
+            await Task.Delay(TimeSpan.FromSeconds(1.1), TimeProvider.System);
+        }
+
+        var status = await ReadAsync(instance);
+        Assert.Equal((Engines.StatusHealth.Healthy, 6), (status.Health, Assert.Single(status.Refusals).Count));
+
+        await client.AskAsync("SET", "session", "in");
+        await UntilAsync("^Degraded .*again and again", instance, null, () => client.AskAsync("SCAN", "0"));
     }
 
     [Fact]

@@ -77,7 +77,7 @@ internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogge
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         if (
-            await history.ReadAsync([s_anyDatabase], RecordKind.Flushed, cancellationToken) is not [{ } latest]
+            await history.ReadIntactAsync([s_anyDatabase], RecordKind.Flushed, cancellationToken) is not [{ } latest]
             || latest == _polled
         )
         {
@@ -85,7 +85,9 @@ internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogge
         }
 
         var keys = Enumerable.Range(0, databaseCount).Select(KeyOf);
-        foreach (var (database, flush) in (await history.ReadAsync(keys, RecordKind.Flushed, cancellationToken)).Index())
+        foreach (
+            var (database, flush) in (await history.ReadIntactAsync([.. keys], RecordKind.Flushed, cancellationToken)).Index()
+        )
         {
             Remember(database, flush);
         }

@@ -1,8 +1,14 @@
 namespace Holdfast.Users.History;
 
-/// <summary>The client of a request, as the history names it.</summary>
+/// <summary>The client of a request. Its names have nothing that a client can choose freely.</summary>
 internal interface IRequester
 {
-    /// <summary>From <see cref="Origins"/>. It has nothing that a client can choose freely.</summary>
+    /// <summary>From <see cref="Origins"/>.</summary>
     string Origin { get; }
+
+    /// <summary>Tells one web server from another.</summary>
+    string Address { get; }
+
+    /// <summary>Null for a client without a connection of its own.</summary>
+    IdChanges? IdChanges { get; }
 }

@@ -33,6 +33,7 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
     private readonly Dictionary<SessionKey, Change> _queued = [];
     private readonly RecordStore _records = new(store);
     private readonly OnceAMinute _warning = new(time);
+    private readonly OnceAMinute _damageWarning = new(time);
 
     public long RetentionMs { get; } = (long)retention.TotalMilliseconds;
 
@@ -87,12 +88,44 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
         return records;
     }
 
-    /// <summary>Returns the later of the delete and the expiry of each key, or null.</summary>
+    /// <summary>As <see cref="ReadAsync"/>, but a damaged record counts as none, so that it does not hide the others.</summary>
+    /// <inheritdoc cref="ReadAsync" path="/exception"/>
+    public async Task<KeyRecord?[]> ReadIntactAsync(
+        IReadOnlyList<SessionKey> keys,
+        RecordKind kind,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await ReadAsync(keys, kind, cancellationToken);
+        }
+        catch (StoreFailedException failure) when (failure.IsDamaged && keys.Count > 1)
+        {
+            var half = keys.Count / 2;
+            return
+            [
+                .. await ReadIntactAsync([.. keys.Take(half)], kind, cancellationToken),
+                .. await ReadIntactAsync([.. keys.Skip(half)], kind, cancellationToken),
+            ];
+        }
+        catch (StoreFailedException failure) when (failure.IsDamaged)
+        {
+            if (_damageWarning.TryTake())
+            {
+                logger.RecordDamaged();
+            }
+
+            return [null];
+        }
+    }
+
+    /// <summary>Returns the later of the delete and the expiry of each key, or null. It skips damaged records.</summary>
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
     public async Task<KeyRecord?[]> ReadEndsAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
     {
-        var deletes = await ReadAsync(keys, RecordKind.Deleted, cancellationToken);
-        var expiries = await ReadAsync(keys, RecordKind.Expired, cancellationToken);
+        var deletes = await ReadIntactAsync(keys, RecordKind.Deleted, cancellationToken);
+        var expiries = await ReadIntactAsync(keys, RecordKind.Expired, cancellationToken);
         return [.. deletes.Zip(expiries, (delete, expiry) => delete is null || expiry?.AtMs > delete.AtMs ? expiry : delete)];
     }
 
@@ -161,7 +194,7 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
         {
             RecordKind.Renamed => RecordKind.Deleted,
             RecordKind.Slow => RecordKind.Failed,
-            RecordKind.Deleted or RecordKind.Expired or RecordKind.Flushed or RecordKind.Failed => kind,
+            RecordKind.Deleted or RecordKind.Expired or RecordKind.Flushed or RecordKind.Failed or RecordKind.Served => kind,
         };
         var name =
             !store.Traits.StoresKeysAsText && key.Utf8.Length <= MaxUnhashedKeyBytes

@@ -19,6 +19,9 @@ internal enum RecordKind : byte
 
     /// <summary>A request for the key was answered so late that its client may have given up.</summary>
     Slow = (byte)'s',
+
+    /// <summary>This record belongs to no key, and lists the addresses of <see cref="Applications"/>.</summary>
+    Served = (byte)'a',
 }
 
 /// <summary>One event in the history of a key.</summary>

@@ -5,39 +5,46 @@ namespace Holdfast.Users.Losses;
 /// <summary>Holds the alarm long enough for a pager, and keeps it for the operator who is woken. One thread may update it.</summary>
 internal sealed class LossAlarm(ILogger logger)
 {
-    private const long HoldMs = 5 * TimeSpan.MillisecondsPerMinute;
-    private const long ShownMs = TimeSpan.MillisecondsPerHour;
-
     private volatile UserLoss? _current;
+    private volatile UserLoss? _suspicion;
     private long _mostLost;
     private long _lastLossMs;
 
     public UserLoss? Current => _current;
 
+    /// <summary>A recent loss that may be harmless, and pages nobody.</summary>
+    public UserLoss? Suspicion => _suspicion;
+
     /// <param name="found">What the rule finds now.</param>
     public void Update(MassLoss? found, long nowMs)
     {
-        if (found is not null)
+        if (found is { Doubt: null })
         {
             Raise(found, nowMs);
         }
-        else if (_current is { IsActive: true } && Math.Abs(nowMs - _lastLossMs) > HoldMs)
+        else if (found is not null && _current is not { IsActive: true })
+        {
+            _suspicion = new(found.Example.Cause.Label(), found.Describe(nowMs), Wording.DateOf(found.SinceMs), IsActive: false);
+        }
+
+        if (_current is { IsActive: true } && found is not { Doubt: null } && Math.Abs(nowMs - _lastLossMs) > Spans.InUseMs)
         {
             _current = _current with { IsActive = false };
             logger.UsersNoLongerLost();
         }
-        else if (nowMs - _lastLossMs > ShownMs)
-        {
-            _current = null;
-        }
+
+        _current = nowMs - _lastLossMs > TimeSpan.MillisecondsPerHour ? null : _current;
+        _suspicion = nowMs - _suspicion?.Since.ToUnixTimeMilliseconds() > TimeSpan.MillisecondsPerHour ? null : _suspicion;
     }
 
     private void Raise(MassLoss found, long nowMs)
     {
+        // The users of one event show several signs. So a new cause needs a flush, delete or expiry that comes after the last loss.
         var cause = found.Example.Cause.Label();
-        if (_current is not { IsActive: true } || (_current.Cause != cause && found.Example.AtMs > _lastLossMs))
+        var isNews = found.Example.Record is not null && found.SinceMs > _lastLossMs;
+        if (_current is not { IsActive: true } || (_current.Cause != cause && isNews))
         {
-            _current = new(cause, found.Describe(nowMs), Wording.DateOf(nowMs), IsActive: true);
+            (_current, _suspicion) = (new(cause, found.Describe(nowMs), Wording.DateOf(nowMs), IsActive: true), null);
             (_mostLost, _lastLossMs) = (found.Lost, nowMs);
             logger.UsersLost(_current.Summary);
         }

@@ -8,14 +8,24 @@ namespace Holdfast.Users.Losses;
 /// <param name="Kept">The sessions that were still found.</param>
 internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept)
 {
+    public long SinceMs { get; init; }
+
+    /// <summary>Why it may be harmless; null if it is not.</summary>
+    public string? Doubt { get; private init; }
+
+    public MassLoss Doubted(string why) => this with { Doubt = why };
+
     public string Describe(long nowMs) =>
-        Invariant(
-            $"Users were logged out: so far, about {Lost:N0} of {Lost + Kept:N0} sessions that were active. {DescribeCause(nowMs)}"
-        );
+        Doubt is null
+            ? Invariant(
+                $"Users were logged out: so far, about {Lost:N0} of {Lost + Kept:N0} sessions that were active. {DescribeCause(nowMs)}"
+            )
+            : Invariant($"About {Lost:N0} users may have been logged out. {DescribeCause(nowMs)} {Doubt}");
 
     private string DescribeCause(long nowMs)
     {
         var (record, time) = (Example.Record!, Wording.Time(Example.Record?.AtMs ?? Example.AtMs, nowMs));
+        var client = Example.Client is { Length: > 0 } address ? $"the client {address}" : "the application";
         return Example.Cause switch
         {
             LossCause.Flush => $"{Wording.Flush(Database, record, nowMs)} Give that application's cache another database, or set "
@@ -23,16 +33,16 @@ internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept
             LossCause.BulkDelete =>
                 $"They were deleted in bulk at {time} by {record.By}. Look there for a job that clears keys by a pattern.",
             LossCause.ChangedPrefix =>
-                $"At {time}, the application looked for them under another key prefix. They are still stored, so put "
+                $"At {time}, {client} looked for them under another key prefix. They are still stored, so put "
                     + "the old prefix back before they expire.",
             LossCause.ChangedDatabase =>
-                $"At {time}, the application looked for them in database {Example.OtherDatabase}. They are still "
+                $"At {time}, {client} looked for them in database {Example.OtherDatabase}. They are still "
                     + $"stored in database {Database}, so put that number back before they expire.",
             LossCause.ShortTtl => "They expired while their users were active, so their TTL"
                 + (record.Seconds > 0 ? $" of {Wording.Duration(record.Seconds)}" : "")
-                + " is probably too short. Raise it in the application.",
-            LossCause.LostWrites when Example.MayBeLogout =>
-                "They are gone before their expiry, and new sessions took their place. The storage has lost writes, or another "
+                + $" is probably too short. Raise it in {client}.",
+            LossCause.LostWrites when Example.IsDoubtful =>
+                "They are gone before their expiry. The storage has lost writes, or another "
                     + "program has deleted them there: check its log.",
             LossCause.LostWrites =>
                 "They are gone before their expiry, and no client has deleted them. The storage has probably lost "
@@ -40,8 +50,11 @@ internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept
             LossCause.DroppedCookies =>
                 $"Their requests failed or timed out around {time}, and then new sessions took their place. The "
                     + "framework has probably dropped its cookies: add its guard from docs/connect/frameworks.md.",
+            LossCause.ChangedCookies when Example.Client is not null =>
+                $"Since about {time}, {client} accepts no session of another web server or of an earlier time, and its users log in "
+                    + "again. Compare the secret and the name of its cookie, and its key prefix, with those of the other web servers.",
             LossCause.ChangedCookies =>
-                $"Nobody has asked for them since about {time}, and new sessions took their place. A deployment "
+                $"No page has used them since about {time}, and new sessions took their place. A deployment "
                     + "has probably changed the secret, name or domain of the cookie, or the key prefix.",
         };
     }

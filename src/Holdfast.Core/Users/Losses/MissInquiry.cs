@@ -1,6 +1,7 @@
 using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Users.History;
+using Holdfast.Users.Recognition;
 using Holdfast.Users.Sampling;
 
 namespace Holdfast.Users.Losses;
@@ -8,8 +9,6 @@ namespace Holdfast.Users.Losses;
 /// <summary>Asks the storage why watched sessions are missing, and whether others are missing too. Use it from one thread.</summary>
 internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHistory flushes)
 {
-    private const long RecentMs = 60_000;
-    private const int MinVanished = 5;
     private const double MinVanishedShare = 0.02;
 
     private long _lastOtherWriterMs;
@@ -19,13 +18,13 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
 
     /// <summary>The work of one second.</summary>
     /// <exception cref="StoreFailedException">The storage has failed. The next call asks again.</exception>
-    public async Task RunAsync(List<WatchedKey> sessions, CancellationToken cancellationToken)
+    public async Task RunAsync(List<WatchedSession> sessions, CancellationToken cancellationToken)
     {
         await ExplainAsync(sessions, cancellationToken);
         await CheckAsync(sessions, cancellationToken);
     }
 
-    private async Task ExplainAsync(List<WatchedKey> sessions, CancellationToken cancellationToken)
+    private async Task ExplainAsync(List<WatchedSession> sessions, CancellationToken cancellationToken)
     {
         var dueMs = store.NowMs - UnexpectedMiss.RecordDelayMs;
         var missed = sessions.Where(one => one.Miss?.AtMs <= dueMs).Take(history.LookupsPerSecond).ToList();
@@ -38,22 +37,25 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
         var ends = await history.ReadEndsAsync(missed.ConvertAll(one => one.Key), cancellationToken);
         foreach (var (session, end) in missed.Zip(ends))
         {
-            session.Explain(session.Miss!.Explain(end, flushes.LastOf(session.Database), _lastOtherWriterMs));
+            session.Explain(session.Miss!.Explain(end, flushes.LastOf(session.Shape.Database), _lastOtherWriterMs));
         }
     }
 
     /// <summary>A user misses a session once, at one of the instances. So after some have vanished, this instance reads the rest.</summary>
-    private async Task CheckAsync(List<WatchedKey> sessions, CancellationToken cancellationToken)
+    private async Task CheckAsync(List<WatchedSession> sessions, CancellationToken cancellationToken)
     {
         var nowMs = store.NowMs;
-        var recent = sessions.FindAll(one => one.Likeness == Likeness.Certain && nowMs - one.LastUseMs <= RecentMs);
-        var vanished = recent.Count(one => one.Loss is { HasVanished: true } loss && nowMs - loss.AtMs <= RecentMs);
-        if (vanished < Math.Max(MinVanished, MinVanishedShare * recent.Count))
+        var recent = sessions.FindAll(one => one.Likeness == Likeness.Certain && nowMs - one.LastUseMs <= Spans.InUseMs);
+        var vanished = recent.Count(one => one.Loss is { HasVanished: true } loss && nowMs - loss.AtMs <= Spans.MinuteMs);
+        if (vanished < Math.Max(SessionSample.Several / 2, MinVanishedShare * recent.Count))
         {
             return;
         }
 
-        var due = recent.Where(one => one.IsLive && nowMs - one.CheckedAtMs > RecentMs).Take(history.LookupsPerSecond).ToList();
+        var due = recent
+            .Where(one => one.IsLive && nowMs - one.CheckedAtMs > Spans.MinuteMs)
+            .Take(history.LookupsPerSecond)
+            .ToList();
         if (due.Count == 0)
         {
             return;
@@ -64,6 +66,11 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
             withValues: false,
             cancellationToken
         );
+        if (read.Result.IsDamaged)
+        {
+            due.ForEach(session => session.NoteCheck(isStored: true, nowMs)); // or the next check would ask for the same ones
+        }
+
         foreach (var (index, entry) in read.Entries.Index())
         {
             due[index].NoteCheck(isStored: entry is not null || read.Expired?[index] is not null, nowMs);

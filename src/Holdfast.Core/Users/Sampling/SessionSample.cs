@@ -1,133 +1,164 @@
-using System.Collections.Concurrent;
 using Holdfast.Sessions;
+using Holdfast.Users.History;
+using Holdfast.Users.Recognition;
 
 namespace Holdfast.Users.Sampling;
 
-/// <summary>Watches a bounded sample of the keys that clients find. This class does no I/O. Thread-safe.</summary>
+/// <summary>Watches a bounded sample of the sessions that clients find. This class does no I/O. Thread-safe.</summary>
 /// <remarks>
-/// A sample of requests would see too little of each session. So a key is watched if the hash of its id is below a limit, which
-/// halves when the sample is full. The hash ignores the prefix and the database, so a miss after a deployment matches the session
-/// under its old key. Each instance has its own sample, because a sample in the storage would be lost with the sessions.
+/// A sample of requests would see too little of each session, so the hash of its id chooses it. That hash ignores the prefix and the
+/// database, so a miss after a deployment matches the session under its old key. Each instance has its own sample, because a sample in
+/// the storage would be lost with the sessions.
 /// </remarks>
 /// <param name="seed">Keeps clients from choosing ids that the sample takes.</param>
-internal sealed class SessionSample(ulong seed)
+internal sealed class SessionSample(ulong seed, SessionKinds kinds)
 {
-    /// <summary>A session is in use for so long after a request.</summary>
-    public const long InUseMs = 5 * TimeSpan.MillisecondsPerMinute;
+    public const int Capacity = 2_048;
+
+    /// <summary>Fewer sessions are no kind of sessions, and their loss is no alarm.</summary>
+    public const int Several = 5;
 
     private const int MaxKeyBytes = 256;
-    private const int MaxKeysOfId = 4;
 
-    /// <summary>With so many certain sessions, the possible ones are probably something else.</summary>
-    public const int MinCertain = 10;
-
-    private const long RestoreMs = 15_000;
-    private const long AfterRestoreMs = 2 * TimeSpan.MillisecondsPerMinute;
-
-    /// <summary>Keys that look like sessions have their own rate, so that a large cache does not crowd them out.</summary>
-    private readonly Stratum _promising = new();
-    private readonly Stratum _others = new();
-
-    private readonly ConcurrentDictionary<ulong, WatchedKey[]> _byId = new();
-    private readonly Lock _changing = new();
-
-    /// <summary>
-    /// The habits of keys outside the sample: 24 bits of a hash, and a byte. Keys overwrite each other, without a lock. The unknown
-    /// cookies of bots get no further than this.
-    /// </summary>
-    private readonly uint[] _unwatched = new uint[ushort.MaxValue + 1];
-
-    private volatile Likeness _counted = Likeness.Possible;
-    private long _logins;
-    private long _logouts;
+    private readonly HashSample<WatchedSession> _sessions = new(Capacity);
+    private readonly HabitTable _habits = new();
 
     /// <summary>The start on a restored store. No sample has survived, so each cookie that arrives soon counts as one that was in use.</summary>
-    public long? RestoredAtMs { get; set; }
+    public long? RestoredAtMs { get; init; }
 
-    public long Logins => Interlocked.Read(ref _logins);
+    public long Logins { get; private set; }
 
-    public long Logouts => Interlocked.Read(ref _logouts);
+    public long Logouts { get; private set; }
 
-    public IEnumerable<WatchedKey> Keys => _byId.SelectMany(pair => pair.Value);
+    /// <summary>For how many sessions each watched one stands.</summary>
+    public long Weight => _sessions.Weight;
 
-    public IEnumerable<WatchedKey> Sessions => Keys.Where(key => key.Likeness >= _counted);
+    public IEnumerable<WatchedSession> Sessions => _sessions.Items;
 
-    public long WeightOf(WatchedKey key) => StratumOf(key.IsPromising).Weight;
+    /// <summary>The kinds of sessions in use, the commonest first.</summary>
+    public IReadOnlyList<SessionKeys> Keys { get; private set; } = [];
 
-    /// <summary>The watched keys with the same id, under any prefix and in any database.</summary>
-    public WatchedKey[] WithIdOf(in SessionKey key) =>
-        _byId.GetValueOrDefault(KeyNames.HashOfId(Databases.NameOf(key).Span, seed), []);
+    /// <summary>How the keys of sessions begin, as the setting says or the sample shows.</summary>
+    public IEnumerable<string> PrefixesIn(int database) =>
+        kinds.Prefixes.Concat(Keys.Where(keys => keys.Database == database).Select(keys => keys.Pattern[..^1]));
 
-    public WatchedKey? Find(SessionKey key) => Array.Find(WithIdOf(key), watched => watched.Key.Equals(key));
+    public long InUse { get; private set; }
 
-    public void Note(in SessionKey key, in KeyUse use, long nowMs)
+    /// <summary>The watched session with the same id, under any prefix and in any database.</summary>
+    public WatchedSession? WithIdOf(in SessionKey key) => _sessions.Find(IdOf(key));
+
+    public WatchedSession? Find(in SessionKey key) => WithIdOf(key) is { } watched && watched.Key.Equals(key) ? watched : null;
+
+    public void Note(in SessionKey key, in KeyUse use, IRequester client, long nowMs)
     {
-        var name = Databases.NameOf(key).Span;
-        var id = KeyNames.HashOfId(name, seed);
-        if (_promising.Covers(id) || (_others.Covers(id) && !KeyNames.SaysSession(name)))
+        var id = IdOf(key);
+        var change = client.IdChanges?.Note(id, use, nowMs);
+        if (change is (var oldId, IsLogin: true))
         {
-            NoteCovered(key, id, use, nowMs);
+            _sessions.Find(oldId)?.HasSuccessor = true;
+        }
+
+        if (!_sessions.Covers(id))
+        {
+            return;
+        }
+
+        var watched = _sessions.Find(id);
+        if (watched?.Key.Equals(key) is false)
+        {
+            watched.NoteTwin(key, use, client.Address, nowMs);
+            return;
+        }
+
+        watched?.Note(use, client.Address, nowMs);
+        if (watched?.Likeness != Likeness.Certain || use.Write == KeyWrite.Edit)
+        {
+            var more = change is (_, IsLogin: false) ? Habits.LeftByLogout : Habits.None;
+            var (habits, createdAtMs) = _habits.Note(KeyNames.Mix(id + (ulong)key.Utf8.Length), use, more, nowMs);
+            if (watched is not null)
+            {
+                watched.Likeness = kinds.Judge(key, habits);
+            }
+            else if (
+                InUseSince(habits, use, nowMs) is { } sinceMs
+                && kinds.Judge(key, habits) is var likeness
+                && kinds.Counts(likeness)
+            )
+            {
+                // A user who returns after a long pause is no new login.
+                var isLogin = nowMs - createdAtMs <= Spans.InUseMs && !habits.HasFlag(Habits.LeftByLogout);
+                Watch(
+                    key,
+                    id,
+                    new(new(key.Utf8.ToArray()), sinceMs) { Likeness = likeness, LoginMs = isLogin ? createdAtMs : null }
+                )
+                    ?.Note(habits.HasFlag(Habits.Found) ? use with { Read = KeyRead.Hit } : use, client.Address, nowMs);
+            }
         }
     }
 
-    /// <summary>Forgets the keys that are no longer in use, and adapts the rates. Call this once a second.</summary>
-    /// <param name="isEnded">Whether the operator has ended a key.</param>
-    public void Prune(long nowMs, Predicate<WatchedKey> isEnded)
+    /// <summary>Call this once a second.</summary>
+    public void Count(long nowMs)
     {
-        var (promising, others, certain) = (0, 0, 0);
-        foreach (var key in Keys)
+        long inUse = 0;
+        foreach (var session in Sessions.Where(one => kinds.Counts(one.Likeness)))
         {
-            if (Math.Abs(nowMs - key.LastUseMs) > InUseMs || !StratumOf(key.IsPromising).Covers(key.Id) || isEnded(key))
-            {
-                Forget(key);
-                continue;
-            }
-
-            (key.IsPromising ? ref promising : ref others)++;
-            certain += key.Likeness == Likeness.Certain ? 1 : 0;
+            var (isLogin, isLogout) = session.TakeCounts(nowMs);
+            (Logins, Logouts) = (Logins + (isLogin ? Weight : 0), Logouts + (isLogout ? Weight : 0));
+            inUse += session.IsInUse(nowMs) ? Weight : 0;
         }
 
-        _promising.Adapt(promising);
-        _others.Adapt(others);
-        _counted = certain >= MinCertain ? Likeness.Certain : Likeness.Possible;
+        InUse = inUse;
     }
 
-    private void NoteCovered(in SessionKey key, ulong id, in KeyUse use, long nowMs)
+    /// <summary>Forgets the sessions that are long unused, and learns the kinds of the others.</summary>
+    /// <param name="isEnded">Whether the operator has ended a session.</param>
+    public void Review(long nowMs, Predicate<WatchedSession> isEnded)
     {
-        if (_byId.TryGetValue(id, out var twins))
-        {
-            foreach (var watched in twins)
-            {
-                if (watched.Key.Equals(key))
-                {
-                    Note(watched, use, nowMs);
-                    return;
-                }
-            }
+        // A loss in the last minutes is compared with the minutes before it.
+        // But a session that has moved makes room for its new key.
+        _sessions.Prune(one =>
+            Math.Abs(nowMs - one.LastUseMs) > (one.Loss is { IsElsewhere: true } ? 1 : 2) * Spans.InUseMs
+            || !kinds.Counts(one.Likeness)
+            || isEnded(one)
+        );
+        var common = Sessions
+            .Where(one => one.IsInUse(nowMs))
+            .GroupBy(one => (one.Shape, one.Likeness))
+            .Where(kind => kind.Count() >= Several)
+            .ToList();
+        kinds.Learn(common.ConvertAll(kind => kind.Key), nowMs);
+        Keys =
+        [
+            .. common
+                .Where(kind => kinds.Counts(kind.Key.Likeness))
+                .OrderByDescending(kind => kind.Count())
+                .Take(2 * Several)
+                .Select(kind => new SessionKeys(
+                    kind.Key.Shape.Database,
+                    SessionKeys.PatternOf([.. kind.Select(one => one.Key)]),
+                    Weight * kind.Count(),
+                    kinds.AreNamed ? "setting" : $"{kind.Key.Likeness}".ToLowerInvariant()
+                )),
+        ];
+    }
 
-            foreach (var twin in twins)
-            {
-                twin.NoteTwin(key, use, nowMs);
-            }
+    private ulong IdOf(in SessionKey key) => KeyNames.HashOfId(Databases.NameOf(key).Span, seed);
+
+    private WatchedSession? Watch(in SessionKey key, ulong id, WatchedSession session)
+    {
+        if (key.Utf8.Length <= MaxKeyBytes)
+        {
+            _sessions.Add(id, session);
         }
 
-        var habits = NoteUnwatched(KeyNames.Mix(id + (ulong)key.Utf8.Length), use, nowMs);
-        var stratum = StratumOf(WatchedKey.Promises(KeyNames.SaysSession(key.Utf8.Span), habits));
-        if (
-            stratum.Covers(id)
-            && stratum.HasRoom
-            && twins is not { Length: MaxKeysOfId }
-            && InUseSince(habits, use, nowMs) is { } sinceMs
-        )
-        {
-            Watch(key, id, habits, use, sinceMs, nowMs);
-        }
+        return Find(key);
     }
 
     /// <summary>Returns null unless a key is worth watching. With a TTL below the time between two pages, a session is never found.</summary>
     private long? InUseSince(Habits habits, in KeyUse use, long nowMs)
     {
-        if (habits.HasFlag(Habits.Edited) || use.Write is KeyWrite.Delete or KeyWrite.Rename)
+        if (use.Write is KeyWrite.Delete or KeyWrite.Rename)
         {
             return null;
         }
@@ -135,72 +166,14 @@ internal sealed class SessionSample(ulong seed)
         if (use is { Read: KeyRead.Miss, Expired: { TtlSeconds: > 0 } expired })
         {
             var writtenMs = expired.AtMs - (expired.TtlSeconds * 1000L);
-            return nowMs - writtenMs <= InUseMs ? writtenMs : null;
+            return nowMs - writtenMs <= Spans.InUseMs ? writtenMs : null;
         }
 
-        if (nowMs - RestoredAtMs <= AfterRestoreMs && use.Read != KeyRead.None && !habits.HasFlag(Habits.Created))
+        if (nowMs - RestoredAtMs <= 2 * Spans.MinuteMs && use.Read != KeyRead.None && !habits.HasFlag(Habits.Created))
         {
-            return RestoredAtMs - RestoreMs;
+            return RestoredAtMs - (Spans.MinuteMs / 4);
         }
 
         return habits.HasFlag(Habits.Found) ? nowMs : null;
-    }
-
-    private Stratum StratumOf(bool isPromising) => isPromising ? _promising : _others;
-
-    private Habits NoteUnwatched(ulong hash, in KeyUse use, long nowMs)
-    {
-        const uint TagBits = ~(uint)byte.MaxValue;
-        ref var cell = ref _unwatched[(ushort)hash];
-        var (tag, before) = ((uint)(hash >> 32) & TagBits, cell);
-        var habits = (before & TagBits) == tag ? (Habits)before : Habits.None;
-        if (use.Read == KeyRead.Hit && habits.HasFlag(Habits.Found))
-        {
-            habits &= ~Habits.Created; // a user who returns after a pause is no new login
-        }
-
-        habits = habits.After(use, nowMs);
-        cell = tag | (uint)habits;
-        return habits;
-    }
-
-    private void Watch(in SessionKey key, ulong id, Habits habits, in KeyUse use, long sinceMs, long nowMs)
-    {
-        if (key.Utf8.Length > MaxKeyBytes || KeyNames.SaysLock(Databases.NameOf(key).Span))
-        {
-            return;
-        }
-
-        lock (_changing)
-        {
-            if (Find(key) is null && WithIdOf(key) is { Length: < MaxKeysOfId } twins)
-            {
-                WatchedKey watched = new(new(key.Utf8.ToArray()), id, habits, sinceMs);
-                _byId[id] = [.. twins, watched];
-                StratumOf(watched.IsPromising).NoteAdded();
-                Note(watched, habits.HasFlag(Habits.Found) ? use with { Read = KeyRead.Hit } : use, nowMs);
-            }
-        }
-    }
-
-    private void Forget(WatchedKey key)
-    {
-        lock (_changing)
-        {
-            if ((_byId[key.Id] = Array.FindAll(_byId[key.Id], twin => twin != key)).Length == 0)
-            {
-                _byId.TryRemove(key.Id, out _);
-            }
-        }
-    }
-
-    private void Note(WatchedKey watched, in KeyUse use, long nowMs)
-    {
-        var (isLogin, isLogout) = watched.Note(use, nowMs);
-        if ((isLogin || isLogout) && watched.Likeness >= _counted)
-        {
-            Interlocked.Add(ref _logins, isLogin ? WeightOf(watched) : 0);
-            Interlocked.Add(ref _logouts, isLogout ? WeightOf(watched) : 0);
-        }
     }
 }

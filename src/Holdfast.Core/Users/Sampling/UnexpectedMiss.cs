@@ -11,20 +11,15 @@ internal sealed record UnexpectedMiss(long AtMs, long LastHitMs, ExpiredEntry? E
     /// <summary>Another instance may write its record in the background.</summary>
     public const long RecordDelayMs = 3_000;
 
-    /// <summary>A record has the time at which its command began, and a read can find the key until that command ends.</summary>
-    private const long SlowCommandMs = 30_000;
-
-    /// <summary>Some stores have TTLs of whole seconds.</summary>
-    private const long ExpiryErrorMs = 1_000;
-
     /// <summary>Returns null for a logout, and for the operator's command.</summary>
     /// <param name="end">The last delete or expiry of the key.</param>
     /// <param name="flush">The last flush of its database.</param>
     /// <param name="lastOtherWriterMs">Until then, a logout could leave no record.</param>
     public Loss? Explain(KeyRecord? end, KeyRecord? flush, long lastOtherWriterMs)
     {
+        // A record has the time at which its command began, and a read can find the key until that command ends.
         // An application may delete a session that it has missed. That is no logout.
-        var ownEnd = end?.AtMs >= LastHitMs - SlowCommandMs && end.AtMs <= AtMs ? end : null;
+        var ownEnd = end?.AtMs >= LastHitMs - (Spans.MinuteMs / 2) && end.AtMs <= AtMs ? end : null;
         var record = Expired is null ? ownEnd ?? (flush?.SeenAtMs >= LastHitMs ? flush : null) : KeyRecord.Of(Expired);
         return record switch
         {
@@ -32,8 +27,14 @@ internal sealed record UnexpectedMiss(long AtMs, long LastHitMs, ExpiredEntry? E
             { Kind: RecordKind.Flushed, By: not Origins.Operator } => new(LossCause.Flush, AtMs, record),
             { Kind: RecordKind.Deleted, Keys: >= KeyRecord.BulkKeys } => new(LossCause.BulkDelete, AtMs, record),
             not null => null,
-            null when Expected?.AtMs <= AtMs + ExpiryErrorMs => new(LossCause.ShortTtl, AtMs, KeyRecord.Of(Expected)),
-            null => new(LossCause.LostWrites, AtMs) { MayBeLogout = LastHitMs <= lastOtherWriterMs },
+
+            // Some stores have TTLs of whole seconds.
+            null when Expected?.AtMs <= AtMs + TimeSpan.MillisecondsPerSecond => new(
+                LossCause.ShortTtl,
+                AtMs,
+                KeyRecord.Of(Expected)
+            ),
+            null => new(LossCause.LostWrites, AtMs) { IsDoubtful = LastHitMs <= lastOtherWriterMs },
         };
     }
 }

@@ -12,11 +12,15 @@ internal sealed record KeyFacts(int Database)
     /// <summary>Of the live entry; 0 if it is unknown.</summary>
     public int TtlSeconds { get; init; }
 
-    /// <summary>Its last delete or expiry.</summary>
-    public KeyRecord? End { get; init; }
+    public KeyRecord? Delete { get; init; }
 
-    /// <summary>Its last expiry, even if a delete has followed.</summary>
     public KeyRecord? Expiry { get; init; }
+
+    /// <summary>The later of the two.</summary>
+    public KeyRecord? End => Delete is null || Expiry?.AtMs > Delete.AtMs ? Expiry : Delete;
+
+    /// <summary>Null unless a page holds its lock, and 0 if that lock never expires.</summary>
+    public long? LockedUntilMs { get; init; }
 
     /// <summary>Its last failed or slow request.</summary>
     public KeyRecord? Trouble { get; init; }

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Sessions;
 using Holdfast.Users.History;
+using Holdfast.Users.Recognition;
 using Holdfast.Users.Sampling;
 
 namespace Holdfast.Users.Stories;
@@ -16,7 +17,7 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
     public async Task<SessionStory> ReadAsync(string text, string? prefix, int? database, CancellationToken cancellationToken)
     {
         await users.Flushes.RefreshAsync(cancellationToken);
-        var inUse = users.Sample.Sessions.ToLookup(session => session.Database);
+        var inUse = users.Sample.Sessions.ToLookup(session => session.Shape.Database);
         var (found, occupied) = await store.Capabilities.FindDatabasesAsync(cancellationToken);
         if (found.Status != StoreStatus.Ok)
         {
@@ -36,7 +37,7 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
 
             var keys = (
                 from number in some
-                from name in Cookies.KeysOf(text, prefix)
+                from name in Cookies.KeysOf(text, prefix).Concat(KeysOfKnownKinds(text, number))
                 select Databases.KeyOf(number, Encoding.UTF8.GetBytes(name))
             ).ToList();
             named.AddRange(keys);
@@ -47,11 +48,14 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
         if (!facts.Exists(key => key.LiveUntilMs is not null || key.End is not null || key.LastHitMs is not null))
         {
             facts.AddRange(
-                await ReadAsync(named.SelectMany(key => users.Sample.WithIdOf(key)).Select(twin => twin.Key), cancellationToken)
+                await ReadAsync(
+                    named.Select(key => users.Sample.WithIdOf(key)).OfType<WatchedSession>().Select(twin => twin.Key),
+                    cancellationToken
+                )
             );
         }
 
-        if (database is null && inUse.Sum(sessions => sessions.Count()) >= SessionSample.MinCertain)
+        if (database is null && inUse.Sum(sessions => sessions.Count()) >= SessionSample.Several)
         {
             facts = facts.ConvertAll(key =>
                 key with
@@ -63,7 +67,8 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
 
         var story = new StoryTeller(store.NowMs, users.History.RetentionMs, store.Traits.KeepsExpired, users.Read().Loss).Tell(
             facts,
-            database
+            database,
+            Cookies.FindEncrypter(text)
         );
         var gap =
             $"The time was too short to search {skipped} databases that seem unused. To search one, name it with --database.";
@@ -71,6 +76,13 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
 
         bool IsLikely(int number) => number == database || inUse.Contains(number) || occupied.Contains(number);
     }
+
+    /// <summary>The id under each prefix that this instance takes for that of sessions.</summary>
+    private IEnumerable<string> KeysOfKnownKinds(string text, int database) =>
+        from prefix in users.Sample.PrefixesIn(database)
+        from id in Cookies.KeysOf(text, prefix: null)
+        where !id.Contains(':', StringComparison.Ordinal)
+        select prefix + id;
 
     private async Task<List<KeyFacts>> ReadAsync(IEnumerable<SessionKey> keys, CancellationToken cancellationToken)
     {
@@ -86,26 +98,61 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
 
     private async Task<KeyFacts> ReadAsync(SessionKey key, CancellationToken cancellationToken)
     {
-        var read = await store.ReadAsync(key, cancellationToken);
-        read.Entry?.Value.Dispose();
-        if (read.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
-        {
-            throw StoreFailedException.Of(read.Result);
-        }
-
+        var read = await ReadEntryAsync(key, cancellationToken);
         var (database, watched) = (Databases.DatabaseOf(key.Utf8.Span)!.Value, users.Sample.Find(key));
-        return new(database)
+        KeyFacts facts = new(database)
         {
             LiveUntilMs = read.Entry?.EndsAtMs,
             TtlSeconds = read.Entry?.TtlSeconds ?? 0,
-            End = read.Expired is { } expired
-                ? KeyRecord.Of(expired)
-                : (await users.History.ReadEndsAsync([key], cancellationToken))[0],
-            Expiry = (await users.History.ReadAsync([key], RecordKind.Expired, cancellationToken))[0],
-            Trouble = (await users.History.ReadAsync([key], RecordKind.Failed, cancellationToken))[0],
+            Delete = await ReadRecordAsync(RecordKind.Deleted),
+            Expiry = read.Expired is { } expired ? KeyRecord.Of(expired) : await ReadRecordAsync(RecordKind.Expired),
+            Trouble = await ReadRecordAsync(RecordKind.Failed),
             Flush = users.Flushes.LastOf(database),
             Loss = watched?.Loss,
             LastHitMs = watched?.LastHitMs,
         };
+
+        // A lock can outlast its session.
+        return facts is { LiveUntilMs: null, End: null }
+            ? facts
+            : facts with
+            {
+                LockedUntilMs = await FindLockAsync(key, database, cancellationToken),
+            };
+
+        async Task<KeyRecord?> ReadRecordAsync(RecordKind kind) =>
+            (await users.History.ReadAsync([key], kind, cancellationToken))[0];
+    }
+
+    /// <summary>Looks for the locks of phpredis, oauth2-proxy and Laravel.</summary>
+    private async Task<long?> FindLockAsync(SessionKey key, int database, CancellationToken cancellationToken)
+    {
+        var name = Databases.NameOf(key).ToArray();
+        List<byte[]> names =
+        [
+            [.. name, .. "_LOCK"u8],
+            [.. name, .. ".lock"u8],
+        ];
+        if (KeyNames.EndsAsInLaravel(name))
+        {
+            names.Add([.. name[..^40], .. "session:"u8, .. name[^40..]]);
+        }
+
+        foreach (var candidate in names.Select(one => Databases.KeyOf(database, one)).Where(one => store.Supports(one, Need.Key)))
+        {
+            if ((await ReadEntryAsync(candidate, cancellationToken)).Entry is { } held)
+            {
+                return held.EndsAtMs;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<EntryResult> ReadEntryAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        var read = await store.ReadAsync(key, cancellationToken);
+        read.Entry?.Value.Dispose();
+        return read.Status is StoreStatus.Ok or StoreStatus.NotFound ? read : throw StoreFailedException.Of(read.Result);
     }
 }

@@ -11,8 +11,23 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
 {
     /// <param name="candidates">Each possible key in each database.</param>
     /// <param name="database">Null for any.</param>
-    public SessionStory Tell(IReadOnlyList<KeyFacts> candidates, int? database)
+    /// <param name="encrypter">The framework that has encrypted the cookie; null if none has.</param>
+    public SessionStory Tell(IReadOnlyList<KeyFacts> candidates, int? database, string? encrypter)
     {
+        if (encrypter is not null && candidates.All(one => one is { LiveUntilMs: null, End: null, LastHitMs: null }))
+        {
+            var problem = $"{encrypter} has encrypted this cookie, so Holdfast cannot tell which session it means.";
+            var flushes = candidates
+                .Where(one => FlushOf(one) is not null)
+                .Select(one => Flush(one.Database, one.Flush!, nowMs))
+                .Distinct();
+            return new("unknown", problem, [HowToDecrypt(encrypter), .. flushes, .. ListAlarm()])
+            {
+                Database = database,
+                OtherDatabases = [],
+            };
+        }
+
         var key = candidates.Where(one => one.Database == (database ?? one.Database)).MaxBy(Rank) ?? new(database ?? 0);
         var end = key.LiveUntilMs is null ? EndOf(key) : null;
         var trouble = candidates.Select(one => one.Trouble).MaxBy(record => record?.AtMs ?? 0);
@@ -21,7 +36,11 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
             .. candidates.Where(one => one.LiveUntilMs is not null).Select(one => one.Database).Except([key.Database]),
         ];
         var (state, summary) = key.LiveUntilMs is { } untilMs ? ("live", DescribeLive(key, untilMs)) : Describe(key, end);
-        return new(state, summary, [.. ListNotes(key, end, trouble, others)])
+        return new(
+            state,
+            summary,
+            [.. ListEvents(key, end, trouble).OrderBy(one => one.AtMs).Select(one => one.Text), .. ListAdvice(key, end, others)]
+        )
         {
             Database = key.LiveUntilMs is null && end is null ? database : key.Database,
             ExpiresAt = key.LiveUntilMs is > 0 and var expiryMs ? DateOf(expiryMs) : null,
@@ -33,6 +52,13 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
         };
     }
 
+    private static string HowToDecrypt(string encrypter) =>
+        encrypter == "Laravel"
+            ? "On a web server, 'php artisan tinker' prints the id for Str::afterLast(Crypt::decryptString(urldecode('COOKIE')), '|'). "
+                + "Ask again with that id."
+            : "In the application, unprotect the cookie's Base64 with the IDataProtector for \"SessionMiddleware\", and ask again with the "
+                + "result. For a login of Holdfast.AspNetCore, call Logins.ListAsync instead.";
+
     private static (bool, bool, long, bool, long) Rank(KeyFacts key) =>
         (
             key.LiveUntilMs is not null,
@@ -42,9 +68,14 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
             FlushOf(key)?.AtMs ?? 0
         );
 
-    /// <summary>A flush leaves no record for each key. So it is the answer only if the key has no end of its own.</summary>
+    /// <summary>
+    /// The loss that the sample has seen goes first, because Laravel saves a lost session again, and deletes it at the login that follows. A flush leaves
+    /// no record for each key, so it is otherwise the answer only if the key has no end of its own.
+    /// </summary>
     private static KeyRecord? EndOf(KeyFacts key) =>
-        key.End is null || key.End.AtMs < key.LastHitMs ? key.Loss?.Record ?? FlushOf(key) ?? key.End : key.End;
+        key.Loss is { Record: { } lost } && !(key.End?.AtMs - key.Loss.AtMs > Spans.InUseMs) ? lost
+        : key.End is null || key.End.AtMs < key.LastHitMs ? FlushOf(key) ?? key.End
+        : key.End;
 
     private static KeyRecord? FlushOf(KeyFacts key) =>
         key.IsFlushOfCache || key.Flush?.SeenAtMs < key.LastHitMs ? null : key.Flush;
@@ -67,7 +98,7 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
                 "deleted",
                 $"The session in database {key.Database} {DescribeEnd(end)}."
             ),
-            null or RecordKind.Failed or RecordKind.Slow => (
+            null or RecordKind.Failed or RecordKind.Slow or RecordKind.Served => (
                 "unknown",
                 $"There is no such session, and no record of its end in the last {Duration(retentionMs / 1000)}."
             ),
@@ -82,18 +113,33 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
             _ => $"was deleted at {At(end.AtMs)} by {end.By}",
         };
 
-    private IEnumerable<string> ListNotes(KeyFacts key, KeyRecord? end, KeyRecord? trouble, int[] others)
+    /// <summary>All that has happened to the key, except the end that the summary names.</summary>
+    private IEnumerable<(long AtMs, string Text)> ListEvents(KeyFacts key, KeyRecord? end, KeyRecord? trouble)
     {
-        if (others.Length > 0)
+        foreach (var other in ((KeyRecord?[])[key.Delete, key.Expiry]).OfType<KeyRecord>().Where(IsNotTheEnd))
         {
-            yield return $"Its key is present in another database: {string.Join(", ", others)}. Check which one each web server uses.";
+            yield return (
+                other.AtMs,
+                end is null ? $"An earlier session with this key {DescribeEnd(other)}. The present one may have no login."
+                : other.AtMs < end.AtMs ? $"Before that, it {DescribeEnd(other)}."
+                : $"The application saved it again, and it {DescribeEnd(other)}."
+            );
+        }
+
+        if (key.Flush is { } flush && IsNotTheEnd(flush))
+        {
+            var effect = flush.AtMs < end?.AtMs ? " If the session existed then, that has logged its user out." : "";
+            yield return (flush.AtMs, Flush(key.Database, flush, nowMs) + effect);
         }
 
         if (trouble is not null)
         {
             var what = trouble.Kind == RecordKind.Failed ? "failed" : $"took {Duration(trouble.Seconds)}, and ended";
-            yield return $"A request for it {what} at {At(trouble.AtMs)}. Rails, Django and Symfony drop the cookie after an error "
-                + "or a timeout: docs/connect/frameworks.md has their guards.";
+            yield return (
+                trouble.AtMs,
+                $"A request for it {what} at {At(trouble.AtMs)}. Rails, Django and Symfony drop the cookie after an error "
+                    + "or a timeout: docs/connect/frameworks.md has their guards."
+            );
         }
 
         if (key.Loss is { IsElsewhere: true } elsewhere)
@@ -102,32 +148,37 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
                 elsewhere.Cause == LossCause.ChangedPrefix
                     ? "under another key prefix"
                     : $"in database {elsewhere.OtherDatabase}";
-            yield return $"At {At(elsewhere.AtMs)}, the application looked for it {where}.";
+            yield return (elsewhere.AtMs, $"At {At(elsewhere.AtMs)}, the client {elsewhere.Client} looked for it {where}.");
         }
 
         if (key.Loss is { Cause: LossCause.LostWrites } lost)
         {
-            yield return $"At {At(lost.AtMs)}, it was gone without a delete or an expiry. A restore or a failover may have lost it.";
-        }
-
-        if (key is { LiveUntilMs: not null, End: { } earlier })
-        {
-            yield return $"An earlier session with this key {DescribeEnd(earlier)}. The present one may have no login.";
-        }
-
-        if (key.Expiry?.AtMs < end?.AtMs && end.Kind != RecordKind.Expired)
-        {
-            yield return $"Before that, it {DescribeEnd(key.Expiry)}.";
-        }
-
-        if (key.Flush is { } flush && end?.Kind != RecordKind.Flushed && flush.AtMs > (end?.AtMs ?? 0))
-        {
-            yield return Flush(key.Database, flush, nowMs);
+            yield return (
+                lost.AtMs,
+                $"At {At(lost.AtMs)}, it was gone without a delete or an expiry. A restore or a failover may have lost it."
+            );
         }
 
         if (key is { LiveUntilMs: not null, LastHitMs: { } hitMs })
         {
-            yield return $"A client last found it at this instance at {At(hitMs)}.";
+            yield return (hitMs, $"A client last found it at this instance at {At(hitMs)}.");
+        }
+
+        bool IsNotTheEnd(KeyRecord record) => record.Kind != end?.Kind || Math.Abs(record.AtMs - end.AtMs) > Spans.PageMs;
+    }
+
+    private IEnumerable<string> ListAdvice(KeyFacts key, KeyRecord? end, int[] others)
+    {
+        if (key.LockedUntilMs is { } untilMs)
+        {
+            yield return untilMs == 0
+                ? "Its lock is held, and never expires, so the user's pages wait or fail. If no page is running, delete that lock."
+                : $"Its lock is held until {At(untilMs)}. The user's other pages wait or fail until its holder releases it.";
+        }
+
+        if (others.Length > 0)
+        {
+            yield return $"Its key is present in another database: {string.Join(", ", others)}. Check which one each web server uses.";
         }
 
         if (key is { LiveUntilMs: null, End: null, LastHitMs: null } && others.Length == 0)
@@ -142,9 +193,14 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
             yield return "This storage keeps nothing of an expired session, so it may have expired.";
         }
 
-        if (alarm is not null && end is null)
+        foreach (var note in end is null ? ListAlarm() : [])
         {
-            yield return $"An alarm of {At(alarm.Since.ToUnixTimeMilliseconds())} may concern this user too. {alarm.Summary}";
+            yield return note;
         }
     }
+
+    private string[] ListAlarm() =>
+        alarm is null
+            ? []
+            : [$"An alarm of {At(alarm.Since.ToUnixTimeMilliseconds())} may concern this user too. {alarm.Summary}"];
 }

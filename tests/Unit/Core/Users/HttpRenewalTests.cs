@@ -3,7 +3,7 @@ using Holdfast.Embedded.Tests;
 using Holdfast.Sessions;
 using Holdfast.Tests.Health;
 using Holdfast.Transactions;
-using Holdfast.Users.Sampling;
+using Holdfast.Users.Recognition;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,124 +1,125 @@
 using Holdfast.Sessions;
+using Holdfast.Testing.Recordings;
 using Holdfast.Tests.Health;
 using Holdfast.Users;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Tests.Users;
 
-/// <summary>Users, bots, a cache and up to three instances, in simulated time. The seed chooses the kind of site.</summary>
+/// <summary>Users, bots, a cache, three web servers and up to three instances, in simulated time. The seed chooses the kind of site.</summary>
 internal sealed class SimulatedSite : IDisposable
 {
-    private static readonly Framework[] s_frameworks =
-    [
-        new("Express", "sess:", Renews: true, KeepsId: false),
-        new("PHP", "PHPREDIS_SESSION:", Renews: true, KeepsId: true),
-        new("Django", ":1:django.contrib.sessions.cache", Renews: false, KeepsId: false),
-        new("Rails", "_session_id:2::", Renews: true, KeepsId: false),
-        new("Laravel", "laravel_database_laravel_cache_:", Renews: true, KeepsId: true),
-    ];
-
     private readonly MeasuredMeters _meters = new();
     private readonly PriorityQueue<Action, long> _due = new();
     private readonly Random _random;
-    private readonly Framework _framework;
+    private readonly double _spread;
     private readonly int _pagesPerVisit;
     private readonly bool _isSticky;
+    private readonly bool _spreadsOverInstances;
+    private readonly bool _redirects;
     private readonly string[] _cached;
 
     public SimulatedSite(int seed)
     {
         _random = new(seed);
-        (_framework, UsualUsers, GapSeconds) = (Pick(s_frameworks), Pick(100, 100, 100, 300, 3_000), Pick(2, 10, 30));
-        GapSeconds = UsualUsers > 300 ? 30 : GapSeconds;
-        (_pagesPerVisit, _isSticky, Prefix) = (Pick(10, 30, 200), Pick(true, false), _framework.Prefix);
-        Instances = [.. Enumerable.Range(0, Pick(1, 1, 2, 2, 3)).Select(_ => StartInstance())];
-        (_cached, CacheDatabase) = ([.. Enumerable.Range(0, Pick(50, 5_000)).Select(_ => NewId())], Pick(0, 1));
-        Arrive(UsualUsers);
-        Repeat(() => (double)UsualUsers / _pagesPerVisit / GapSeconds, () => Arrive(1));
-        Repeat(() => BotsPerSecond, () => LoadSession(Pick(Instances), NewId()));
-        Repeat(() => 10, UseCache);
+        (Framework, UsualUsers) = (Recording.All[seed % Recording.All.Count], (int)(20 * Math.Pow(30, _random.NextDouble())));
+        (PauseSeconds, _spread, _pagesPerVisit) = (_random.Next(20, 61), Pick(0.6, 0.8, 1), Pick(10, 30, 100));
+        (_isSticky, _spreadsOverInstances, _redirects) = (Pick(true, false, false), Pick(true, false), Pick(true, true, false));
+        Servers = [.. Enumerable.Range(1, 3).Select(number => new WebServer(Framework, Storage, _random, $"10.0.0.{number}"))];
+        Instances = [.. Enumerable.Range(0, Pick(1, 1, 2, 3)).Select(_ => StartInstance())];
+        _cached = [.. Enumerable.Range(0, Pick(50, 2_000)).Select(_ => NewCacheKey())];
+        Arrive(UsualUsers, withinSeconds: 2 * PauseSeconds);
+        Repeat(
+            () => UsualUsers / (_pagesPerVisit * PauseSeconds * Math.Exp(_spread * _spread / 2)),
+            () => Arrive(HasArrivals ? 1 : 0, 0)
+        );
+        Repeat(() => BotsPerSecond, VisitAsBot);
+        Repeat(() => 3, UseCache);
     }
 
+    public Recording Framework { get; }
+
     public SimulatedStorage Storage { get; } = new();
+
+    public WebServer[] Servers { get; }
 
     public UserWatch[] Instances { get; }
 
     public List<User> Users { get; } = [];
 
+    /// <summary>The users who were logged in, and then saw a page for guests.</summary>
+    public HashSet<User> ThrownOut { get; } = [];
+
     public int UsualUsers { get; }
 
-    /// <summary>The mean time between two pages of a user.</summary>
-    public int GapSeconds { get; }
+    /// <summary>The median of the log-normal time between two pages of a user.</summary>
+    public int PauseSeconds { get; }
 
-    public int CacheDatabase { get; }
+    public int CacheDatabase => Servers[0].Database + 1;
 
     public string CachePrefix { get; set; } = "cache:";
 
-    public string Prefix { get; set; }
+    public double BotsPerSecond { get; set; } = 0.3;
 
-    public int Database { get; set; }
+    public bool HasArrivals { get; set; } = true;
 
-    public int TtlSeconds { get; set; } = 7_200;
-
-    public double BotsPerSecond { get; set; } = 1;
-
-    /// <summary>Whether each page also asks for a cart that nobody has.</summary>
+    /// <summary>Whether each page, and a request between two pages, also asks for a cart that nobody has.</summary>
     public bool AsksForCart { get; set; }
 
     /// <summary>Whether each page also uses a short-lived cache entry whose name says "session".</summary>
     public bool CachesAccounts { get; set; }
 
-    /// <summary>Null while the balancer uses all instances.</summary>
+    /// <summary>Whether another program stores a state for each page, and reads it once.</summary>
+    public bool HasLoginService { get; set; }
+
+    /// <summary>The balancer uses so many of the web servers.</summary>
+    public int ServersInUse { get; set; } = 3;
+
+    /// <summary>Null while the web servers use all instances.</summary>
     public int? OnlyInstance { get; set; }
 
     public long OutageUntilMs { get; set; }
 
-    public bool DropsCookies { get; set; }
+    public IEnumerable<UserLoss> Alarms => Instances.Select(instance => instance.Read().Loss).OfType<UserLoss>();
 
-    public UserLoss? Alarm => Instances.Select(instance => instance.Read().Loss).FirstOrDefault(loss => loss is not null);
+    public IEnumerable<UserLoss> Suspicions => Instances.Select(instance => instance.Read().Suspicion).OfType<UserLoss>();
 
     public T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
 
     public User[] HalfOfUsers() => [.. Users.OrderBy(_ => _random.Next()).Take((Users.Count + 1) / 2)];
 
-    public SessionKey KeyOf(string? id) => SimulatedStorage.KeyOf(Database, Prefix + id);
+    public SessionKey[] KeysOf(IEnumerable<User> users) =>
+        [.. from user in users where user.Cookie is not null select Servers[0].KeyOf(user.Cookie!.Id)];
 
     public UserWatch StartInstance() =>
-        new(Storage, TimeSpan.FromHours(1), _meters, TimeProvider.System, NullLogger.Instance)
-        {
-            Sample = new((ulong)_random.NextInt64()),
-        };
+        new(Storage, TimeSpan.FromHours(1), _meters, TimeProvider.System, NullLogger.Instance, seed: (ulong)_random.NextInt64());
 
-    public void Arrive(int count)
+    public void Arrive(int count, double withinSeconds, double afterSeconds = 0)
     {
         for (; count > 0; count--)
         {
-            User user = new() { Instance = _random.Next(Instances.Length) };
-            Users.Add(user);
-            After(GapSeconds, () => LoadPage(user));
-        }
-    }
-
-    public void Leave(User user, bool logsOut)
-    {
-        user.HasLeft = Users.Remove(user);
-        if (logsOut && user.Cookie is { } id)
-        {
-            if (Storage.Traits.HasOtherWriters)
+            User user = new() { Server = _random.Next(Servers.Length) };
+            After(afterSeconds + (withinSeconds * _random.NextDouble()), () =>
             {
-                Storage.Entries.Remove(KeyOf(id));
-            }
-
-            Storage.Delete(InstanceOf(user), KeyOf(id));
-            After(0.3, () => LoadSession(InstanceOf(user), id));
+                Users.Add(user);
+                LoadPage(user);
+            });
         }
     }
 
-    /// <summary>Ends early at an alarm. Returns the seconds that have passed.</summary>
-    public async Task<int> RunAsync(int seconds)
+    public void Leave(IEnumerable<User> users, bool logOut, double withinSeconds)
     {
-        var passed = 0;
-        for (; passed < seconds && Alarm is null; passed++)
+        foreach (var user in users)
+        {
+            After(withinSeconds * _random.NextDouble(), () => Leave(user, logOut));
+        }
+    }
+
+    /// <summary>Returns the seconds until the first alarm; null for none.</summary>
+    public async Task<int?> RunAsync(int seconds)
+    {
+        int? alarmedAt = null;
+        for (var passed = 1; passed <= seconds; passed++)
         {
             var endMs = Storage.NowMs + 1_000;
             while (_due.TryPeek(out _, out var atMs) && atMs < endMs)
@@ -133,29 +134,60 @@ internal sealed class SimulatedSite : IDisposable
                 await instance.History.TryWriteQueuedAsync(default);
                 await instance.TickAsync(default);
             }
+
+            alarmedAt ??= Alarms.Any() ? passed : null;
         }
 
-        return passed;
+        return alarmedAt;
     }
 
     public override string ToString() =>
-        $"{_framework.Name}, {UsualUsers} users, {_pagesPerVisit} pages {GapSeconds} s apart, {Instances.Length} instances, sticky {_isSticky}";
+        $"{Framework.Name}, {UsualUsers} users, {_pagesPerVisit} pages {PauseSeconds} s apart, {Instances.Length} instances"
+        + $"{(_spreadsOverInstances ? " at random" : "")}{(_isSticky ? ", sticky" : "")}{(_redirects ? ", redirects" : "")}";
 
     public void Dispose() => _meters.Dispose();
 
-    private string NewId() => _random.GetHexString(32, lowercase: true);
+    private string NewCacheKey()
+    {
+        var hex = _random.GetHexString(32, lowercase: true);
+        return Pick(hex, $"{Guid.Parse($"{hex[..12]}4{hex[13..16]}a{hex[17..]}")}", $"product-{hex[..4]}");
+    }
 
-    private UserWatch InstanceOf(User user) =>
-        Instances[OnlyInstance ?? (_isSticky ? user.Instance : _random.Next(Instances.Length))];
+    private void After(double seconds, Action action) => _due.Enqueue(action, Storage.NowMs + 1 + (long)(1000 * seconds));
 
-    private void After(double meanSeconds, Action action) =>
-        _due.Enqueue(action, Storage.NowMs + 1 - (long)(1000 * meanSeconds * Math.Log(1 - _random.NextDouble())));
+    private double LogNormal(double median) =>
+        median
+        * Math.Exp(_spread * Math.Sqrt(-2 * Math.Log(1 - _random.NextDouble())) * Math.Cos(Math.Tau * _random.NextDouble()));
 
-    private void Repeat(Func<double> perSecond, Action action) => After(1 / perSecond(), () =>
+    private void Repeat(Func<double> perSecond, Action action) => After(-Math.Log(1 - _random.NextDouble()) / perSecond(), () =>
         {
             action();
             Repeat(perSecond, action);
         });
+
+    private (WebServer Server, UserWatch Instance) Route(User user)
+    {
+        var server = (_isSticky ? user.Server : _random.Next(ServersInUse)) % ServersInUse;
+        return (Servers[server], Instances[OnlyInstance ?? (_spreadsOverInstances ? _random.Next() : server) % Instances.Length]);
+    }
+
+    private string Request(User user, string action)
+    {
+        var ((server, instance), cookie) = (Route(user), user.Cookie);
+        var shows = server.Serve(instance, action, ref cookie, storeFails: Storage.NowMs < OutageUntilMs);
+        if (shows == "guest" && user.IsLoggedIn && action != "logout")
+        {
+            ThrownOut.Add(user);
+        }
+
+        (user.Cookie, user.IsLoggedIn) = (cookie, shows == "error" ? user.IsLoggedIn : shows == "user");
+        if (shows == "user")
+        {
+            UseKeysBeside(user, cookie!.Id, Storage.Connect(instance, server.Address), server.Database);
+        }
+
+        return shows;
+    }
 
     private void LoadPage(User user)
     {
@@ -164,86 +196,96 @@ internal sealed class SimulatedSite : IDisposable
             return;
         }
 
-        var (instance, pauseSeconds) = (InstanceOf(user), (double)GapSeconds);
-        if (Storage.NowMs < OutageUntilMs)
+        var shows = Request(user, "page");
+        if (shows == "guest" && _random.Next(10) > 0)
         {
-            instance.NoteTrouble([KeyOf(user.Cookie ?? NewId())], hasFailed: true, TimeSpan.FromSeconds(1));
-            user.Cookie = DropsCookies ? null : user.Cookie;
+            After(LogNormal(8), () => LogIn(user));
         }
-        else if (user.Cookie is null)
+        else if (shows == "guest" || _random.Next(_pagesPerVisit) == 0)
         {
-            Storage.Set(instance, KeyOf(user.Cookie = NewId()), TtlSeconds);
-            pauseSeconds = 0.5; // the redirect after the login
-        }
-        else if (LoadSession(instance, user.Cookie))
-        {
-            if (_random.Next(_pagesPerVisit) == 0)
-            {
-                Leave(user, logsOut: _random.Next(3) == 0);
-            }
+            After(LogNormal(PauseSeconds), () => Leave(user, logsOut: _random.Next(3) == 0));
         }
         else
         {
-            user.Cookie = null;
+            After(LogNormal(PauseSeconds), () => LoadPage(user));
         }
-
-        After(pauseSeconds, () => LoadPage(user));
     }
 
-    private bool LoadSession(UserWatch instance, string id)
+    private void LogIn(User user)
     {
-        Storage.Set(instance, KeyOf($"{id}_LOCK"), 30);
-        var isFound = Storage.Get(instance, KeyOf(id));
+        if (!user.HasLeft)
+        {
+            Request(user, "login");
+            After(_redirects ? 0.3 : LogNormal(PauseSeconds), () => LoadPage(user));
+        }
+    }
+
+    private void Leave(User user, bool logsOut)
+    {
+        if (Users.Remove(user) && logsOut && user.IsLoggedIn)
+        {
+            Request(user, "logout");
+            After(0.3, () => Request(user, "page"));
+        }
+
+        user.HasLeft = true;
+    }
+
+    /// <summary>Half of the bots have an old cookie.</summary>
+    private void VisitAsBot()
+    {
+        var cookie = Pick(null, new SimulatedCookie(Framework.NewId(_random), Servers[0].Secret, long.MaxValue));
+        Request(new() { Server = _random.Next(Servers.Length), Cookie = cookie }, "page");
+    }
+
+    private void UseKeysBeside(User user, string id, SimulatedStorage.Connection client, int database)
+    {
         if (AsksForCart)
         {
-            After(0.05, () => Storage.Get(instance, SimulatedStorage.KeyOf(Database, $"cart:{id}")));
+            var cart = SimulatedStorage.KeyOf(database, $"cart:{id}");
+            After(Pick(0.05, 5), () => Storage.Get(client, cart));
         }
 
-        var account = SimulatedStorage.KeyOf(Database, $"session-account:{id[..8]}");
-        if (isFound && CachesAccounts && !Storage.Get(instance, account))
+        if (HasLoginService)
         {
-            Storage.Set(instance, account, 20);
+            var service = Storage.Connect(client.Instance, "10.0.0.9");
+            var state = SimulatedStorage.KeyOf(database, $"login_session:{_random.GetHexString(32)}");
+            Storage.Set(service, state, 120);
+            Storage.Get(service, state);
         }
 
-        if (isFound ? _framework.Renews : _framework.KeepsId)
+        var account = SimulatedStorage.KeyOf(database, $"session-account:{id[..8]}{user.Server}");
+        if (CachesAccounts && !Storage.Get(client, account))
         {
-            Storage.Set(instance, KeyOf(id), TtlSeconds);
+            Storage.Set(client, account, 20);
         }
-
-        Storage.Delete(instance, KeyOf($"{id}_LOCK"));
-        return isFound;
     }
 
+    /// <summary>Counters, entries with a fixed TTL, and entries with a sliding one, as in ASP.NET Core.</summary>
     private void UseCache()
     {
-        var (instance, index) = (Pick(Instances), (int)(_cached.Length * Math.Pow(_random.NextDouble(), 3)));
+        var (client, index) = (Storage.Connect(Pick(Instances)), (int)(_cached.Length * Math.Pow(_random.NextDouble(), 3)));
         var key = SimulatedStorage.KeyOf(CacheDatabase, CachePrefix + _cached[index]);
-        var isCounter = index % 5 == 0;
-        if (!Storage.Get(instance, key) || isCounter || _random.Next(20) == 0)
+        var (isCounter, slides, ttlSeconds) = (index % 5 == 0, index % 2 == 1, index % 3 == 0 ? 60 : 3_600);
+        if (!Storage.Get(client, key) || isCounter || _random.Next(20) == 0)
         {
-            Storage.Set(
-                instance,
-                key,
-                (index % 3) switch
-                {
-                    0 => 5,
-                    1 => 60,
-                    _ => 3_600,
-                },
-                isCounter ? KeyWrite.Edit : KeyWrite.Save
-            );
+            Storage.Set(client, key, ttlSeconds, isCounter ? KeyWrite.Edit : KeyWrite.Save);
+        }
+        else if (slides)
+        {
+            Storage.Set(client, key, ttlSeconds, KeyWrite.Renew);
         }
     }
 
     public sealed class User
     {
-        public int Instance { get; set; }
+        /// <summary>Its web server behind a sticky balancer.</summary>
+        public int Server { get; set; }
 
-        public string? Cookie { get; set; }
+        public SimulatedCookie? Cookie { get; set; }
+
+        public bool IsLoggedIn { get; set; }
 
         public bool HasLeft { get; set; }
     }
-
-    /// <param name="KeepsId">Whether it saves an empty session under an id that it has missed.</param>
-    private sealed record Framework(string Name, string Prefix, bool Renews, bool KeepsId);
 }

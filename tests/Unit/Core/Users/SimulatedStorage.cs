@@ -11,43 +11,61 @@ internal sealed class SimulatedStorage : IEntryStore
 {
     private readonly Dictionary<SessionKey, byte[]> _records = [];
 
-    public Dictionary<SessionKey, ExpiredEntry> Entries { get; } = [];
+    public Dictionary<SessionKey, Stored> Entries { get; } = [];
 
     public long NowMs { get; set; } = 1_800_000_000_000;
 
     public StoreTraits Traits { get; set; } = StoreTraits.Default;
 
+    /// <summary>Each read of this key fails.</summary>
+    public SessionKey? Damaged { get; set; }
+
     public static SessionKey KeyOf(int database, string name) => Databases.KeyOf(database, Encoding.UTF8.GetBytes(name));
 
-    public bool Get(UserWatch instance, SessionKey key)
+    public bool Has(SessionKey key) => Entries.GetValueOrDefault(key)?.ExpiresAtMs > NowMs;
+
+    public bool Get(Connection client, SessionKey key)
     {
         var entry = Entries.GetValueOrDefault(key);
-        var isLive = entry?.AtMs > NowMs;
-        instance.Note(
+        client.Note(
             key,
-            isLive ? new(KeyRead.Hit, KeyWrite.None, entry!.AtMs) : new(KeyRead.Miss, KeyWrite.None, 0, entry),
-            NowMs
+            Has(key)
+                ? new(KeyRead.Hit, KeyWrite.None, entry!.Expiry) { Size = entry.Size }
+                : new(KeyRead.Miss, KeyWrite.None, 0, entry is null ? null : new(entry.ExpiresAtMs, entry.TtlSeconds))
         );
-        return isLive;
+        return Has(key);
     }
 
-    public void Set(UserWatch instance, SessionKey key, int ttlSeconds, KeyWrite write = KeyWrite.Save)
+    /// <param name="ttlSeconds">0 for none.</param>
+    public void Set(Connection client, SessionKey key, int ttlSeconds, KeyWrite write = KeyWrite.Save, int size = 100)
     {
-        Entries[key] = new(NowMs + (ttlSeconds * 1000L), ttlSeconds);
-        instance.Note(key, new(KeyRead.None, write, Entries[key].AtMs), NowMs);
+        if (write != KeyWrite.Renew || Has(key))
+        {
+            var expiresAtMs = ttlSeconds == 0 ? long.MaxValue : NowMs + (ttlSeconds * 1000L);
+            Entries[key] = new(expiresAtMs, ttlSeconds, write == KeyWrite.Renew ? Entries[key].Size : size);
+            client.Note(key, new(KeyRead.None, write, Entries[key].Expiry) { Size = write == KeyWrite.Renew ? 0 : size });
+        }
     }
 
-    public void Delete(UserWatch instance, params SessionKey[] keys)
+    public void Delete(Connection client, params SessionKey[] keys)
     {
         foreach (var key in keys.Where(Entries.Remove))
         {
-            Store(instance.History.PutOf(key, new(RecordKind.Deleted, NowMs) { By = "10.0.0.1", Keys = keys.Length }));
+            if (!Traits.HasOtherWriters)
+            {
+                Store(
+                    client.Instance.History.PutOf(key, new(RecordKind.Deleted, NowMs) { By = client.Address, Keys = keys.Length })
+                );
+            }
+
             if (keys.Length < KeyRecord.BulkKeys)
             {
-                instance.Note(key, new(KeyRead.None, KeyWrite.Delete), NowMs);
+                client.Note(key, new(KeyRead.None, KeyWrite.Delete));
             }
         }
     }
+
+    public Connection Connect(UserWatch instance, string address = "10.0.0.1") => new(this, instance, address);
 
     public void Flush(UserWatch instance, int database, string by)
     {
@@ -62,9 +80,16 @@ internal sealed class SimulatedStorage : IEntryStore
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         new(
-            _records.TryGetValue(key, out var value) || Entries.GetValueOrDefault(key)?.AtMs > NowMs
-                ? new EntryResult(StoreStatus.Ok, new BytesValue(default, value, 0, 0, NowMs).Entry)
-                : new EntryResult(StoreStatus.NotFound)
+            key.Equals(Damaged) ? EntryResult.Failed(WriteResult.Damaged("damaged"))
+            : _records.TryGetValue(key, out var value) || Has(key)
+                ? new EntryResult(
+                    StoreStatus.Ok,
+                    new BytesValue(default, value, 0, 0, NowMs).Entry with
+                    {
+                        EndsAtMs = Entries.GetValueOrDefault(key)?.Expiry ?? 0,
+                    }
+                )
+            : new EntryResult(StoreStatus.NotFound)
         );
 
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
@@ -74,4 +99,22 @@ internal sealed class SimulatedStorage : IEntryStore
     }
 
     private void Store(Change put) => _records[put.Key] = put.Value.ToArray();
+
+    public sealed record Stored(long ExpiresAtMs, int TtlSeconds, int Size)
+    {
+        public long Expiry => TtlSeconds == 0 ? 0 : ExpiresAtMs;
+    }
+
+    public sealed class Connection(SimulatedStorage storage, UserWatch instance, string address) : IRequester
+    {
+        public UserWatch Instance => instance;
+
+        public string Origin => address;
+
+        public string Address => address;
+
+        public IdChanges IdChanges { get; } = new();
+
+        public void Note(SessionKey key, KeyUse use) => instance.Note(key, use, this, storage.NowMs);
+    }
 }

@@ -16,12 +16,14 @@ public sealed class UserWatchTests : IDisposable
     private readonly SimulatedStorage _storage = new();
     private readonly SteppedStore _store;
     private readonly UserWatch _watch;
+    private readonly SimulatedStorage.Connection _client;
     private bool _isDown;
 
     public UserWatchTests()
     {
         _store = new(_storage) { Before = _ => Task.FromResult(_isDown ? WriteResult.Unavailable("down") : WriteResult.Ok) };
-        _watch = new(_store, TimeSpan.FromHours(1), _meters, TimeProvider.System, NullLogger.Instance) { Sample = new(1) };
+        _watch = new(_store, TimeSpan.FromHours(1), _meters, TimeProvider.System, NullLogger.Instance, seed: 1);
+        _client = _storage.Connect(_watch);
     }
 
     public void Dispose() => _meters.Dispose();
@@ -32,7 +34,7 @@ public sealed class UserWatchTests : IDisposable
         for (var second = 0; second < 50; second++)
         {
             LogIn(Enumerable.Range(second * 2_000, 2_000));
-            Assert.InRange(_watch.Sample.Keys.Count(), 1, 2 * Stratum.Capacity);
+            Assert.InRange(_watch.Sample.Sessions.Count(), 1, SessionSample.Capacity);
             await PassAsync(1);
         }
 
@@ -46,7 +48,7 @@ public sealed class UserWatchTests : IDisposable
     public async Task Many_misses_cost_few_lookups_and_all_are_counted()
     {
         LogIn(Enumerable.Range(0, 5_000));
-        _storage.Delete(_watch, [.. Enumerable.Range(0, 5_000).Select(KeyOf)]);
+        _storage.Delete(_client, [.. Enumerable.Range(0, 5_000).Select(KeyOf)]);
         Read(Enumerable.Range(0, 10_001));
 
         await PassAsync(1);
@@ -78,7 +80,7 @@ public sealed class UserWatchTests : IDisposable
     public async Task An_outage_makes_no_miss_and_no_story_unknown_and_loses_no_record()
     {
         LogIn([1]);
-        _storage.Delete(_watch, KeyOf(1));
+        _storage.Delete(_client, KeyOf(1));
         Read([1]);
         _isDown = true;
         _watch.NoteTrouble([KeyOf(1)], hasFailed: true, TimeSpan.Zero);
@@ -91,6 +93,21 @@ public sealed class UserWatchTests : IDisposable
         Assert.Equal(new MissCounts(0, 1, 0, 0), _watch.Read().Misses);
         UserWatch other = new(_storage, TimeSpan.FromHours(1), _meters, TimeProvider.System, NullLogger.Instance);
         Assert.NotNull((await new StoryReader(_storage, other).ReadAsync($"{1:x32}", null, null, default)).FailedAt);
+    }
+
+    [Fact]
+    public async Task One_damaged_record_hides_neither_the_others_nor_a_loss()
+    {
+        LogIn(Enumerable.Range(0, 100));
+        await PassAsync(10);
+        _storage.Damaged = _watch.History.PutOf(KeyOf(7), new(RecordKind.Deleted, 0)).Key;
+        _storage.Delete(_client, [.. Enumerable.Range(0, 100).Select(KeyOf)]);
+        Read(Enumerable.Range(0, 100));
+
+        await PassAsync(10);
+
+        Assert.Equal(new MissCounts(0, 99, 0, 1), _watch.Read().Misses);
+        Assert.Equal("bulk_delete", _watch.Read().Loss?.Cause);
     }
 
     [Fact]
@@ -144,8 +161,8 @@ public sealed class UserWatchTests : IDisposable
         {
             foreach (var key in Enumerable.Range(0, 50).SelectMany(id => new[] { $"assessment:{id}", $"throttle_user_{id}" }))
             {
-                _storage.Get(_watch, SimulatedStorage.KeyOf(1, key));
-                _storage.Set(_watch, SimulatedStorage.KeyOf(1, key), 3_600);
+                _storage.Get(_client, SimulatedStorage.KeyOf(1, key));
+                _storage.Set(_client, SimulatedStorage.KeyOf(1, key), 3_600);
             }
 
             if (second == 15)
@@ -171,7 +188,7 @@ public sealed class UserWatchTests : IDisposable
         Read(users);
         await PassAsync(5);
 
-        users.ForEach(user => _storage.Get(_watch, SimulatedStorage.KeyOf(0, $"{start}{user:x32}")));
+        users.ForEach(user => _storage.Get(_client, SimulatedStorage.KeyOf(0, $"{start}{user:x32}")));
         await PassAsync(30);
 
         Assert.Equal(cause, _watch.Read().Loss?.Cause);
@@ -253,12 +270,12 @@ public sealed class UserWatchTests : IDisposable
     {
         foreach (var user in users)
         {
-            _storage.Set(_watch, KeyOf(user), 7_200);
+            _storage.Set(_client, KeyOf(user), 7_200);
             Read([user]);
         }
     }
 
-    private void Read(IEnumerable<int> users) => users.ToList().ForEach(user => _storage.Get(_watch, KeyOf(user)));
+    private void Read(IEnumerable<int> users) => users.ToList().ForEach(user => _storage.Get(_client, KeyOf(user)));
 
     private async Task PassAsync(int seconds)
     {

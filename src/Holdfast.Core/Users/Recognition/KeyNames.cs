@@ -1,9 +1,10 @@
+using System.Buffers;
 using System.Text;
 using static System.Buffers.Binary.BinaryPrimitives;
 
-namespace Holdfast.Users.Sampling;
+namespace Holdfast.Users.Recognition;
 
-/// <summary>What the name of a key suggests. Every request asks, so nothing here allocates.</summary>
+/// <summary>What the name of a key suggests. Requests ask, so nothing here allocates.</summary>
 internal static class KeyNames
 {
     private const int MinIdBytes = 16;
@@ -11,14 +12,17 @@ internal static class KeyNames
     /// <summary>PHP's ids have 26 characters, and those of the other frameworks more. So this much of a key has no prefix.</summary>
     private const int TailBytes = 24;
 
-    /// <summary>The default keys of most frameworks have this word. Those of Laravel and ASP.NET Core do not.</summary>
+    private static readonly SearchValues<byte> s_lettersAndDigits = SearchValues.Create(
+        "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"u8
+    );
+
+    /// <summary>The default keys of most frameworks have a word that begins with "sess". "assessment" has none.</summary>
     public static bool SaysSession(ReadOnlySpan<byte> name)
     {
-        const uint Sess = 's' | ('e' << 8) | ('s' << 16) | ('s' << 24);
-        const uint LowerCase = 0x20202020;
-        for (; name.Length >= sizeof(uint); name = name[1..])
+        for (var at = 0; at + "sess"u8.Length <= name.Length; at++)
         {
-            if ((ReadUInt32LittleEndian(name) | LowerCase) == Sess)
+            var beginsWord = at == 0 || name[at] == 'S' || !char.IsAsciiLetter((char)name[at - 1]);
+            if (beginsWord && Ascii.EqualsIgnoreCase(name.Slice(at, "sess"u8.Length), "sess"u8))
             {
                 return true;
             }
@@ -27,12 +31,31 @@ internal static class KeyNames
         return false;
     }
 
-    /// <summary>Whether a name has the default prefix of Express, PHP, Django or Rails.</summary>
+    /// <summary>Whether a name has the default prefix of Express, PHP, Symfony, Django, Rails or MediaWiki.</summary>
     public static bool IsOfFramework(ReadOnlySpan<byte> name) =>
         name.StartsWith("sess:"u8)
         || name.StartsWith("PHPREDIS_SESSION:"u8)
-        || name.IndexOf("django.contrib.sessions"u8) >= 0
-        || name.IndexOf("_session_id:"u8) >= 0;
+        || (name.StartsWith("sf_s"u8) && !name.Contains((byte)':'))
+        || IsOfDjango(name)
+        || name.IndexOf("_session_id:"u8) >= 0
+        || name.IndexOf(":MWSession:"u8) >= 0;
+
+    public static bool IsOfDjango(ReadOnlySpan<byte> name) => name.IndexOf("django.contrib.sessions"u8) >= 0;
+
+    /// <summary>Laravel's ids have 40 random letters and digits. The hashes in the keys of a cache have no capitals.</summary>
+    public static bool EndsAsInLaravel(ReadOnlySpan<byte> name) =>
+        name.Length >= 40
+        && name[^40..] is var id
+        && !id.ContainsAnyExcept(s_lettersAndDigits)
+        && id.ContainsAnyInRange((byte)'G', (byte)'Z')
+        && id.ContainsAnyInRange((byte)'g', (byte)'z');
+
+    /// <summary>ASP.NET Core writes 16 random bytes as a GUID. The GUIDs of users and products have a version, 4 or 7.</summary>
+    public static bool EndsAsInAspNetCore(ReadOnlySpan<byte> name) =>
+        name.Length >= 36
+        && name[^36..] is var id
+        && Guid.TryParse(id, out var guid)
+        && guid is not { Version: 4 or 7, Variant: >= 0x8 and <= 0xB };
 
     /// <summary>The lock of a session has the session's key in its name.</summary>
     public static bool SaysLock(ReadOnlySpan<byte> name) =>
@@ -40,17 +63,19 @@ internal static class KeyNames
         || name.IndexOf(":lock:"u8) >= 0
         || (name is [.., (byte)':' or (byte)'_' or (byte)'.', _, _, _, _] && Ascii.EqualsIgnoreCase(name[^4..], "lock"u8));
 
-    public static ReadOnlySpan<byte> PrefixOf(ReadOnlySpan<byte> name) => name[..(name.LastIndexOf((byte)':') + 1)];
+    /// <summary>All up to the last colon before the id.</summary>
+    public static ReadOnlySpan<byte> PrefixOf(ReadOnlySpan<byte> name) =>
+        ThroughLastColon(name.Overlaps(IdOf(name), out var idAt) ? name[..idAt] : name);
 
     /// <summary>The end of the random id in a name; empty if it has none. It stays the same when an application changes its prefix.</summary>
     public static ReadOnlySpan<byte> IdOf(ReadOnlySpan<byte> name)
     {
-        var part = name[PrefixOf(name).Length..];
+        var part = name[ThroughLastColon(name).Length..];
         if (part.Length < MinIdBytes)
         {
             // As in "session:ID:data". A long prefix has no digits as a rule.
             var start = name[..Math.Max(0, name.Length - part.Length - 1)];
-            part = start[PrefixOf(start).Length..];
+            part = start[ThroughLastColon(start).Length..];
             part = part.Length >= TailBytes && part.ContainsAnyInRange((byte)'0', (byte)'9') ? part : [];
         }
 
@@ -60,7 +85,6 @@ internal static class KeyNames
     /// <summary>A random id switches often between digits, capitals and small letters. "throttle_user_17" does not.</summary>
     public static bool HasRandomId(ReadOnlySpan<byte> name)
     {
-        const int MinSwitches = 3;
         var id = IdOf(name);
         var switches = 0;
         for (var index = 1; index < id.Length; index++)
@@ -70,13 +94,15 @@ internal static class KeyNames
             switches += differs && char.IsAsciiLetterOrDigit(before) && char.IsAsciiLetterOrDigit(next) ? 1 : 0;
         }
 
-        return switches >= MinSwitches;
+        return switches >= 3;
     }
 
     /// <summary>A hash of the id, or else of the whole name.</summary>
-    public static ulong HashOfId(ReadOnlySpan<byte> name, ulong seed)
+    public static ulong HashOfId(ReadOnlySpan<byte> name, ulong seed) =>
+        Hash(IdOf(name) is { IsEmpty: false } id ? id : name, seed);
+
+    public static ulong Hash(ReadOnlySpan<byte> bytes, ulong seed)
     {
-        var bytes = IdOf(name) is { IsEmpty: false } id ? id : name;
         for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
         {
             seed = Mix(seed ^ ReadUInt64LittleEndian(bytes));
@@ -92,4 +118,6 @@ internal static class KeyNames
     }
 
     public static ulong Mix(ulong value) => Math.BigMul(value, 0x9E3779B97F4A7C15, out var low) ^ low;
+
+    private static ReadOnlySpan<byte> ThroughLastColon(ReadOnlySpan<byte> name) => name[..(name.LastIndexOf((byte)':') + 1)];
 }

@@ -1,0 +1,101 @@
+using Holdfast.Users.Sampling;
+using static Holdfast.Users.Sampling.SessionSample;
+using static Holdfast.Users.Spans;
+
+namespace Holdfast.Users.Losses;
+
+/// <summary>Finds a <see cref="Cut"/> after which users log in again. That follows a new secret or name of the cookie.</summary>
+internal sealed class RejectedCookies(Population users)
+{
+    private readonly List<Visit> _visits = [.. users.Sessions.Select(one => new Visit(one)).OrderBy(one => one.BeginMs)];
+
+    public MassLoss? Find()
+    {
+        if (
+            users.Sessions.Count(one =>
+                one is { IsLost: true, Loss: { IsElsewhere: true } loss } && users.NowMs - loss.AtMs >= PageMs
+            ) > 1
+        )
+        {
+            return null; // the same users show a new prefix or database soon
+        }
+
+        // Only a client that serves new users can have thrown the old ones out.
+        var ofClients =
+            from logins in _visits
+                .Where(one => users.NowMs - one.Session.LoginMs <= InUseMs)
+                .SelectMany(one => one.Course.Pages)
+                .CountBy(page => page.Client)
+                .OrderByDescending(logins => logins.Value)
+                .Take(8 * Several)
+            from cut in Cut.Find(users, _visits, logins.Key)
+            select JudgeOne(logins.Key, cut);
+        return LossRule.Largest(Cut.Find(users, _visits, client: null).Select(JudgeAll)) ?? LossRule.Largest(ofClients);
+    }
+
+    /// <summary>A user who has only just come may never return. Of several who have returned before, some would do so again.</summary>
+    private static bool AreMissed(List<WatchedSession> silent) =>
+        silent.Count(one => one.LastHitMs - (one.LoginMs ?? one.FirstUseMs) > PageMs) >= Several;
+
+    /// <summary>Other instances may have seen most of the failures.</summary>
+    private static bool HadOutage(Cut cut) =>
+        cut.ListSilent(cut.SpanMs) is var silent && Several * silent.Count(one => one.FailedAtMs > 0) > silent.Count;
+
+    private MassLoss? JudgeAll(Cut cut)
+    {
+        var silent = cut.ListSilent(cut.SpanMs);
+        var logins = users.CountExtraLogins(cut.AtMs, cut.AtMs + cut.SpanMs, deviations: 1.5);
+        if (cut.SpanMs < MinuteMs / 2 || !AreMissed(silent) || logins < Math.Max(Several / 2.0, silent.Count / 10.0))
+        {
+            return null;
+        }
+
+        Loss example = new(HadOutage(cut) ? LossCause.DroppedCookies : LossCause.ChangedCookies, cut.AtMs);
+        var loss = users.Judge(example, users.Sessions, silent.Count, cut.AtMs);
+        return cut.MayBeChangeOfUsers ? loss?.Doubted("But they may have left, and others may have come.") : loss;
+    }
+
+    private MassLoss? JudgeOne(string client, Cut cut)
+    {
+        var own = _visits.FindAll(one => one.Session.LoginMs > cut.AtMs && one.LastPageOf(client) > 0);
+        var shared = _visits
+            .Where(one => one.BeginMs > cut.AtMs && one.Course.Pages.Count > 1)
+            .ToLookup(one => one.LastPageOf(client) > 0);
+        var (sharedWithIt, sharedWithoutIt) = (shared[true].Count(), shared[false].Count());
+
+        // The change comes a moment after the cut, so this client can share a few new sessions with the others.
+        if (cut.SpanMs < MinuteMs || own.Count < 2 || sharedWithIt > (sharedWithoutIt / 8) + (own.Count / 30))
+        {
+            return null;
+        }
+
+        // Another application in the same database has keys of another shape.
+        var older = _visits.FindAll(one => one.BeginMs <= cut.AtMs && one.Session.Shape == own[0].Session.Shape);
+        var pagesOfOthers = older.SelectMany(one => one.Course.Pages).Where(page => page.AtMs > cut.AtMs).ToList();
+        var logins = users.CountExtraLogins(cut.AtMs, cut.AtMs + cut.SpanMs, deviations: 2);
+        if (
+            pagesOfOthers.Count(page => page.AtMs > cut.AtMs + (cut.SpanMs / 2)) < 2
+            || logins < 1
+            || cut.HasLogouts()
+            || HadOutage(cut)
+        )
+        {
+            return null;
+        }
+
+        Loss example = new(LossCause.ChangedCookies, cut.AtMs) { Client = client };
+        var isSticky = 2 * older.Count(one => one.Course.Pages.Count > 1) <= older.Count(one => one.Session.PageCount > 2);
+        if (isSticky)
+        {
+            var silent = cut.ListSilent(cut.SpanMs, client);
+            return AreMissed(silent) ? users.Judge(example, silent, Math.Min(silent.Count, 3 * logins), cut.AtMs) : null;
+        }
+
+        // The balancer could have sent each of these pages to this client. With seven for each client, chance misses it once in a thousand times.
+        var chances = pagesOfOthers.Count + (2 * sharedWithoutIt);
+        var clients = pagesOfOthers.DistinctBy(page => page.Client).Count() + 1;
+        var loss = chances >= 7 * clients ? users.Judge(example, users.Sessions, Math.Max(Several, logins), cut.AtMs) : null;
+        var isNew = !older.Exists(one => one.LastPageOf(client) > 0);
+        return isNew && logins < Several ? loss?.Doubted("But the balancer may give it only new users.") : loss;
+    }
+}

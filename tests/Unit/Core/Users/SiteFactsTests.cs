@@ -1,0 +1,181 @@
+using Holdfast.Configuration;
+using Holdfast.Testing.Recordings;
+using Holdfast.Tests.Health;
+using Holdfast.Users;
+using Holdfast.Users.Stories;
+using Microsoft.Extensions.Logging.Abstractions;
+using Xunit;
+
+namespace Holdfast.Tests.Users;
+
+/// <summary>What an operator learns of twenty users, whose framework sends its recorded commands.</summary>
+public sealed class SiteFactsTests : IDisposable
+{
+    private readonly MeasuredMeters _meters = new();
+    private readonly SimulatedStorage _storage = new();
+    private readonly Random _random = new(1);
+    private readonly SimulatedCookie?[] _cookies = new SimulatedCookie?[20];
+    private UserWatch _watch;
+
+    public SiteFactsTests() => _watch = StartInstance();
+
+    public void Dispose() => _meters.Dispose();
+
+    [Theory]
+    [InlineData("express", 0, "sess:*")]
+    [InlineData("django", 1, ":1:django.contrib.sessions.cache*")]
+    [InlineData("php", 0, "PHPREDIS_SESSION:*")]
+    [InlineData("symfony", 0, "sf_s*")]
+    [InlineData("laravel", 0, "cache:*")]
+    [InlineData("rails", 0, "_session_id:2::*")]
+    [InlineData("aspnetcore", 0, "*")]
+    public async Task The_status_names_the_keys_of_the_sessions(string framework, int database, string pattern)
+    {
+        await RequestAsync(ServerOf(framework), "login", "page", "page");
+
+        var keys = Assert.Single(_watch.Read().SessionKeys);
+        Assert.Equal((database, pattern, "certain"), (keys.Database, keys.Pattern, keys.Basis));
+    }
+
+    [Theory]
+    [InlineData("express")]
+    [InlineData("django")]
+    [InlineData("symfony")]
+    [InlineData("laravel")]
+    [InlineData("rails")]
+    public async Task A_login_and_a_logout_count_once_although_they_change_the_id(string framework)
+    {
+        var server = ServerOf(framework);
+
+        await RequestAsync(server, "page", "login", "page", "page");
+        Assert.Equal((20, 0), (_watch.Read().Logins, _watch.Read().Logouts));
+
+        await RequestAsync(server, "logout", "page");
+        Assert.Equal((20, 20), (_watch.Read().Logins, _watch.Read().Logouts));
+    }
+
+    [Theory]
+    [InlineData("sess:ada@example.com:", "sess:*")]
+    [InlineData("sess:k3Jd8sL2:", "sess:*")]
+    [InlineData("shop:v2:sess:", "shop:v2:sess:*")]
+    public async Task The_status_shows_no_id_that_is_part_of_a_prefix(string prefix, string pattern)
+    {
+        var server = ServerOf("express");
+        server.Prefix = prefix;
+
+        await RequestAsync(server, "login", "page");
+
+        Assert.Equal(pattern, Assert.Single(_watch.Read().SessionKeys).Pattern);
+    }
+
+    [Fact]
+    public async Task A_login_of_Laravel_after_several_pages_is_no_logout()
+    {
+        await RequestAsync(ServerOf("laravel"), "page", "page", "page", "login", "page");
+
+        Assert.Equal(0, _watch.Read().Logouts);
+    }
+
+    [Theory]
+    [InlineData("shop:", "0", "flush")]
+    [InlineData("other:", "0", null)]
+    [InlineData("shop:", "5", null)]
+    public async Task Only_the_keys_that_the_operator_names_are_sessions(string prefix, string database, string? cause)
+    {
+        _watch = StartInstance(new() { Prefixes = [prefix], Databases = [database] });
+        var server = ServerOf("php");
+        server.Prefix = "shop:";
+        await RequestAsync(server, "login", "page");
+        Assert.Equal(cause is null ? [] : ["setting"], _watch.Read().SessionKeys.Select(keys => keys.Basis));
+
+        _storage.Flush(_watch, 0, "10.0.0.7");
+        await PassAsync(10);
+
+        Assert.Equal(cause, _watch.Read().Loss?.Cause);
+    }
+
+    [Theory]
+    [InlineData("express", "changed_prefix")]
+    [InlineData("laravel", "changed_prefix")]
+    [InlineData("php", "changed_prefix")]
+    public async Task The_alarm_names_the_web_server_that_differs(string framework, string cause)
+    {
+        var (good, bad) = (ServerOf(framework), ServerOf(framework, "10.0.0.3"));
+        await RequestAsync(good, "login", "page");
+        await RequestAsync(bad, "page");
+        bad.Prefix = "shop:";
+
+        await RequestAsync(bad, "page");
+        await RequestAsync(good, "page");
+
+        Assert.Equal(cause, _watch.Read().Loss?.Cause);
+        Assert.Contains("the client 10.0.0.3 ", _watch.Read().Loss!.Summary, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_story_of_a_session_that_Laravel_has_saved_again_begins_with_its_flush()
+    {
+        var server = ServerOf("laravel");
+        await RequestAsync(server, "login", "page");
+        var id = _cookies[0]!.Id;
+        _storage.Flush(_watch, 0, "10.0.0.7");
+        await RequestAsync(server, "page", "login");
+
+        var story = await new StoryReader(_storage, _watch).ReadAsync(id, null, null, default);
+        Assert.Equal(("flushed", "10.0.0.7"), (story.State, story.By));
+        Assert.StartsWith("The application saved it again, and it was deleted", story.Notes[0]);
+
+        story = await new StoryReader(_storage, StartInstance()).ReadAsync(id, "cache:", null, default);
+        Assert.Equal("deleted", story.State);
+        Assert.Matches("flushed .* by 10.0.0.7.* logged its user out", story.Notes[0]);
+    }
+
+    [Theory]
+    [InlineData("php", "PHPREDIS_SESSION:{0}_LOCK", 0, "never expires")]
+    [InlineData("laravel", "cache:session:{0}", 600, "is held until")]
+    public async Task The_story_names_a_lock(string framework, string key, int ttlSeconds, string note)
+    {
+        await RequestAsync(ServerOf(framework), "login", "page");
+        var id = _cookies[0]!.Id;
+        _storage.Set(
+            _storage.Connect(_watch),
+            SimulatedStorage.KeyOf(0, key.Replace("{0}", id, StringComparison.Ordinal)),
+            ttlSeconds
+        );
+
+        var story = await new StoryReader(_storage, _watch).ReadAsync(id, null, null, default);
+
+        Assert.Equal("live", story.State);
+        Assert.Contains(story.Notes, one => one.Contains(note, StringComparison.Ordinal));
+    }
+
+    private UserWatch StartInstance(SessionKeyOptions? keys = null) =>
+        new(_storage, TimeSpan.FromHours(1), _meters, TimeProvider.System, NullLogger.Instance, sessionKeys: keys, seed: 1);
+
+    private WebServer ServerOf(string framework, string address = "10.0.0.1") =>
+        new(Recording.All.Single(one => one.Name == framework), _storage, _random, address);
+
+    /// <summary>All users send each request in turn.</summary>
+    private async Task RequestAsync(WebServer server, params string[] actions)
+    {
+        foreach (var action in actions)
+        {
+            for (var user = 0; user < _cookies.Length; user++)
+            {
+                server.Serve(_watch, action, ref _cookies[user]);
+            }
+
+            await PassAsync(10);
+        }
+    }
+
+    private async Task PassAsync(int seconds)
+    {
+        for (; seconds > 0; seconds--)
+        {
+            _storage.NowMs += 1_000;
+            await _watch.History.TryWriteQueuedAsync(default);
+            await _watch.TickAsync(default);
+        }
+    }
+}
