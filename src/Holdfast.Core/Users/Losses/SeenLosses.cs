@@ -24,18 +24,16 @@ internal static class SeenLosses
             from session in lost
             let loss = session.Loss
             where loss is not null
-            group (session, loss) by loss.Cause into ofCause
+            let sincePageMs = loss is { IsElsewhere: true, Client: { } client } && lastPageMs.TryGetValue(client, out var pageMs)
+                ? loss.AtMs - pageMs
+                : (long?)null
+            group new Victim(session, loss, sincePageMs) by loss.Cause into ofCause
             from sinceMs in users.Moments
-            select Find(users, [.. ofCause], sinceMs, lastPageMs)
+            select Find(users, [.. ofCause], sinceMs)
         );
     }
 
-    private static MassLoss? Find(
-        Population users,
-        List<(WatchedSession Session, Loss Loss)> all,
-        long sinceMs,
-        Dictionary<string, long> lastPageMs
-    )
+    private static MassLoss? Find(Population users, List<Victim> all, long sinceMs)
     {
         var lost = all.FindAll(one =>
             one.Loss.AtMs >= sinceMs && (one.Session.FirstUseMs < sinceMs || one.Loss.Cause == LossCause.Flush)
@@ -45,23 +43,31 @@ internal static class SeenLosses
             return null;
         }
 
-        // A miss under another prefix can be meant for something else with the same id. It is not if its client has stopped finding sessions.
-        var firstMs = lost.Min(one => one.Loss.AtMs);
-        var sure = lost.Count(one =>
-            !one.Loss.IsDoubtful
-            || (one.Loss.Client is { } client && lastPageMs.GetValueOrDefault(client, long.MaxValue) < firstMs)
-        );
+        // A miss under another prefix can be meant for something else with the same id, also some seconds after a page.
+        // It is not if its client has long stopped finding sessions. It probably is if that client goes on finding them.
+        var sure = lost.Count(one => !one.Loss.IsDoubtful || one.SincePageMs >= Spans.MinuteMs / 4);
+        var plausible = lost.Count(one => !(one.SincePageMs < 0));
 
         // Harmless cases come at a steady rate, or their sessions go on, or nobody logs in after them.
+        var firstMs = lost.Min(one => one.Loss.AtMs);
         var doubtful = all.Where(one => one.Loss.IsDoubtful).Select(one => one.Loss.AtMs).ToList();
         var unusual = Math.Min(lost.Count, users.CountExtra(doubtful, firstMs, users.NowMs, deviations: 1));
         var goesOn = 3 * lost.Count(one => one.Loss.IsElsewhere && one.Session.LastHitMs > one.Loss.AtMs) > lost.Count;
         var replaced = goesOn ? 0 : Math.Min(unusual, 3 * users.CountExtraLogins(firstMs, users.NowMs, deviations: 2.5));
-        var example = lost.GroupBy(one => one.Loss.Client).MaxBy(ofClient => ofClient.Count())!.MaxBy(one => one.Loss.AtMs).Loss;
+        var example = lost.GroupBy(one => one.Loss.Client).MaxBy(ofClient => ofClient.Count())!.MaxBy(one => one.Loss.AtMs)!.Loss;
         var suspects = lost.ConvertAll(one => one.Session);
-        return users.Judge(example, suspects, Math.Max(sure, replaced), sinceMs)
-            ?? (example.HasVanished ? users.Judge(example, suspects, unusual, sinceMs) : null)?.Doubted(
-                "But they may have logged out through that program."
+        return Judge(Math.Max(sure, Math.Min(plausible, replaced)))
+            ?? (
+                example.HasVanished
+                    ? Judge(unusual)?.Doubted("But they may have logged out through that program.")
+                    : Judge(replaced)?.Doubted("But that client still finds other sessions.")
             );
+
+        MassLoss? Judge(double count) => users.Judge(example, suspects, count, sinceMs);
     }
+
+    /// <param name="SincePageMs">
+    /// For a session that was sought elsewhere: how long after its client has last found any session. Negative if the client has found one since.
+    /// </param>
+    private sealed record Victim(WatchedSession Session, Loss Loss, long? SincePageMs);
 }

@@ -103,6 +103,7 @@ public sealed class SiteFactsTests : IDisposable
         var (good, bad) = (ServerOf(framework), ServerOf(framework, "10.0.0.3"));
         await RequestAsync(good, "login", "page");
         await RequestAsync(bad, "page");
+        await RequestAsync(good, "page");
         bad.Prefix = "shop:";
 
         await RequestAsync(bad, "page");
@@ -110,6 +111,18 @@ public sealed class SiteFactsTests : IDisposable
 
         Assert.Equal(cause, _watch.Read().Loss?.Cause);
         Assert.Contains("the client 10.0.0.3 ", _watch.Read().Loss!.Summary, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_missing_cart_that_is_asked_for_seconds_after_each_page_is_no_new_prefix()
+    {
+        await RequestAsync(ServerOf("express"), "login", "page", "page");
+        var client = _storage.Connect(_watch, "10.0.0.1");
+
+        Array.ForEach(_cookies, cookie => _storage.Get(client, SimulatedStorage.KeyOf(0, $"cart:{cookie!.Id}")));
+        await PassAsync(60);
+
+        Assert.Null(_watch.Read().Loss);
     }
 
     [Fact]

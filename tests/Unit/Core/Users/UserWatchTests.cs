@@ -186,7 +186,7 @@ public sealed class UserWatchTests : IDisposable
         LogIn(users);
         await PassAsync(5);
         Read(users);
-        await PassAsync(5);
+        await PassAsync(20);
 
         users.ForEach(user => _storage.Get(_client, SimulatedStorage.KeyOf(0, $"{start}{user:x32}")));
         await PassAsync(30);
