@@ -44,7 +44,7 @@ internal sealed class Cut(Population users, List<Visit> visits, long atMs)
         foreach (var visit in visits.Where(one => one.LastPageOf(client) > 0))
         {
             var atMs = reachMs == 0 ? visit.BeginMs - 1 : reachMs;
-            if (visit.BeginMs > reachMs && run is 0 or >= SessionSample.Several && users.NowMs - atMs <= InUseMs)
+            if (visit.BeginMs > reachMs && run is 0 or >= SessionSample.Several && users.CanCompareAt(atMs))
             {
                 yield return new(users, visits, atMs);
             }
@@ -77,9 +77,10 @@ internal sealed class Cut(Population users, List<Visit> visits, long atMs)
             users.CountExtra([.. endsMs[false]], atMs - (MinuteMs / 4), atMs + (MinuteMs / 4), deviations: 1.5)
         );
 
+        return logouts > 1 + (ListSilent(2 * MinuteMs).Count / 10) || AreTooFast(MinuteMs / 10) || AreTooFast(MinuteMs / 4);
+
         // Rejections come no faster than pages.
-        return logouts > 1 + (ListSilent(2 * MinuteMs).Count / 10)
-            || IsClearlyMore(endsMs[true].Count(ms => ms <= atMs + (MinuteMs / 4)), ListSilent(MinuteMs / 4).Count);
+        bool AreTooFast(long spanMs) => IsClearlyMore(endsMs[true].Count(ms => ms <= atMs + spanMs), ListSilent(spanMs).Count);
     }
 
     private static bool IsClearlyMore(int count, int other) => count - other > 2.5 * Math.Sqrt(count + other);

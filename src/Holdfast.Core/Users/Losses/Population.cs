@@ -22,6 +22,9 @@ internal sealed class Population(List<WatchedSession> sessions, long nowMs)
     /// <summary>The moments at which a loss that is still news can have begun.</summary>
     public IEnumerable<long> Moments => Enumerable.Range(1, 50).Select(steps => nowMs - (steps * InUseMs / 50));
 
+    /// <summary>Whether a moment is recent, and the time before it shows what is usual. When the first users come, every login is unusual.</summary>
+    public bool CanCompareAt(long atMs) => nowMs - atMs <= InUseMs && atMs - _firstUseMs >= 2 * MinuteMs;
+
     /// <summary>How many more of some events came in a span than the minutes before it predict, beyond so many standard deviations.</summary>
     public double CountExtra(List<long> timesMs, long sinceMs, long untilMs, double deviations)
     {

@@ -44,15 +44,21 @@ internal sealed class RejectedCookies(Population users)
     private MassLoss? JudgeAll(Cut cut)
     {
         var silent = cut.ListSilent(cut.SpanMs);
-        var logins = users.CountExtraLogins(cut.AtMs, cut.AtMs + cut.SpanMs, deviations: 1.5);
-        if (cut.SpanMs < MinuteMs / 2 || !AreMissed(silent) || logins < Math.Max(Several / 2.0, silent.Count / 10.0))
+        if (cut.SpanMs < MinuteMs / 2 || !AreMissed(silent) || !LogInAgain(deviations: 1.5))
         {
             return null;
         }
 
         Loss example = new(HadOutage(cut) ? LossCause.DroppedCookies : LossCause.ChangedCookies, cut.AtMs);
         var loss = users.Judge(example, users.Sessions, silent.Count, cut.AtMs);
-        return cut.MayBeChangeOfUsers ? loss?.Doubted("But they may have left, and others may have come.") : loss;
+        var areReplaced = LogInAgain(deviations: 2.5) && 2 * _visits.Count(one => one.BeginMs > cut.AtMs) >= silent.Count;
+        return cut.MayBeChangeOfUsers || !areReplaced
+            ? loss?.Doubted("But they may have left, and others may have come.")
+            : loss;
+
+        // This instance may see only a part of the logins.
+        bool LogInAgain(double deviations) =>
+            users.CountExtraLogins(cut.AtMs, cut.AtMs + cut.SpanMs, deviations) >= Math.Max(Several / 2.0, silent.Count / 10.0);
     }
 
     private MassLoss? JudgeOne(string client, Cut cut)
@@ -88,7 +94,11 @@ internal sealed class RejectedCookies(Population users)
         if (isSticky)
         {
             var silent = cut.ListSilent(cut.SpanMs, client);
-            return AreMissed(silent) ? users.Judge(example, silent, Math.Min(silent.Count, 3 * logins), cut.AtMs) : null;
+            var returned = older.Count(one => one.LastPageOf(null) > cut.AtMs + (cut.SpanMs / 2));
+            var areOthersSilentToo = cut.ListSilent(cut.SpanMs).Count - silent.Count > 4 * returned;
+            return AreMissed(silent) && !areOthersSilentToo
+                ? users.Judge(example, silent, Math.Min(silent.Count, 3 * logins), cut.AtMs)
+                : null;
         }
 
         // The balancer could have sent each of these pages to this client. With seven for each client, chance misses it once in a thousand times.

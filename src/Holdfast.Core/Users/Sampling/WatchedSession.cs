@@ -235,8 +235,9 @@ internal sealed class WatchedSession(SessionKey key, long firstUseMs)
 
     private void NoteHit(in KeyUse use, string client, long nowMs)
     {
-        // Some frameworks read a session twice in a page, also after they have emptied it.
-        if (_latest is not { } latest || latest.Client != client || nowMs - latest.AtMs >= Spans.PageMs / 8)
+        // Some frameworks read a session twice in a page. The redirect after a logout finds the session that it has emptied.
+        var followsLogout = nowMs - End?.AtMs < Spans.PageMs;
+        if (!followsLogout && (_latest is not { } latest || latest.Client != client || nowMs - latest.AtMs >= Spans.PageMs / 8))
         {
             // Keep the previous page, in case this one ends the session. To save allocations, skip it if its client has a page that is nearly as recent.
             var isWorthKeeping =
