@@ -176,7 +176,7 @@ internal static class Settings
             o => ref o.Redis.SentinelAnnounce,
             "Where clients reach `redis.listen_port`, if that is behind NAT or needs a name for TLS. When it is not set: the address that the client connected to."),
         Create("redis.default_ttl", OptionalSeconds("never expires"), o => ref o.Redis.DefaultTtl,
-            "The TTL of a string that a Redis client writes without one. When it is not set: `default_ttl` if that is set, on Cassandra, and on some [upgraded stores](../operate/upgrading.md); otherwise never ([expiry](../connect/redis.md#expiry))."),
+            "The TTL of a string that a Redis client writes without one. When it is not set: `default_ttl` if that is set, on Cassandra, and on some [upgraded stores](../../CHANGELOG.md#upgrade-from-02); otherwise never ([expiry](../connect/redis.md#expiry))."),
         Create("redis.storage_wait", Duration(TimeSpan.Zero, TimeSpan.FromMinutes(3)), o => ref o.Redis.StorageWait,
             "How long a Redis command [waits](../connect/redis.md#while-the-storage-is-away) while the storage is away. Its first attempt always gets the engine's own timeout."),
         Create("redis.databases", Integer(Databases.Count, Databases.MaxCount), o => ref o.Redis.DatabaseCount,
@@ -235,7 +235,7 @@ internal static class Settings
         Create("proxy.tls.ca", NonEmptyText("a PEM file's path").AsPath(), o => ref o.Proxy.TlsCaPath,
             "The authority that signed the instances' certificates. Without it, those of the system are trusted."),
         Create("proxy.tls.cert", NonEmptyText("a PEM file's path").AsPath(), o => ref o.Proxy.TlsCertificatePath,
-            "The proxy's certificate, for instances with `tls.client_ca`; together with its key."),
+            "The proxy's certificate chain, for instances with `tls.client_ca`; together with its key."),
         Create("proxy.tls.key", NonEmptyText("a PEM file's path").AsPath(), o => ref o.Proxy.TlsKeyPath,
             "The proxy's private key."),
         Create("proxy.tls.server_name", OptionalText("a host name", IsHost), o => ref o.Proxy.TlsServerName,
@@ -292,7 +292,7 @@ internal static class Settings
         Create("cassandra.tls.ca", OptionalText("a PEM file's path").AsPath(), c => ref c.TlsCaPath,
             "The authority that signed the cluster's certificates."),
         Create("cassandra.tls.cert", OptionalText("a PEM file's path").AsPath(), c => ref c.TlsCertificatePath,
-            "The client's certificate; together with its key."),
+            "The client's certificate chain; together with its key."),
         Create("cassandra.tls.key", OptionalText("a PEM file's path").AsPath(), c => ref c.TlsKeyPath,
             "The client's private key."),
     ];
@@ -329,7 +329,7 @@ internal static class Settings
             var path = $"{setting.Path}_file";
             var file = Create(path, OptionalText("a file's path").AsPath(),
                 o => o.SecretFiles.GetValueOrDefault(path), (o, v) => o.SecretFiles[path] = v,
-                $"A file with the value of `{setting.Key}`, such as a [credential of systemd](../operate/security.md#secret-files-under-systemd).");
+                $"A file with the value of `{setting.Key}`.");
             yield return file with { Secret = setting };
         }
     }

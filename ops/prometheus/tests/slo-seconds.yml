@@ -1,4 +1,4 @@
-# If a third of the requests fail, the burn rate over an hour reaches 14.4 after 78 s (docs/operate/monitoring.md).
+# If a third of the requests fail, the burn rate over an hour reaches 14.4 after 78 s.
 evaluation_interval: 1s
 
 tests:

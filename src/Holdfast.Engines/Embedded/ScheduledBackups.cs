@@ -82,7 +82,7 @@ internal sealed class ScheduledBackups(
         }
     }
 
-    /// <summary>Reads from the folder what earlier runs of the server have done.</summary>
+    /// <summary>Reads from the folder what earlier runs of the server have done. So a deleted backup is noticed only at the next start.</summary>
     public void Recall()
     {
         try

@@ -39,7 +39,7 @@ internal sealed class Server(
     /// <summary>The next connection begins with another address, because the last one has led to a server that is of no use.</summary>
     public void TryAnotherAddress() => _skipsPreferred = true;
 
-    /// <summary>The name stands for its first address, because a password file knows the host by its name.</summary>
+    /// <summary>The name stands for its first address, because a password file knows the host by its name. Each further address needs its own line there.</summary>
     private async Task<string[]> ListTargetsAsync(CancellationToken cancellationToken)
     {
         if (Path.IsPathRooted(address.Name) || address.Name.StartsWith('@') || IPAddress.TryParse(address.Name, out _))

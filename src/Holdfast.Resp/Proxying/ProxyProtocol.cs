@@ -5,6 +5,20 @@ using Holdfast.Resp.Protocol;
 namespace Holdfast.Resp.Proxying;
 
 /// <summary>This folder: what a proxy and an instance send each other. docs/internals/design/failover.md describes the exchange.</summary>
+/// <remarks>
+/// <code>
+/// HELLO PROXY name          opens the link, and names its fence
+/// PROXY PROBE               returns an InstanceReport, ten times a second
+/// PROXY RESET               prepares the link for another client
+/// PROXY CLIENT [address]    names the client's IP address
+/// PROXY FENCE name          writes the fence of a lost link
+/// PROXY RECEIPT name        returns the last receipt of a lost link
+/// PROXY WINDOW after until  grants the timestamps for the next writes
+/// PROXY AGE bytes           says how long the next commands have waited, their deadline, and whether another link has had
+///                           them or their predecessors. It can ask for a receipt
+/// </code>
+/// The instance ends a link with a Goodbye, which says how many unanswered commands may have taken effect.
+/// </remarks>
 internal static class ProxyProtocol
 {
     /// <summary>The number of hexadecimal digits in the name of a link.</summary>

@@ -1,20 +1,17 @@
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Operations;
 using Xunit;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Acceptance.Containers;
 
-/// <summary>The sidecar of docs/operate/kubernetes.md in front of the chart's pods.</summary>
+/// <summary>The sidecar of ops/kubernetes in front of the chart's pods.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class SidecarTests
 {
     private const string Password = "a password";
 
-    private static readonly string s_manual = File.ReadAllText(RepositoryRoot.Combine("docs/operate/kubernetes.md"));
-
-    private static YamlNode Sidecar => Example("initContainers").Items("initContainers").Single();
+    private static YamlNode Sidecar => Read("sidecar.yaml").Items("initContainers").Single();
 
     [Fact]
     public async Task The_sidecar_finds_the_pods_of_the_chart_passes_tokens_on_and_passes_its_probes_without_any_pod()
@@ -61,7 +58,7 @@ public sealed class SidecarTests
         await WaitForAsync(sidecar, "UNAVAILABLE");
         await AskAsync(Sidecar.Find("startupProbe.httpGet")!);
         await AskAsync(Sidecar.Find("livenessProbe.httpGet")!);
-        string metrics = await AskAsync(Example("spec").Items("spec.podMetricsEndpoints").Single());
+        string metrics = await AskAsync(Read("sidecar-monitor.yaml").Items("spec.podMetricsEndpoints").Single());
         Assert.Contains("holdfast_proxy_instances{state=\"serving\"} 0", metrics, StringComparison.Ordinal);
         await sidecar.StopAsync();
 
@@ -87,7 +84,7 @@ public sealed class SidecarTests
         Assert.Equal("Always", Sidecar.Text("restartPolicy"));
         Assert.Null(Sidecar.Find("readinessProbe"));
         Assert.Equal("true", Sidecar.Text("securityContext.readOnlyRootFilesystem"));
-        string job = Example("spec")
+        string job = Read("sidecar-monitor.yaml")
             .Items("spec.podMetricsEndpoints")
             .SelectMany(scrape => scrape.Items("relabelings"))
             .Single(rule => rule.Find("targetLabel") is YamlScalarNode { Value: "job" })
@@ -97,12 +94,8 @@ public sealed class SidecarTests
         );
     }
 
-    /// <summary>The block of YAML in the manual that has this key.</summary>
-    private static YamlNode Example(string key) =>
-        Regex
-            .Matches(s_manual, "```yaml\n(.*?)```", RegexOptions.Singleline)
-            .SelectMany(block => Nodes.Parse(block.Groups[1].Value))
-            .Single(document => document.Find(key) is not null);
+    private static YamlNode Read(string file) =>
+        Nodes.Parse(File.ReadAllText(RepositoryRoot.Combine("ops/kubernetes", file))).Single();
 
     /// <param name="login">Options of redis-cli.</param>
     private static async Task AssertOutlivesAnInstanceAsync(Container proxy, Container instance, params string[] login)

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Holdfast.Configuration;
 using Xunit;
 
@@ -16,7 +17,7 @@ public sealed class ReferencePageTests
         ("Storage", (_, section) => section is "storage" or "backup"),
         ("Limits", (_, section) => section == "limits"),
         ("Redis clients", (_, section) => section is "redis" or "listing"),
-        ("Final logouts", (_, section) => section == "sessions"),
+        ("Sessions", (_, section) => section == "sessions"),
         ("Running it", (_, section) => section is "readiness" or "shutdown" or "canary" or "session_loss" or "admin" or "http"),
         ("Telemetry", (_, section) => section == "telemetry"),
         ("The proxy", (_, section) => section == "proxy"),
@@ -57,6 +58,12 @@ public sealed class ReferencePageTests
             Assert.Null(setting.Apply(new SettingEntry(setting.Path, 1, EntryKind.Variable, setting.Show(defaults)!.Trim('"')), new HoldfastOptions())));
     }
 
+    /// <summary>An error message explains the syntax of its value. The page does so once, above the tables.</summary>
+    private static string WithoutSyntax(string description) => Regex.Replace(
+        description,
+        @"^a (?=whole|time with)|(?<=time) with its unit|, such as (100ms|15m|1048576) ?.*|, or a time such as \w+$| \(yes or no.*",
+        "");
+
     private static string Tables()
     {
         HoldfastOptions defaults = new();
@@ -67,7 +74,7 @@ public sealed class ReferencePageTests
             foreach (var setting in Settings.All.Where(setting => contains(setting, setting.Sections.FirstOrDefault(""))))
             {
                 var value = setting.Show(defaults) is { } shown ? $"`{shown}`" : "–";
-                page.Append($"| `{setting.Path}` | {setting.Description} | {value} | {setting.Summary} |\n");
+                page.Append($"| `{setting.Path}` | {WithoutSyntax(setting.Description)} | {value} | {setting.Summary} |\n");
             }
         }
 
