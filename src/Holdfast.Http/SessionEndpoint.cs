@@ -157,7 +157,7 @@ internal sealed class SessionEndpoint(
             metrics.RecordHttp(method, status, took);
             if (UserWatch.MayCostCookie(hasFailed, took) && !key.Utf8.IsEmpty)
             {
-                sessions.Users.NoteTrouble([key], hasFailed, took);
+                sessions.Users.NoteTrouble([key], hasFailed, took, operation.HasFlag(Operation.Read));
             }
 
             if (span is not null)

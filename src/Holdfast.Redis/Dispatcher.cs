@@ -79,7 +79,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         var (hasFailed, took) = (command.Failure is OperationException, time.GetElapsedTime(call.ArrivedAt, ended));
         if (command.IsAdmitted && UserWatch.MayCostCookie(hasFailed, took))
         {
-            server.Sessions.Users.NoteTrouble(call.NamedKeys(), hasFailed, took);
+            server.Sessions.Users.NoteTrouble(call.NamedKeys(), hasFailed, took, operation.HasFlag(Operation.Read));
         }
 
         if (client.Pending.Queued is not null && command.IsAdmitted && call.Command!.Has(Traits.EndsTransaction))

@@ -111,7 +111,8 @@ internal sealed class UserWatch
     }
 
     /// <summary>For a request that <see cref="MayCostCookie"/>.</summary>
-    public void NoteTrouble(IEnumerable<SessionKey> keys, bool hasFailed, TimeSpan took)
+    /// <param name="isRead">A framework drops the cookie only if it could not read the session.</param>
+    public void NoteTrouble(IEnumerable<SessionKey> keys, bool hasFailed, TimeSpan took, bool isRead = true)
     {
         KeyRecord record = new(hasFailed ? RecordKind.Failed : RecordKind.Slow, _store.NowMs)
         {
@@ -120,7 +121,10 @@ internal sealed class UserWatch
         foreach (var key in keys.Take(MaxKeysOfTrouble))
         {
             History.Add(key, record);
-            Sample.Find(key)?.FailedAtMs = record.AtMs;
+            if (isRead && Sample.Find(key) is { } session)
+            {
+                (session.FailedAtMs, session.WaitedMs) = (record.AtMs, (long)took.TotalMilliseconds);
+            }
         }
     }
 
@@ -141,7 +145,7 @@ internal sealed class UserWatch
         }
         else
         {
-            active.ForEach(session => session.FailedAtMs = nowMs);
+            active.ForEach(session => (session.FailedAtMs, session.WaitedMs) = (nowMs, spanMs));
         }
 
         if (active.Count >= SessionSample.Several)

@@ -29,8 +29,9 @@ internal static class DroppedCookies
             return null;
         }
 
+        // The logins that the outage has held up come all at once, so count from its beginning.
         // Not every user logs in again, or does so through this instance.
-        var sinceMs = failed.Min(one => one.FailedAtMs);
+        var sinceMs = failed.Min(one => one.FailedAtMs - one.WaitedMs);
         var replaced = Math.Min(failed.Count, 3 * users.CountExtraLogins(sinceMs, users.NowMs, deviations: 1));
         return users.Judge(new(LossCause.DroppedCookies, failed.Max(one => one.FailedAtMs)), failed, replaced, sinceMs);
     }

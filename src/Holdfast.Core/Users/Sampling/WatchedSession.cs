@@ -83,8 +83,11 @@ internal sealed class WatchedSession(SessionKey key, long firstUseMs)
 
     public bool HadLongTtl { get; private set; }
 
-    /// <summary>When a request for it has failed; 0 if it was read since.</summary>
+    /// <summary>When a read of it has failed or was slow; 0 if a page has found, saved or renewed it since.</summary>
     public long FailedAtMs { get; set; }
+
+    /// <summary>How long that read had waited.</summary>
+    public long WaitedMs { get; set; }
 
     /// <summary>A miss that the history has not yet explained.</summary>
     public UnexpectedMiss? Miss { get; private set; }
@@ -124,7 +127,7 @@ internal sealed class WatchedSession(SessionKey key, long firstUseMs)
                 End = IsLive && _savesOnlyChanges && use.Size > 0 && use.Size < _size ? new(nowMs) : End;
                 LoginAgainMs ??= use.Size > _size && nowMs - _missedAtMs >= Spans.PageMs ? nowMs : null;
                 _savesOnlyChanges |= use.Write == KeyWrite.Renew;
-                (IsLive, LastUseMs, _expiresAtMs) = (true, nowMs, use.ExpiresAtMs);
+                (IsLive, LastUseMs, FailedAtMs, _expiresAtMs) = (true, nowMs, 0, use.ExpiresAtMs);
                 NoteTtl(client, nowMs);
             }
             else if (use.Write is KeyWrite.Delete or KeyWrite.Rename && IsLive)

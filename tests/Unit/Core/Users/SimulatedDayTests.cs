@@ -7,7 +7,7 @@ namespace Holdfast.Tests.Users;
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class SimulatedDayTests(ITestOutputHelper output)
 {
-    private const int FirstSeed = 8_000_000;
+    private const int FirstSeed = 9_000_000;
     private const int SecondsBefore = 420;
 
     [Fact]

@@ -264,6 +264,30 @@ public sealed class UserWatchTests : IDisposable
         Assert.Equal(cause, _watch.Read().Loss?.Cause);
     }
 
+    [Theory]
+    [InlineData(true, false, "dropped_cookies")]
+    [InlineData(true, true, null)]
+    [InlineData(false, false, null)]
+    public async Task Only_a_slow_read_whose_page_does_not_go_on_costs_a_cookie(bool isRead, bool isRenewed, string? cause)
+    {
+        LogIn(Enumerable.Range(0, 100));
+        await PassAsync(20);
+        foreach (var key in Enumerable.Range(0, 40).Select(KeyOf))
+        {
+            _watch.NoteTrouble([key], hasFailed: false, TimeSpan.FromSeconds(2), isRead);
+            if (isRenewed)
+            {
+                _storage.Set(_client, key, 7_200, KeyWrite.Renew);
+            }
+        }
+
+        await PassAsync(2);
+        LogIn(Enumerable.Range(100, 20));
+        await PassAsync(30);
+
+        Assert.Equal(cause, _watch.Read().Loss?.Cause);
+    }
+
     private static SessionKey KeyOf(int user) => SimulatedStorage.KeyOf(0, $"sess:{user:x32}");
 
     private void LogIn(IEnumerable<int> users)
