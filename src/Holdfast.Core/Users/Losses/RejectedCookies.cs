@@ -52,9 +52,7 @@ internal sealed class RejectedCookies(Population users)
         Loss example = new(HadOutage(cut) ? LossCause.DroppedCookies : LossCause.ChangedCookies, cut.AtMs);
         var loss = users.Judge(example, users.Sessions, silent.Count, cut.AtMs);
         var areReplaced = LogInAgain(deviations: 2.5) && 2 * _visits.Count(one => one.BeginMs > cut.AtMs) >= silent.Count;
-        return cut.MayBeChangeOfUsers || !areReplaced
-            ? loss?.Doubted("But they may have left, and others may have come.")
-            : loss;
+        return cut.MayBeChangeOfUsers || !areReplaced ? loss?.Doubted("But they may have left, and others may have come.") : loss;
 
         // This instance may see only a part of the logins.
         bool LogInAgain(double deviations) =>
