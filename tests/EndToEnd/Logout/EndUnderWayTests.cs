@@ -71,7 +71,7 @@ public sealed class EndUnderWayTests(SharedPostgres postgres) : IClassFixture<Sh
             for (var passed = 0; passed < time.TotalSeconds; passed += 3)
             {
                 await SendToBothAsync(key => $"GET {key}");
-                await Task.Delay(TimeSpan.FromSeconds(3), TestContext.Current.CancellationToken);
+                await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, TestContext.Current.CancellationToken);
             }
         }
     }

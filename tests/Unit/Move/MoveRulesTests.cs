@@ -101,7 +101,7 @@ public sealed class MoveRulesTests
         await using var client = await server.ConnectAsync();
 
         var reply = client.AskAsync("EXPORTSEALED", "0");
-        await Task.Delay(200, TestContext.Current.CancellationToken);
+        await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, TestContext.Current.CancellationToken);
         released.SetResult();
 
         Assert.StartsWith("*", await reply);
