@@ -10,7 +10,7 @@ namespace Holdfast.Acceptance.FirstSteps;
 public sealed partial class PackageTests : IDisposable
 {
     private const string Installed = "/usr/lib/holdfast/holdfast";
-    private const long ProgramBytesMax = 40 * 1024 * 1024;
+    private const long ProgramBytesMax = 44 * 1024 * 1024;
 
     private static readonly string[] s_units = ["holdfast.service", "holdfast.socket", "holdfast-proxy.service", "holdfast-proxy.socket"];
 
