@@ -6,17 +6,15 @@ namespace Holdfast.Resp.Proxying;
 
 /// <summary>This folder: what a proxy and an instance send each other. docs/internals/design/failover.md describes the exchange.</summary>
 /// <remarks>
-/// <code>
-/// HELLO PROXY name          opens the link, and names its fence
-/// PROXY PROBE               returns an InstanceReport, ten times a second
-/// PROXY RESET               prepares the link for another client
-/// PROXY CLIENT [address]    names the client's IP address
-/// PROXY FENCE name          writes the fence of a lost link
-/// PROXY RECEIPT name        returns the last receipt of a lost link
-/// PROXY WINDOW after until  grants the timestamps for the next writes
-/// PROXY AGE bytes           says how long the next commands have waited, their deadline, and whether another link has had
-///                           them or their predecessors. It can ask for a receipt
-/// </code>
+/// <para><c>HELLO PROXY name</c> opens the link, and names its fence.</para>
+/// <para><c>PROXY PROBE</c> returns an <c>InstanceReport</c>. A proxy sends it ten times a second.</para>
+/// <para><c>PROXY RESET</c> prepares the link for another client.</para>
+/// <para><c>PROXY CLIENT [address]</c> names the client's IP address.</para>
+/// <para><c>PROXY FENCE name</c> writes the fence of a lost link.</para>
+/// <para><c>PROXY RECEIPT name</c> returns the last receipt of a lost link.</para>
+/// <para><c>PROXY WINDOW after until</c> grants the timestamps for the next writes.</para>
+/// <para><c>PROXY AGE bytes</c> gives the age and the deadline of the next commands, and can ask for a receipt.</para>
+/// <para>That header also says whether another link has carried these commands, or earlier ones of the same client.</para>
 /// The instance ends a link with a Goodbye, which says how many unanswered commands may have taken effect.
 /// </remarks>
 internal static class ProxyProtocol

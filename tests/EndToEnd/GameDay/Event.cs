@@ -47,7 +47,7 @@ internal sealed record Event(string Name, string Title, Func<IStore> CreateStore
     /// <summary>Whether it must log nobody out, in any framework.</summary>
     public bool MustKeepUsers { get; init; }
 
-    /// <summary>The only frameworks whose users it may log out; null for no such promise.</summary>
+    /// <summary>The event may log out only the users of these frameworks. Null sets no limit.</summary>
     public string[]? MayLoseUsersOf { get; init; }
 
     /// <summary>True for a peer that promises neither its sessions nor its logouts.</summary>

@@ -88,7 +88,7 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
         return records;
     }
 
-    /// <summary>As <see cref="ReadAsync"/>, but a damaged record counts as none, so that it does not hide the others.</summary>
+    /// <summary>As <see cref="ReadAsync"/>, but treats a damaged record as missing. One damaged record must not hide the records of other keys.</summary>
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
     public async Task<KeyRecord?[]> ReadIntactAsync(
         IReadOnlyList<SessionKey> keys,

@@ -49,7 +49,7 @@ internal sealed class Population(List<WatchedSession> sessions, long nowMs)
     public double CountExtraLogins(long sinceMs, long untilMs, double deviations) =>
         CountExtra(_loginsMs, sinceMs, Math.Min(untilMs, nowMs), deviations);
 
-    /// <summary>Returns null unless several users are lost, and they are a large part of those who were there. A user who has left is no part.</summary>
+    /// <summary>Returns a loss only if several users are lost, and they make up a large share of the active users. Users who have left do not count.</summary>
     /// <param name="lost">For how many of the suspects there is evidence.</param>
     public MassLoss? Judge(Loss example, IReadOnlyCollection<WatchedSession> suspects, double lost, long sinceMs)
     {
