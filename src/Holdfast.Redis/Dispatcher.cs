@@ -144,13 +144,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         var (outcome, reply) = Fail(client, failure, isBrowsing);
 
         // A health check sends PING without a password.
-        if (
-            outcome == Outcome.NotLoggedIn
-            && (
-                call.Command?.Operation is not (null or Operation.None)
-                || failure.Message.StartsWith("WRONGPASS", StringComparison.Ordinal)
-            )
-        )
+        if (outcome == Outcome.NotLoggedIn && call.Command?.Operation is not (null or Operation.None))
         {
             server.Sessions.Users.Applications.NoteRefused(client.Address);
         }

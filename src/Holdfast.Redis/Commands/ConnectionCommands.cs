@@ -190,6 +190,7 @@ internal static class ConnectionCommands
                 client.Connection.Close();
             }
 
+            call.Server.Sessions.Users.Applications.NoteRefused(client.Address);
             throw new CommandException(WrongPassword, Outcome.NotLoggedIn, Refusal.NotLoggedIn);
         }
     }
