@@ -38,6 +38,15 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
     /// <summary>With default settings, an instance without storage has left the pool by then, and has failed its direct clients too.</summary>
     private static readonly TimeSpan s_recoveryTimeout = TimeSpan.FromSeconds(6);
 
+    /// <summary>
+    /// The instances find a new primary one by one, and then have a backlog. If all waiting writes moved to the first, the TLS handshakes
+    /// of their new links would hold up the reads for a second.
+    /// </summary>
+    private static readonly TimeSpan s_backlogTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>For writes: how long ago no instance could write, while theirs was as well as any. Null if that has not happened in this wait.</summary>
+    public TimeSpan? SinceSharedOutage { get; init; }
+
     /// <summary>How long their instance has failed while another could take them. Null if it has not, as in an outage that all share.</summary>
     public TimeSpan? FailedAlone { get; init; }
 
@@ -66,7 +75,9 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
     public bool ClientLeftInOutage { get; init; }
 
     /// <summary>Whether <see cref="ExpectedWait"/> matters.</summary>
-    public bool MayTryNewLink => FailedAlone is null && Repeat != Repeat.Never && (HasUntried || MayBeForgotten);
+    public bool MayTryNewLink => FailedAlone is null && !IsInBacklog && Repeat != Repeat.Never && (HasUntried || MayBeForgotten);
+
+    private bool IsInBacklog => SinceSharedOutage < s_backlogTimeout;
 
     /// <summary>A firewall can forget one connection, and then drops its packets while the probes pass.</summary>
     private bool MayBeForgotten => Own == InstanceState.Serving && Waited >= s_silenceTimeout && !HasFailed && !MayTakeLong;
@@ -84,7 +95,7 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
             return Remedy.Wait;
         }
 
-        if (MustLeave)
+        if (MustLeave && !IsInBacklog)
         {
             return Remedy.Leave;
         }

@@ -30,6 +30,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
 
     private TimeSpan? _failsAloneSince;
     private TimeSpan? _silentAloneSince;
+    private TimeSpan? _sharedOutageAt;
 
     /// <summary>Returns the facts, and the instance on which a new link would be tried.</summary>
     public (Hang Hang, Instance Target) Read(TimeSpan waited)
@@ -43,17 +44,21 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
             && UsualLatency.IsHang(waited, ReadLatencyOf(best), Hang.Threshold);
         _failsAloneSince = failsAlone ? _failsAloneSince ?? waited : null;
         _silentAloneSince = failsAlone && own is InstanceState.Silent or InstanceState.Down ? _silentAloneSince ?? waited : null;
+        var noneCanWrite = pool.Choose(one => one.CanWrite) is null;
+        _sharedOutageAt =
+            _needsFence && noneCanWrite && own <= pool.Best && own < InstanceState.Silent ? waited : _sharedOutageAt;
         var untried = pool.Choose(one => one != instance && CanTakeOver(one) && !context.Attempts.HasTried(one));
         Hang hang = new(waited, _repeat, own)
         {
             FailedAlone = waited - _failsAloneSince,
             SilentAlone = waited - _silentAloneSince,
+            SinceSharedOutage = waited - _sharedOutageAt,
             HasUntried = untried is not null,
             CanHedge = link is not null && _repeat == Repeat.Freely && context.Client is { Queued: null, IsSubscribed: false },
             IsOverdue = context.IsOverdue,
             HasFailed = context.Attempts.HasFailed,
             MayTakeLong = link is not null && MayTakeLong(context, underWay),
-            ClientLeftInOutage = pool.Choose(one => one.CanWrite) is null && context.HasGivenUp(),
+            ClientLeftInOutage = noneCanWrite && context.HasGivenUp(),
         };
         var target = untried ?? instance;
         return (hang with { ExpectedWait = hang.MayTryNewLink ? ExpectedWaitOn(target, waited) : null }, target);

@@ -104,6 +104,29 @@ public sealed class ChoiceTests
         });
 
     [Theory]
+    [InlineData(0.8, false)]
+    [InlineData(30, true)]
+    public void After_an_outage_waiting_writes_move_only_if_their_instance_stays_behind(double secondsApart, bool moves) =>
+        Run(async site =>
+        {
+            var proxy = await site.StartAsync();
+            var writers = Enumerable.Range(0, 20).Select(_ => proxy.Connect()).ToList();
+            await Task.WhenAll(writers.Select((writer, user) => writer.ExpectAsync($"SET user{user} 1 -> +OK")));
+            site.Instances.ForEach(instance => instance.Storage.Cut());
+            var waiting = Task.WhenAll(writers.Select((writer, user) => writer.ExpectAsync($"SET user{user} 2 -> +OK")));
+            await site.PassAsync(20);
+            var (opened, mendedAt) = (proxy.Opened, site.Now);
+
+            site.Instances[0].Storage.Mend();
+            await Task.WhenAny(waiting, site.PassAsync(secondsApart));
+            site.Instances[1].Storage.Mend();
+
+            await waiting;
+            Assert.InRange((site.Now - mendedAt).TotalSeconds, 0, 4);
+            Assert.Equal(moves, proxy.Opened - opened >= writers.Count / 4);
+        });
+
+    [Theory]
     [InlineData(Fault.Kill)]
     [InlineData(Fault.Freeze)]
     [InlineData(Fault.LoseStorage)]
