@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Health;
@@ -65,7 +66,10 @@ internal sealed class SessionEndpoint(
             }
             else if (problem == ProblemDetails.NotAuthorized)
             {
-                sessions.Users.Applications.NoteRefused(Refusals.NameOf(context.Connection.RemoteIpAddress));
+                sessions.Users.Applications.NoteRefused(
+                    Refusals.NameOf(context.Connection.RemoteIpAddress),
+                    MemoryMarshal.AsBytes(request.Headers.Authorization.ToString().AsSpan())
+                );
             }
 
             if (wait > TimeSpan.Zero)

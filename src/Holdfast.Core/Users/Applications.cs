@@ -38,15 +38,18 @@ internal sealed class Applications(KeyHistory history, IEntryStore store)
     }
 
     /// <summary>For a wrong password, and for a request with a key but without a login.</summary>
-    public void NoteRefused(string address)
+    /// <param name="password">Empty without one. Only a short hash of it is kept, in memory.</param>
+    public void NoteRefused(string address, ReadOnlySpan<byte> password = default)
     {
+        HashCode hash = default;
+        hash.AddBytes(password);
         _hasRefused = true;
-        _known.GetValueOrDefault(address)?.Update(store.NowMs, isRefused: true);
+        _known.GetValueOrDefault(address)?.Update(store.NowMs, refused: hash.ToHashCode());
     }
 
     /// <summary>The addresses that are refused again and again.</summary>
     public List<string> ListLockedOut() =>
-        [.. _known.Where(known => known.Value.Update(store.NowMs, isRefused: false)).Select(known => known.Key).Order()];
+        [.. _known.Where(known => known.Value.Update(store.NowMs, refused: null)).Select(known => known.Key).Order()];
 
     /// <summary>Merges the addresses with the stored ones, and forgets those that were not served for a day. Call it from one thread.</summary>
     /// <exception cref="StoreFailedException">The storage has failed.</exception>
@@ -112,7 +115,11 @@ internal sealed class Applications(KeyHistory history, IEntryStore store)
 
     private sealed class Application
     {
+        /// <summary>An application repeats its password, and several can share an address. Who tries more than these is guessing.</summary>
+        private const int MaxPasswords = 3;
+
         private readonly Lock _lock = new();
+        private readonly HashSet<int> _passwords = [];
         private Recurrence _refusals;
 
         /// <summary>Requests only set this flag, so that they need no clock and no lock.</summary>
@@ -121,7 +128,8 @@ internal sealed class Applications(KeyHistory history, IEntryStore store)
         public long ServedAtMs { get; set; }
 
         /// <summary>Returns whether it is locked out.</summary>
-        public bool Update(long nowMs, bool isRefused)
+        /// <param name="refused">The hash of a password that has just been refused.</param>
+        public bool Update(long nowMs, int? refused)
         {
             lock (_lock)
             {
@@ -130,8 +138,14 @@ internal sealed class Applications(KeyHistory history, IEntryStore store)
                     (IsServed, ServedAtMs, _refusals) = (false, nowMs, default);
                 }
 
+                if (refused is { } password && _passwords.Add(password) && _passwords.Count > MaxPasswords)
+                {
+                    _passwords.Clear();
+                    _refusals = default;
+                }
+
                 var now = TimeSpan.FromMilliseconds(nowMs);
-                _refusals = isRefused ? _refusals.Add(now) : _refusals;
+                _refusals = refused is not null ? _refusals.Add(now) : _refusals;
                 return _refusals.IsActive(now);
             }
         }

@@ -225,6 +225,24 @@ public sealed class HealthyStateTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_application_with_a_wrong_token_over_HTTP_is_degraded_too()
+    {
+        await using var instance = await StartAsync(s_password);
+        await LoadPageAsync(Password);
+
+        await UntilAsync("^Degraded .*used to log in", instance, null, () => LoadPageAsync("the-old-password"));
+
+        await UntilAsync("^Healthy", instance, null, () => LoadPageAsync(Password));
+
+        async Task LoadPageAsync(string token)
+        {
+            using HttpRequestMessage request = new(HttpMethod.Get, new Uri(instance.Root, "sessions/v1/k"));
+            request.Headers.Authorization = new("Bearer", token);
+            using var response = await _http.SendAsync(request);
+        }
+    }
+
+    [Fact]
     public async Task A_refused_SCAN_counts_only_from_a_client_that_has_written()
     {
         await using var instance = await StartAsync();

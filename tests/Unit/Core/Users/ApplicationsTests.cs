@@ -47,6 +47,18 @@ public sealed class ApplicationsTests
     }
 
     [Fact]
+    public void A_stranger_who_guesses_is_no_application_even_at_the_address_of_an_idle_one()
+    {
+        for (byte guess = 0; guess < 50; guess++)
+        {
+            _storage.NowMs += 2_000;
+            _applications.NoteRefused(WebServer, [guess]);
+
+            Assert.Empty(_applications.ListLockedOut());
+        }
+    }
+
+    [Fact]
     public async Task An_address_is_forgotten_after_a_day()
     {
         await _applications.TendAsync(default);
@@ -65,7 +77,8 @@ public sealed class ApplicationsTests
         {
             _storage.NowMs += 2_000;
             meanwhile?.Invoke();
-            _applications.NoteRefused(address);
+            _applications.NoteRefused(address, "old password"u8);
+            _applications.NoteRefused(address); // the command behind it
             await _applications.TendAsync(default);
         }
     }
