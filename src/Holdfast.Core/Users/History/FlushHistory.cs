@@ -84,10 +84,13 @@ internal sealed class FlushHistory(KeyHistory history, IEntryStore store, ILogge
             return;
         }
 
-        var keys = Enumerable.Range(0, databaseCount).Select(KeyOf);
-        foreach (
-            var (database, flush) in (await history.ReadIntactAsync([.. keys], RecordKind.Flushed, cancellationToken)).Index()
-        )
+        // Cassandra needs a round trip for each record, so the reads of many databases overlap.
+        var reads = Enumerable
+            .Range(0, databaseCount)
+            .Select(KeyOf)
+            .Chunk(Databases.Count)
+            .Select(keys => history.ReadIntactAsync(keys, RecordKind.Flushed, cancellationToken));
+        foreach (var (database, flush) in (await Task.WhenAll(reads)).SelectMany(flushes => flushes).Index())
         {
             Remember(database, flush);
         }

@@ -16,6 +16,7 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
     /// <exception cref="StoreFailedException">The storage has failed.</exception>
     public async Task<SessionStory> ReadAsync(string text, string? prefix, int? database, CancellationToken cancellationToken)
     {
+        var (beganMs, skipped) = (store.NowMs, 0);
         await users.Flushes.RefreshAsync(cancellationToken);
         var inUse = users.Sample.Sessions.ToLookup(session => session.Shape.Database);
         var (found, occupied) = await store.Capabilities.FindDatabasesAsync(cancellationToken);
@@ -24,7 +25,6 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
             throw StoreFailedException.Of(found);
         }
 
-        var (beganMs, skipped) = (store.NowMs, 0);
         List<SessionKey> named = [];
         List<KeyFacts> facts = [];
         foreach (var some in Enumerable.Range(0, users.DatabaseCount).OrderByDescending(IsLikely).Chunk(Databases.Count))
