@@ -4,29 +4,53 @@ namespace Holdfast.Users;
 /// <remarks>A login makes the value larger, and a logout makes it smaller. Parallel commands can only cause a wrong count.</remarks>
 internal sealed class IdChanges
 {
-    private ulong _foundId;
-    private long _foundSize;
-    private long _deletedAtMs;
+    /// <summary>Express sends the pages of all users over one connection. So many of them can come between two steps.</summary>
+    private const int MaxPagesBetween = 3;
+
+    private readonly (ulong Id, long Size)[] _found = new (ulong, long)[MaxPagesBetween + 1];
+    private (ulong Id, long Size, long AtMs, uint Hits) _deleted;
+    private uint _hits;
 
     /// <summary>Returns null unless this use saves a session in place of another one.</summary>
     public (ulong OldId, bool IsLogin)? Note(ulong id, in KeyUse use, long nowMs)
     {
         if (use.Read == KeyRead.Hit && use.Size > 0)
         {
-            (_foundId, _foundSize, _deletedAtMs) = (id, use.Size, 0);
+            _found[++_hits % _found.Length] = (id, use.Size);
         }
 
-        if (use.Write == KeyWrite.Delete && id == _foundId)
+        if (use.Write == KeyWrite.Delete && SizeOf(id) is { } size)
         {
-            _deletedAtMs = nowMs;
+            _deleted = (id, size, nowMs, _hits);
         }
 
-        if (use.Write != KeyWrite.Save || id == _foundId || use.Size == _foundSize || nowMs - _deletedAtMs > Spans.PageMs)
+        var followsDelete = nowMs - _deleted.AtMs <= Spans.PageMs && _hits - _deleted.Hits <= MaxPagesBetween;
+        if (
+            use.Write != KeyWrite.Save
+            || !followsDelete
+            || id == _deleted.Id
+            || use.Size == _deleted.Size
+            || SizeOf(id) is not null
+        )
         {
             return null;
         }
 
-        _deletedAtMs = 0;
-        return (_foundId, use.Size > _foundSize);
+        _deleted.AtMs = 0;
+        return (_deleted.Id, use.Size > _deleted.Size);
+    }
+
+    /// <summary>Returns null unless the connection has just found this id.</summary>
+    private long? SizeOf(ulong id)
+    {
+        for (var age = 0u; age < _found.Length; age++)
+        {
+            if (_found[(_hits - age) % _found.Length] is var found && found.Id == id)
+            {
+                return found.Size;
+            }
+        }
+
+        return null;
     }
 }

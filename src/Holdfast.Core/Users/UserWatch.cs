@@ -198,7 +198,7 @@ internal sealed class UserWatch
             var loss = FindLoss(nowMs);
             if (loss?.Example.Cause == LossCause.ChangedCookies)
             {
-                await ForgetBeforeOperatorAsync(nowMs, cancellationToken);
+                await ExplainSilenceAsync(nowMs, cancellationToken);
                 loss = FindLoss(nowMs);
             }
 
@@ -218,11 +218,14 @@ internal sealed class UserWatch
         }
     }
 
-    /// <summary>The ended users log in again. Beside those logins, users who have only left would look like victims of a new cookie secret.</summary>
-    private async Task ForgetBeforeOperatorAsync(long nowMs, CancellationToken cancellationToken)
+    /// <summary>Asks the history for harmless reasons, before a new cookie secret gets the blame.</summary>
+    private async Task ExplainSilenceAsync(long nowMs, CancellationToken cancellationToken)
     {
         try
         {
+            await _inquiry.AskForLogoutsAsync(Sample.Sessions, cancellationToken);
+
+            // Users whom an operator has ended log in again. Beside those logins, users who have only left would look like victims.
             if (
                 await History.ReadEndsAsync([s_endedByOperator], cancellationToken) is [{ } ended]
                 && nowMs - ended.AtMs < Spans.InUseMs

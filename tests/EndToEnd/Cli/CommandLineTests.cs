@@ -105,6 +105,7 @@ public sealed class CommandLineTests : IDisposable
         Assert.Equal(0, exitCode);
         Assert.All(["serve", "config", "backup <DIR>", "restore <DIR>", "  78  "], word => Assert.Contains(word, output, StringComparison.Ordinal));
         Assert.Matches(@"\AHoldfast is .*\n\nExample:\n  holdfast serve", output);
+        Assert.Matches(@"(?s)Commands to run it:\n  serve.*Commands for maintenance:\n  ok-to-stop", output);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class StatusPageTests
         ForeignProgram.SkipUnlessInstalled(Browser);
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(17);
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true);
-        await UntilShownAsync(holdfast.Admin, "one host may go down");
+        await UntilShownAsync(holdfast.Admin, "one host may go down", @">State since [\d:]+Z:</span><small");
 
         await cluster.BeginAsync(FaultPlan.Of(new PlannedFault(TimeSpan.Zero, "rejoin-blind", "eqiad-2", "down=1s", "stuck=true")));
         await UntilShownAsync(holdfast.Admin, $"no host may go down: {cluster.AddressOf("eqiad-2").Split(':')[0]} is out of service", "Ejected: cannot reach a quorum", "Z: cannot reach a quorum",
@@ -69,6 +69,22 @@ public sealed class StatusPageTests
         const string Users = @"notice Warning"">[^<]*flushed.*\n.*>Sessions in use";
         await UntilShownAsync(holdfast.Admin, $"{Users}<");
         await UntilShownAsync(proxy.Admin, $"{Users}, at least<", ">proxy at redis://", ">serving<", ">Commands<");
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task It_names_the_keys_that_are_taken_for_sessions()
+    {
+        ForeignProgram.SkipUnlessInstalled(Browser);
+        using TemporaryFolder folder = new();
+        await using HoldfastProcess holdfast = await Moves.StartEmbeddedAsync(folder, from: null);
+        for (var user = 0; user < 10; user++)
+        {
+            var key = $"sess:{RandomNumberGenerator.GetHexString(32)}";
+            await holdfast.Redis!.AskAsync($"SET {key} in EX 3600", $"GET {key}", $"EXPIRE {key} 3600");
+        }
+
+        await UntilShownAsync(holdfast.Admin, @"Taken for sessions: sess:\* in database 0");
     }
 
     private static Task UntilShownAsync(Uri admin, params string[] patterns) => Eventually.TrueAsync(

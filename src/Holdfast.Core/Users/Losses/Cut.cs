@@ -14,9 +14,16 @@ internal sealed class Visit(WatchedSession session)
 
     public (IReadOnlyList<Page> Pages, long? EndMs) Course { get; } = session.ReadCourse();
 
+    public long? DeletedElsewhereMs { get; } =
+        session is { IsLive: true, End: null } && session.DeletedAtMs >= session.LastUseMs ? session.DeletedAtMs : null;
+
     /// <summary>Django reads a session, and deletes it if another secret has signed its login. Its logout can look the same.</summary>
-    public bool MayBeRejected =>
-        Session is { IsLive: false, IsEndedByPage: true } && KeyNames.IsOfDjango(Databases.NameOf(Session.Key).Span);
+    public bool MayBeRejected => Session is { IsLive: false, IsEndedByPage: true } && IsOfDjango;
+
+    private bool IsOfDjango => KeyNames.IsOfDjango(Databases.NameOf(Session.Key).Span);
+
+    /// <summary>Returns when its user has logged out through another instance, or null. Before a cut, a delete is no rejection.</summary>
+    public long? LogoutElsewhere(long cutMs) => DeletedElsewhereMs <= cutMs || !IsOfDjango ? DeletedElsewhereMs : null;
 
     /// <summary>Returns 0 if the client has served no page of the session.</summary>
     /// <param name="client">Null for any.</param>
@@ -63,24 +70,35 @@ internal sealed class Cut(Population users, List<Visit> visits, long atMs)
             let lastMs = visit.LastPageOf(client)
             where lastMs <= atMs && lastMs > atMs - spanMs && visit.Session is { IsLost: false, Miss: null }
             where visit.Course.EndMs is { } endMs ? endMs > atMs && visit.MayBeRejected : visit.Session.IsLive
+            where visit.LogoutElsewhere(atMs) is null
             select visit.Session,
         ];
 
-    /// <summary>Whether unusually many users have logged out around the cut. This instance may see only a part of them.</summary>
+    /// <summary>Whether unusually many users have logged out around the cut.</summary>
     public bool HasLogouts()
     {
         var endsMs = visits
             .Where(one => one.Course.EndMs is not null && !one.Session.HasSuccessor)
             .ToLookup(one => one.Course.EndMs > atMs && one.MayBeRejected, one => one.Course.EndMs!.Value);
+        List<long> logoutsMs = [.. endsMs[false], .. visits.Select(one => one.LogoutElsewhere(atMs)).OfType<long>()];
         var logouts = Math.Max(
-            users.CountExtra([.. endsMs[false]], atMs - (2 * MinuteMs), atMs + MinuteMs, deviations: 1.5),
-            users.CountExtra([.. endsMs[false]], atMs - (MinuteMs / 4), atMs + (MinuteMs / 4), deviations: 1.5)
+            users.CountExtra(logoutsMs, atMs - (2 * MinuteMs), atMs + MinuteMs, deviations: 1.5),
+            users.CountExtra(logoutsMs, atMs - (MinuteMs / 4), atMs + (MinuteMs / 4), deviations: 1.5)
         );
 
         return logouts > 1 + (ListSilent(2 * MinuteMs).Count / 10) || AreTooFast(MinuteMs / 10) || AreTooFast(MinuteMs / 4);
 
-        // Rejections come no faster than pages.
-        bool AreTooFast(long spanMs) => IsClearlyMore(endsMs[true].Count(ms => ms <= atMs + spanMs), ListSilent(spanMs).Count);
+        // Rejections come no faster than pages. Of the pages through other instances, only this is known: they do not stop at once.
+        bool AreTooFast(long spanMs)
+        {
+            var (pages, here) = (ListSilent(spanMs).Count, endsMs[true].Count(ms => ms <= atMs + spanMs));
+            var everywhere = here + CountElsewhere(atMs, spanMs);
+            return IsClearlyMore(here, pages)
+                || IsClearlyMore(everywhere, Math.Max(pages, 3 * CountElsewhere(atMs + spanMs, spanMs)));
+        }
+
+        int CountElsewhere(long sinceMs, long spanMs) =>
+            visits.Count(one => one.DeletedElsewhereMs > sinceMs && one.DeletedElsewhereMs <= sinceMs + spanMs);
     }
 
     private static bool IsClearlyMore(int count, int other) => count - other > 2.5 * Math.Sqrt(count + other);

@@ -24,6 +24,23 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
         await CheckAsync(sessions, cancellationToken);
     }
 
+    /// <summary>A session also falls silent if its user logs out through another instance.</summary>
+    /// <inheritdoc cref="RunAsync" path="/exception"/>
+    public async Task AskForLogoutsAsync(IEnumerable<WatchedSession> sessions, CancellationToken cancellationToken)
+    {
+        var nowMs = store.NowMs;
+        var silent = sessions
+            .Where(one => one.IsLive && nowMs - one.LastUseMs > Spans.MinuteMs / 2)
+            .OrderByDescending(one => one.LastUseMs)
+            .Take(2 * history.LookupsPerSecond)
+            .ToList();
+        var deletes = await history.ReadIntactAsync(silent.ConvertAll(one => one.Key), RecordKind.Deleted, cancellationToken);
+        foreach (var (session, delete) in silent.Zip(deletes))
+        {
+            session.DeletedAtMs = delete?.AtMs;
+        }
+    }
+
     private async Task ExplainAsync(List<WatchedSession> sessions, CancellationToken cancellationToken)
     {
         var dueMs = store.NowMs - UnexpectedMiss.RecordDelayMs;
@@ -56,19 +73,27 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
             .Where(one => one.IsLive && nowMs - one.CheckedAtMs > Spans.MinuteMs)
             .Take(history.LookupsPerSecond)
             .ToList();
-        if (due.Count == 0)
+        if (due.Count > 0)
         {
-            return;
+            await LookForAsync(due, nowMs, cancellationToken);
         }
+    }
 
+    private async Task LookForAsync(List<WatchedSession> due, long nowMs, CancellationToken cancellationToken)
+    {
         var read = await new RecordStore(store).ReadEntriesAsync(
             due.ConvertAll(one => one.Key),
             withValues: false,
             cancellationToken
         );
-        if (read.Result.IsDamaged)
+        if (read.Result.IsDamaged && due is [var damaged])
         {
-            due.ForEach(session => session.NoteCheck(isStored: true, nowMs)); // or the next check would ask for the same ones
+            damaged.NoteCheck(isStored: true, nowMs); // or each check would ask for it
+        }
+        else if (read.Result.IsDamaged)
+        {
+            await LookForAsync(due[..(due.Count / 2)], nowMs, cancellationToken);
+            await LookForAsync(due[(due.Count / 2)..], nowMs, cancellationToken);
         }
 
         foreach (var (index, entry) in read.Entries.Index())

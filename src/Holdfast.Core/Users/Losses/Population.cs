@@ -1,3 +1,4 @@
+using Holdfast.Users.Recognition;
 using Holdfast.Users.Sampling;
 using static Holdfast.Users.Spans;
 
@@ -21,6 +22,16 @@ internal sealed class Population(List<WatchedSession> sessions, long nowMs)
 
     /// <summary>The moments at which a loss that is still news can have begun.</summary>
     public IEnumerable<long> Moments => Enumerable.Range(1, 50).Select(steps => nowMs - (steps * InUseMs / 50));
+
+    private Dictionary<(string?, KeyShape), long> LastPages =>
+        field ??= (
+            from session in sessions
+            from page in session.ReadCourse().Pages
+            group page.AtMs by ((string?)page.Client, session.Shape)
+        ).ToDictionary(timesMs => timesMs.Key, timesMs => timesMs.Max());
+
+    /// <summary>When a client has last found any session with such a key; null for never.</summary>
+    public long? LastPageOf(string? client, KeyShape shape) => LastPages.TryGetValue((client, shape), out var atMs) ? atMs : null;
 
     /// <summary>Whether a moment is recent, and the time before it shows what is usual. When the first users come, every login is unusual.</summary>
     public bool CanCompareAt(long atMs) => nowMs - atMs <= InUseMs && atMs - _firstUseMs >= 2 * MinuteMs;

@@ -11,11 +11,7 @@ internal sealed class RejectedCookies(Population users)
 
     public MassLoss? Find()
     {
-        if (
-            users.Sessions.Count(one =>
-                one is { IsLost: true, Loss: { IsElsewhere: true } loss } && users.NowMs - loss.AtMs >= PageMs
-            ) > 1
-        )
+        if (users.Sessions.Count(IsSoughtElsewhere) > 1)
         {
             return null; // the same users show a new prefix or database soon
         }
@@ -40,6 +36,12 @@ internal sealed class RejectedCookies(Population users)
     /// <summary>Other instances may have seen most of the failures.</summary>
     private static bool HadOutage(Cut cut) =>
         cut.ListSilent(cut.SpanMs) is var silent && Several * silent.Count(one => one.FailedAtMs > 0) > silent.Count;
+
+    /// <summary>A client that goes on finding sessions has probably missed something else, such as a cart.</summary>
+    private bool IsSoughtElsewhere(WatchedSession session) =>
+        session is { IsLost: true, Loss: { IsElsewhere: true } loss }
+        && users.NowMs - loss.AtMs is >= PageMs and <= InUseMs
+        && !(loss.IsDoubtful && users.LastPageOf(loss.Client, session.Shape) > loss.AtMs);
 
     private MassLoss? JudgeAll(Cut cut)
     {

@@ -15,18 +15,11 @@ internal static class SeenLosses
         }
 
         var shape = lost.MinBy(one => one.FirstUseMs)!.Shape;
-        var lastPageMs = users
-            .Sessions.Where(one => one.Shape == shape)
-            .SelectMany(one => one.ReadCourse().Pages)
-            .GroupBy(page => page.Client)
-            .ToDictionary(pages => pages.Key, pages => pages.Max(page => page.AtMs));
         return LossRule.Largest(
             from session in lost
             let loss = session.Loss
             where loss is not null
-            let sincePageMs = loss is { IsElsewhere: true, Client: { } client } && lastPageMs.TryGetValue(client, out var pageMs)
-                ? loss.AtMs - pageMs
-                : (long?)null
+            let sincePageMs = loss.IsElsewhere ? loss.AtMs - users.LastPageOf(loss.Client, shape) : null
             group new Victim(session, loss, sincePageMs) by loss.Cause into ofCause
             from sinceMs in users.Moments
             select Find(users, [.. ofCause], sinceMs)

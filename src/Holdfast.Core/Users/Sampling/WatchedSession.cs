@@ -74,6 +74,9 @@ internal sealed class WatchedSession(SessionKey key, long firstUseMs)
     /// <summary>Whether the last page that has found it has also ended it.</summary>
     public bool IsEndedByPage => End?.AtMs - LastHitMs <= Spans.PageMs;
 
+    /// <summary>When the history says that it was deleted. That can have happened through another instance.</summary>
+    public long? DeletedAtMs { get; set; }
+
     /// <summary>Whether a login has given its user a new id.</summary>
     public bool HasSuccessor { get; set; }
 
@@ -98,7 +101,8 @@ internal sealed class WatchedSession(SessionKey key, long firstUseMs)
     /// <summary>A doubtful loss is none if the session was found since.</summary>
     public bool IsLost => Loss is { } loss && !(loss.IsDoubtful && LastHitMs > loss.AtMs);
 
-    public bool IsInUse(long nowMs) => IsLive && !(IsLost && Loss is { IsElsewhere: true }) && nowMs - LastUseMs <= Spans.InUseMs;
+    public bool IsInUse(long nowMs) =>
+        IsLive && !(Loss is { IsElsewhere: true } loss && LastHitMs <= loss.AtMs) && nowMs - LastUseMs <= Spans.InUseMs;
 
     /// <summary>Returns the last page of each client that has left the user logged in, and the time of the <see cref="End"/>.</summary>
     public (ImmutableArray<Page> Pages, long? EndMs) ReadCourse()
@@ -158,7 +162,8 @@ internal sealed class WatchedSession(SessionKey key, long firstUseMs)
 
         lock (_lock)
         {
-            if (use.Read == KeyRead.Miss && IsLive && Loss is not { IsElsewhere: true } && !_companions.Contains(shape))
+            var isNews = Loss is not { IsElsewhere: true } || (!IsLost && shape != _twin);
+            if (use.Read == KeyRead.Miss && IsLive && isNews && !_companions.Contains(shape))
             {
                 var cause = shape.Database == Shape.Database ? LossCause.ChangedPrefix : LossCause.ChangedDatabase;
                 _twin = shape;
@@ -217,7 +222,8 @@ internal sealed class WatchedSession(SessionKey key, long firstUseMs)
     {
         lock (_lock)
         {
-            (Miss, Loss) = (null, loss ?? Loss);
+            var named = loss?.Cause == LossCause.ShortTtl && Ttl is { IsShort: true } ? loss with { Client = Ttl.Client } : loss;
+            (Miss, Loss) = (null, named ?? Loss);
         }
     }
 
@@ -250,6 +256,8 @@ internal sealed class WatchedSession(SessionKey key, long firstUseMs)
             (_latest, End, PageCount) = (new(client, nowMs), null, PageCount + 1);
         }
 
+        // The operator may have put the prefix back, and the next deployment can change it again.
+        Loss = Loss is { IsElsewhere: true, IsDoubtful: false } loss && nowMs - loss.AtMs > Spans.InUseMs ? null : Loss;
         ForgiveTwinOf(nowMs);
         (IsLive, LastHitMs, LastUseMs, FailedAtMs, _expiresAtMs) = (true, nowMs, nowMs, 0, use.ExpiresAtMs);
         if (Ttl is null && LoginMs is { } loginMs)

@@ -1,3 +1,4 @@
+using Holdfast.Admin;
 using Xunit;
 
 namespace Holdfast.Tests.Users;
@@ -7,7 +8,7 @@ namespace Holdfast.Tests.Users;
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class SimulatedDayTests(ITestOutputHelper output)
 {
-    private const int FirstSeed = 9_000_000;
+    private const int FirstSeed = 10_000_000;
     private const int SecondsBefore = 420;
 
     [Fact]
@@ -66,7 +67,40 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
             (allHarmful, allFound) = (allHarmful + delays.Count, allFound + found.Count);
         }
 
-        Assert.InRange(allFound, Math.Max(1, 19 * allHarmful / 20), allHarmful);
+        Assert.InRange(allFound, Math.Max(1, allHarmful - (allHarmful / 20)), allHarmful);
+    }
+
+    /// <summary>Each instance sees few of these logouts itself, and Django deletes a session in the same way after a new secret.</summary>
+    [Theory]
+    [InlineData(658_022)]
+    [InlineData(700_750)]
+    [InlineData(701_653)]
+    public async Task A_class_of_Django_that_logs_out_through_three_instances_is_only_a_suspicion(int seed)
+    {
+        using SimulatedSite site = new(seed);
+        Assert.Equal(("django", 3), (site.Framework.Name, site.Instances.Length));
+        await site.RunAsync(SecondsBefore);
+
+        SiteEvents.Harmless["a class logs out, and the next logs in"](site);
+        await site.RunAsync(360);
+
+        var findings = site.Instances.SelectMany(instance => ClientFindings.OfUsers(instance.Read())).ToList();
+        Assert.All(findings, finding => Assert.Equal(Impact.Warning, finding.Impact));
+        Assert.Empty(site.Alarms);
+    }
+
+    [Theory]
+    [InlineData("a short TTL", @"Raise it in the client 10\.0\.0\.\d")]
+    [InlineData("one web server has another secret", @"the client 10\.0\.0\.3 accepts no session")]
+    public async Task The_alarm_names_the_client(string fault, string pattern)
+    {
+        using SimulatedSite site = new(700_035);
+        await site.RunAsync(SecondsBefore);
+
+        SiteEvents.Faults[fault].Happen(site);
+        await site.RunAsync(240);
+
+        Assert.Matches(pattern, site.Alarms.First().Summary);
     }
 
     /// <summary>Seven seeds in a row have all frameworks.</summary>

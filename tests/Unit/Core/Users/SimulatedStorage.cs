@@ -20,6 +20,8 @@ internal sealed class SimulatedStorage : IEntryStore
     /// <summary>Each read of this key fails.</summary>
     public SessionKey? Damaged { get; set; }
 
+    public Func<Task> BeforeRead { get; set; } = () => Task.CompletedTask;
+
     public static SessionKey KeyOf(int database, string name) => Databases.KeyOf(database, Encoding.UTF8.GetBytes(name));
 
     public bool Has(SessionKey key) => Entries.GetValueOrDefault(key)?.ExpiresAtMs > NowMs;
@@ -78,9 +80,10 @@ internal sealed class SimulatedStorage : IEntryStore
         instance.Flushes.NoteCommitted(flushes);
     }
 
-    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        new(
-            key.Equals(Damaged) ? EntryResult.Failed(WriteResult.Damaged("damaged"))
+    public async ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
+    {
+        await BeforeRead();
+        return key.Equals(Damaged) ? EntryResult.Failed(WriteResult.Damaged("damaged"))
             : _records.TryGetValue(key, out var value) || Has(key)
                 ? new EntryResult(
                     StoreStatus.Ok,
@@ -89,8 +92,8 @@ internal sealed class SimulatedStorage : IEntryStore
                         EndsAtMs = Entries.GetValueOrDefault(key)?.Expiry ?? 0,
                     }
                 )
-            : new EntryResult(StoreStatus.NotFound)
-        );
+            : new EntryResult(StoreStatus.NotFound);
+    }
 
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {

@@ -74,6 +74,11 @@ internal static class SiteEvents
             ["a new database"] = ("changed_database", OnAll(server => server.DatabaseOffset = 3)),
             ["one web server has another database"] = ("changed_database", site => site.Servers[2].DatabaseOffset = 3),
             ["a new secret"] = ("changed_cookies", OnAll(server => server.Secret++)),
+            ["a new secret, and a new key beside each session"] = ("changed_cookies", site =>
+            {
+                site.AsksForCart = true;
+                Array.ForEach(site.Servers, server => server.Secret++);
+            }),
             ["one web server has another secret"] = ("changed_cookies", site => site.Servers[2].Secret++),
             ["a new name of the cookie"] = ("changed_cookies", site => site.Users.ForEach(user => user.Cookie = null)),
             ["a short TTL"] = ("short_ttl", site =>

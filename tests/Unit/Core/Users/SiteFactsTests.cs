@@ -1,4 +1,5 @@
 using Holdfast.Configuration;
+using Holdfast.Sessions;
 using Holdfast.Testing.Recordings;
 using Holdfast.Tests.Health;
 using Holdfast.Users;
@@ -111,6 +112,68 @@ public sealed class SiteFactsTests : IDisposable
 
         Assert.Equal(cause, _watch.Read().Loss?.Cause);
         Assert.Contains("the client 10.0.0.3 ", _watch.Read().Loss!.Summary, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Users_whose_database_is_put_back_are_active_again_and_can_be_lost_again()
+    {
+        var server = ServerOf("php");
+        await RequestAsync(server, "login", "page");
+        foreach (var offset in (int[])[3, 4])
+        {
+            server.DatabaseOffset = offset;
+            await RequestAsync(server, "page");
+            Assert.True(_watch.Read().Loss?.IsActive);
+            Assert.Contains($"in database {offset}", _watch.Read().Loss!.Summary, StringComparison.Ordinal);
+
+            server.DatabaseOffset = 0;
+            await RequestAsync(server, [.. Enumerable.Repeat("page", 35)]);
+            Assert.False(_watch.Read().Loss?.IsActive);
+            Assert.Equal(20, Assert.Single(_watch.Read().SessionKeys).InUse);
+        }
+    }
+
+    [Fact]
+    public async Task A_login_is_no_logout_although_other_pages_share_its_connection()
+    {
+        var server = ServerOf("express");
+        await RequestAsync(server, "login", "page");
+        var (client, other) = (_storage.Connect(_watch), server.KeyOf(_cookies[0]!.Id));
+
+        foreach (var cookie in _cookies[1..])
+        {
+            _storage.Get(client, server.KeyOf(cookie!.Id));
+            _storage.Get(client, other);
+            _storage.Delete(client, server.KeyOf(cookie.Id));
+            _storage.Get(client, other);
+            _storage.Set(client, other, 3_600, size: 10);
+            _storage.Set(client, server.KeyOf(_random.GetHexString(32)), 3_600, size: 1_000);
+        }
+
+        await PassAsync(10);
+        Assert.Equal(0, _watch.Read().Logouts);
+    }
+
+    [Fact]
+    public async Task The_flushes_of_many_databases_are_read_side_by_side()
+    {
+        _storage.Flush(_watch, 0, "10.0.0.7");
+        UserWatch other = new(_storage, TimeSpan.FromHours(1), _meters, TimeProvider.System, NullLogger.Instance, 1_024);
+        TaskCompletionSource answer = new();
+        var reads = 0;
+        _storage.BeforeRead = () =>
+            Interlocked.Increment(ref reads) switch
+            {
+                1 => Task.CompletedTask,
+                < 1 + (1_024 / Databases.Count) => answer.Task,
+                _ => Task.FromResult(answer.TrySetResult()),
+            };
+
+        await other
+            .Flushes.RefreshAsync(default)
+            .WaitAsync(TimeSpan.FromMinutes(1), TimeProvider.System, TestContext.Current.CancellationToken);
+
+        Assert.InRange(reads, 1_024, 1_025);
     }
 
     [Fact]

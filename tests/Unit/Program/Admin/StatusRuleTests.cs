@@ -162,6 +162,16 @@ public sealed class StatusRuleTests
         Assert.Equal(isWarning ? Impact.Warning : Impact.AtRisk, finding.Impact);
     }
 
+    [Fact]
+    public void A_suspicion_is_a_warning_and_leaves_the_state_healthy()
+    {
+        UserReport users = new(0, 0, 0, new(0, 0, 0, 0)) { Suspicion = Loss(isActive: false) };
+
+        var (health, _, warnings) = StatusRule.Decide([.. ClientFindings.OfUsers(users)], "Fine.");
+
+        Assert.Equal((StatusHealth.Healthy, "Lost."), (health, Assert.Single(warnings)));
+    }
+
     private static UserLoss Loss(bool isActive) => new("flushed", "Lost.", default, isActive);
 
     private static (StatusHealth Health, string Summary, IReadOnlyList<string> Warnings) Decide(
