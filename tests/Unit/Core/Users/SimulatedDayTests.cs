@@ -10,15 +10,17 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
 {
     private const int FirstSeed = 10_000_000;
     private const int SecondsBefore = 420;
+    private const int AllSites = 14;
 
     [Fact]
     public async Task No_harmless_event_pages()
     {
+        var sites = TestRun.Count(1, 3, AllSites);
         List<string> alarms = [];
         foreach (var (index, (name, happen)) in SiteEvents.Harmless.Index())
         {
             var suspicions = 0;
-            foreach (var seed in SeedsOf(index))
+            foreach (var seed in SeedsOf(index, sites))
             {
                 using SimulatedSite site = new(seed);
                 await site.RunAsync(SecondsBefore);
@@ -28,7 +30,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
                 suspicions += site.Suspicions.Any() ? 1 : 0;
             }
 
-            output.WriteLine($"{name}: {suspicions} suspicions on {SeedsOf(index).Count()} sites");
+            output.WriteLine($"{name}: {suspicions} suspicions on {sites} sites");
         }
 
         Assert.True(alarms.Count == 0, string.Join('\n', alarms));
@@ -37,11 +39,12 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     [Fact]
     public async Task Of_20_harmful_events_19_are_named_within_four_minutes()
     {
-        var (allHarmful, allFound) = (0, 0);
+        // Among a few dozen events, one miss more or less decides. So a long run takes all sites.
+        var (sites, allHarmful, allFound) = (TestRun.Count(1, AllSites), 0, 0);
         foreach (var (index, (name, (cause, happen))) in SiteEvents.Faults.Index())
         {
             List<int?> delays = [];
-            foreach (var seed in SeedsOf(SiteEvents.Harmless.Count + index))
+            foreach (var seed in SeedsOf(SiteEvents.Harmless.Count + index, sites))
             {
                 using SimulatedSite site = new(seed);
                 Assert.True(await site.RunAsync(SecondsBefore) is null, $"seed {seed} ({site}): an alarm before the event");
@@ -104,6 +107,5 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     }
 
     /// <summary>Seven seeds in a row have all frameworks.</summary>
-    private static IEnumerable<int> SeedsOf(int happening) =>
-        Enumerable.Range(FirstSeed + (1_000 * happening), TestRun.Count(1, 3, 14));
+    private static IEnumerable<int> SeedsOf(int happening, int sites) => Enumerable.Range(FirstSeed + (1_000 * happening), sites);
 }
