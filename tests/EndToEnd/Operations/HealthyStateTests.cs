@@ -246,18 +246,24 @@ public sealed class HealthyStateTests : IAsyncDisposable
     public async Task A_refused_SCAN_counts_only_from_a_client_that_has_written()
     {
         await using var instance = await StartAsync();
-        await using var client = await RedisSocket.ConnectAsync(instance.Redis!);
         for (var click = 0; click < 6; click++)
         {
-            Assert.StartsWith("-ERR", await client.AskAsync("SCAN", "0"));
+            await ScanAfterAsync("PING");
             await Task.Delay(TimeSpan.FromSeconds(1.1), TimeProvider.System);
         }
 
         var status = await ReadAsync(instance);
         Assert.Equal((Engines.StatusHealth.Healthy, 6), (status.Health, Assert.Single(status.Refusals).Count));
 
-        await client.AskAsync("SET", "session", "in");
-        await UntilAsync("^Degraded .*again and again", instance, null, () => client.AskAsync("SCAN", "0"));
+        await UntilAsync("^Degraded .*again and again", instance, null, () => ScanAfterAsync("SET", "session", "in"));
+
+        // A refused SCAN closes its connection.
+        async Task ScanAfterAsync(params string[] command)
+        {
+            await using var client = await RedisSocket.ConnectAsync(instance.Redis!);
+            await client.AskAsync(command);
+            Assert.StartsWith("-ERR", await client.AskAsync("SCAN", "0"));
+        }
     }
 
     [Fact]
