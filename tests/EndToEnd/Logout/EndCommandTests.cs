@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.GameDay;
+using Holdfast.Acceptance.MediaWiki;
 using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Programs;
@@ -41,6 +42,20 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         var pages = await Task.WhenAll(browsers.Select(browser => browser.GetStringAsync("")));
         Assert.Equal([false, true, true, false], pages.Select(page => page.Contains("Hello", StringComparison.Ordinal)));
         browsers.ForEach(browser => browser.Dispose());
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task The_text_of_MediaWiki_ends_user_17_and_not_user_170()
+    {
+        await Wiki.SkipUnlessInstalledAsync();
+        await using var holdfast = await HoldfastProcess.StartAsync(_folder.Combine("data"), environment: [Listing]);
+        using var wiki = await Wiki.StartAsync(holdfast.Sessions, ["17", "170"]);
+        using var editors = await Editors.LogInAsync(wiki, ["17", "170"]);
+
+        await EndAsync(holdfast, 0, "--containing", TextOf("MediaWiki"), "--yes");
+
+        Assert.Equal(["17"], await editors.LoggedOutAsync());
     }
 
     [Theory]
