@@ -169,9 +169,7 @@ public sealed class SiteFactsTests : IDisposable
                 _ => Task.FromResult(answer.TrySetResult()),
             };
 
-        await other
-            .Flushes.RefreshAsync(default)
-            .WaitAsync(TimeSpan.FromMinutes(1), TimeProvider.System, TestContext.Current.CancellationToken);
+        await other.Flushes.RefreshAsync(default).WithinLimitAsync();
 
         Assert.InRange(reads, 1_024, 1_025);
     }
