@@ -225,7 +225,7 @@ internal sealed class UserWatch
         {
             await _inquiry.AskForLogoutsAsync(Sample.Sessions, cancellationToken);
 
-            // Users whom an operator has ended log in again. Beside those logins, users who have only left would look like victims.
+            // After 'sessions end', many users log in again. The rule would take those logins as a sign of a new secret.
             if (
                 await History.ReadEndsAsync([s_endedByOperator], cancellationToken) is [{ } ended]
                 && nowMs - ended.AtMs < Spans.InUseMs

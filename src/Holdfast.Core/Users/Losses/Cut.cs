@@ -88,7 +88,8 @@ internal sealed class Cut(Population users, List<Visit> visits, long atMs)
 
         return logouts > 1 + (ListSilent(2 * MinuteMs).Count / 10) || AreTooFast(MinuteMs / 10) || AreTooFast(MinuteMs / 4);
 
-        // Rejections come no faster than pages. Of the pages through other instances, only this is known: they do not stop at once.
+        // Rejections come no faster than pages. This instance cannot count the pages of other instances.
+        // But their rejections would go on in the next span, and a burst of logouts would not.
         bool AreTooFast(long spanMs)
         {
             var (pages, here) = (ListSilent(spanMs).Count, endsMs[true].Count(ms => ms <= atMs + spanMs));

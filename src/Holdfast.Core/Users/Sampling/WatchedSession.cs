@@ -74,7 +74,7 @@ internal sealed class WatchedSession(SessionKey key, long firstUseMs)
     /// <summary>Whether the last page that has found it has also ended it.</summary>
     public bool IsEndedByPage => End?.AtMs - LastHitMs <= Spans.PageMs;
 
-    /// <summary>When the history says that it was deleted. That can have happened through another instance.</summary>
+    /// <summary>The time of this session's last delete through any instance, as the history has it. Null if unknown.</summary>
     public long? DeletedAtMs { get; set; }
 
     /// <summary>Whether a login has given its user a new id.</summary>
