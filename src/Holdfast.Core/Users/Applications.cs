@@ -136,6 +136,7 @@ internal sealed class Applications(KeyHistory history, IEntryStore store)
                 if (IsServed)
                 {
                     (IsServed, ServedAtMs, _refusals) = (false, nowMs, default);
+                    _passwords.Clear();
                 }
 
                 if (refused is { } password && _passwords.Add(password) && _passwords.Count > MaxPasswords)

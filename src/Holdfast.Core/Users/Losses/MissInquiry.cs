@@ -33,6 +33,7 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
             .Where(one => one.IsLive && nowMs - one.LastUseMs > Spans.MinuteMs / 2)
             .OrderByDescending(one => one.LastUseMs)
             .Take(2 * history.LookupsPerSecond)
+            .Where(one => !(one.DeletedAtMs >= one.LastUseMs))
             .ToList();
         var deletes = await history.ReadIntactAsync(silent.ConvertAll(one => one.Key), RecordKind.Deleted, cancellationToken);
         foreach (var (session, delete) in silent.Zip(deletes))
