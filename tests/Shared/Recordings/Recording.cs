@@ -23,7 +23,8 @@ internal enum Situation
 /// <param name="Key">Has <c>{old}</c> for the id that the browser came with, and <c>{a}</c>, <c>{b}</c> and so on for other ids.</param>
 /// <param name="TtlSeconds">0 if the command sets none.</param>
 /// <param name="HasLogin">Whether it stores a value with the user's name.</param>
-internal sealed record RecordedCommand(int Database, string Name, string Key, int TtlSeconds, bool HasLogin)
+/// <param name="Bytes">The size of the value that it stores; 0 if it stores none.</param>
+internal sealed record RecordedCommand(int Database, string Name, string Key, int TtlSeconds, bool HasLogin, int Bytes)
 {
     public static RecordedCommand Parse(string line) =>
         line.Trim().Split(' ') is [var database, var name, var key, .. var rest]
@@ -32,12 +33,14 @@ internal sealed record RecordedCommand(int Database, string Name, string Key, in
                 name,
                 key,
                 rest is [[>= '0' and <= '9', ..] ttl, ..] ? Number(ttl) : 0,
-                rest.Contains("login")
+                rest.Contains("login"),
+                rest is [.., "bytes", var bytes] ? Number(bytes) : 0
             )
             : throw new FormatException(line);
 
     public override string ToString() =>
-        $"  {Database} {Name} {Key}{(TtlSeconds > 0 ? $" {TtlSeconds}" : "")}{(HasLogin ? " login" : "")}";
+        $"  {Database} {Name} {Key}{(TtlSeconds > 0 ? $" {TtlSeconds}" : "")}{(HasLogin ? " login" : "")}"
+        + (Bytes > 0 ? $" bytes {Bytes}" : "");
 
     private static int Number(string text) => int.Parse(text, System.Globalization.CultureInfo.InvariantCulture);
 }

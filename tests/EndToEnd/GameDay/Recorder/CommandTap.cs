@@ -36,7 +36,7 @@ internal sealed partial class CommandTap(RedisSocket monitor, RedisSocket admin,
             commands.AddRange(
                 from key in keys
                 where Regex.IsMatch(key, idPattern)
-                select new RecordedCommand(database, name, key, TtlOf(name, words), hasLogin)
+                select new RecordedCommand(database, name, key, TtlOf(name, words), hasLogin, BytesOf(name, words))
             );
         }
 
@@ -59,6 +59,17 @@ internal sealed partial class CommandTap(RedisSocket monitor, RedisSocket admin,
             _ => 0,
         };
 
+    private static int BytesOf(string name, string[] words) =>
+        name switch
+        {
+            "SET" => LengthOf(words[2]),
+            "SETEX" => LengthOf(words[3]),
+            "HMSET" => words[2..].Sum(LengthOf),
+            _ => 0,
+        };
+
+    private static int LengthOf(string word) => EscapedByte().Replace(word, "?").Length;
+
     /// <summary>A token in a value can contain the user's name by chance.</summary>
     private static bool IsRandom(string value) => !Token().Replace(value, "").Contains("ada", StringComparison.Ordinal);
 
@@ -70,6 +81,9 @@ internal sealed partial class CommandTap(RedisSocket monitor, RedisSocket admin,
             """
     )]
     private static partial Regex Argument();
+
+    [GeneratedRegex(@"\\(x..|.)")]
+    private static partial Regex EscapedByte();
 
     [GeneratedRegex(@"\[(\d+) ")]
     private static partial Regex Database();

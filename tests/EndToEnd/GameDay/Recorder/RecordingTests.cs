@@ -9,6 +9,9 @@ namespace Holdfast.Acceptance.GameDay.Recorder;
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class RecordingTests
 {
+    /// <summary>A time or a port in a value changes its size a little.</summary>
+    private const int VaryingBytes = 4;
+
     private static readonly (Situation Situation, string Action)[] s_steps =
     [
         (Situation.NoCookie, "page"),
@@ -42,14 +45,14 @@ public sealed class RecordingTests
         if (Environment.GetEnvironmentVariable("HOLDFAST_TEST_RECORD") == "1")
         {
             recorder.QuietSeconds = 0.2;
-            File.WriteAllText(recording.Path, await RecordAsync(recorder));
+            File.WriteAllText(recording.Path, await RecordAsync(recorder, []));
         }
 
         // On a slow machine, a command can arrive after its step has ended.
         var (expected, recorded) = (File.ReadAllText(recording.Path), "");
         for (; recorded != expected && recorder.QuietSeconds < 4; recorder.QuietSeconds *= 4)
         {
-            recorded = await RecordAsync(recorder);
+            recorded = await RecordAsync(recorder, recording.Steps);
         }
 
         Assert.Equal(expected, recorded);
@@ -61,7 +64,7 @@ public sealed class RecordingTests
         return application.StartAsync();
     }
 
-    private static async Task<string> RecordAsync(StepRecorder recorder)
+    private static async Task<string> RecordAsync(StepRecorder recorder, IReadOnlyList<RecordedStep> known)
     {
         List<RecordedStep?> steps = [];
         foreach (var (situation, action) in s_steps)
@@ -69,6 +72,28 @@ public sealed class RecordingTests
             steps.Add(await recorder.RecordAsync(situation, action));
         }
 
-        return string.Join("\n\n", steps.OfType<RecordedStep>()) + "\n";
+        return string.Join(
+                "\n\n",
+                steps.OfType<RecordedStep>().Select((step, at) => WithSizesOf(known.ElementAtOrDefault(at), step))
+            ) + "\n";
     }
+
+    /// <summary>Takes over each known size that is nearly the same.</summary>
+    private static RecordedStep WithSizesOf(RecordedStep? known, RecordedStep step) =>
+        step with
+        {
+            Commands =
+            [
+                .. step.Commands.Select(
+                    (command, at) =>
+                        known?.Commands.ElementAtOrDefault(at)?.Bytes is { } bytes
+                        && Math.Abs(bytes - command.Bytes) <= VaryingBytes
+                            ? command with
+                            {
+                                Bytes = bytes,
+                            }
+                            : command
+                ),
+            ],
+        };
 }

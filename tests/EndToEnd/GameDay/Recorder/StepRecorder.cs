@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Frameworks;
+using Holdfast.Acceptance.RealNodes;
 using Holdfast.Testing.Recordings;
 
 namespace Holdfast.Acceptance.GameDay.Recorder;
@@ -21,6 +22,8 @@ internal sealed class StepRecorder(Recording recording, CommandTap tap, Uri site
             return null;
         }
 
+        // A user pauses. Symfony stores the second of the last page, and only renews a session if that has not changed.
+        await RunClock.WaitAsync(1);
         var before = browser.Cookies.SingleOrDefault();
         browser.Application = situation == Situation.OtherSecret ? otherSite : site;
         var page = await (action == "page" ? browser.LoadAsync() : browser.PressAsync(action));

@@ -39,12 +39,26 @@ internal sealed class SimulatedStorage : IEntryStore
     }
 
     /// <param name="ttlSeconds">0 for none.</param>
-    public void Set(Connection client, SessionKey key, int ttlSeconds, KeyWrite write = KeyWrite.Save, int size = 100)
+    public void Set(
+        Connection client,
+        SessionKey key,
+        int ttlSeconds,
+        KeyWrite write = KeyWrite.Save,
+        int size = 100,
+        bool hasLogin = false
+    )
     {
         if (write != KeyWrite.Renew || Has(key))
         {
             var expiresAtMs = ttlSeconds == 0 ? long.MaxValue : NowMs + (ttlSeconds * 1000L);
-            Entries[key] = new(expiresAtMs, ttlSeconds, write == KeyWrite.Renew ? Entries[key].Size : size);
+            Entries[key] =
+                write == KeyWrite.Renew
+                    ? Entries[key] with
+                    {
+                        ExpiresAtMs = expiresAtMs,
+                        TtlSeconds = ttlSeconds,
+                    }
+                    : new(expiresAtMs, ttlSeconds, size, hasLogin);
             client.Note(key, new(KeyRead.None, write, Entries[key].Expiry) { Size = write == KeyWrite.Renew ? 0 : size });
         }
     }
@@ -103,7 +117,7 @@ internal sealed class SimulatedStorage : IEntryStore
 
     private void Store(Change put) => _records[put.Key] = put.Value.ToArray();
 
-    public sealed record Stored(long ExpiresAtMs, int TtlSeconds, int Size)
+    public sealed record Stored(long ExpiresAtMs, int TtlSeconds, int Size, bool HasLogin)
     {
         public long Expiry => TtlSeconds == 0 ? 0 : ExpiresAtMs;
     }

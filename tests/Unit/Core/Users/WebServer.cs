@@ -11,9 +11,6 @@ internal sealed record SimulatedCookie(string Id, int Secret, long ExpiresAtMs);
 /// <summary>Answers a browser with the commands that the real framework has sent in the same situation.</summary>
 internal sealed partial class WebServer(Recording framework, SimulatedStorage storage, Random random, string address)
 {
-    private const int GuestBytes = 100;
-    private const int UserBytes = 200;
-
     private readonly RecordedCommand _read = framework
         .Steps.Single(step => step is { Situation: Situation.User, Action: "page" })
         .Commands[0];
@@ -67,7 +64,7 @@ internal sealed partial class WebServer(Recording framework, SimulatedStorage st
                     break;
                 case "SET" or "SETEX" or "HMSET":
                     // A time in the value changes its size a little.
-                    storage.Set(client, key, ttlSeconds, size: (command.HasLogin ? UserBytes : GuestBytes) + random.Next(3));
+                    storage.Set(client, key, ttlSeconds, size: command.Bytes + random.Next(3), hasLogin: command.HasLogin);
                     break;
                 case "EXPIRE":
                     storage.Set(client, key, ttlSeconds, KeyWrite.Renew);
@@ -106,7 +103,7 @@ internal sealed partial class WebServer(Recording framework, SimulatedStorage st
         var readsFirst = StepOf(Situation.OtherSecret, "page").Commands.Any(command => command.Key == _read.Key);
         return cookie.Secret != Secret && ChecksSecret && (isStored || !readsFirst) ? Situation.OtherSecret
             : !isStored ? Situation.Missing
-            : storage.Entries[KeyOf(cookie.Id)].Size >= UserBytes ? Situation.User
+            : storage.Entries[KeyOf(cookie.Id)].HasLogin ? Situation.User
             : Situation.Guest;
     }
 
