@@ -43,6 +43,7 @@ internal sealed record Capabilities
     public IPageOwners? PageOwners { get; init; }
 
     /// <summary>The databases that may have entries: the first 16, and the high ones in use.</summary>
+    /// <remarks>A store without <see cref="HighDatabases"/>, such as Cassandra, cannot tell which high ones are in use, and names none.</remarks>
     public async Task<(WriteResult Result, int[] Databases)> FindDatabasesAsync(CancellationToken cancellationToken)
     {
         (WriteResult result, IReadOnlyList<int> high) = HighDatabases is null

@@ -119,9 +119,12 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
 
     private async Task<int[]> ListDatabasesAsync()
     {
-        var (result, all) = await service.Store.Capabilities.FindDatabasesAsync(context.RequestAborted);
+        var store = service.Store.Capabilities;
+        var (result, inUse) = await store.FindDatabasesAsync(context.RequestAborted);
         Demand(result);
-        return request.Database is { } one ? [one] : all;
+        return request.Database is { } one ? [one]
+            : store.HighDatabases is null ? [.. Enumerable.Range(0, service.DatabaseCount)]
+            : inUse;
     }
 
     private Task TakeAsync(List<SessionKey> matches)

@@ -1,9 +1,11 @@
 using System.Text.RegularExpressions;
+using Holdfast.Acceptance.Cassandra;
 using Holdfast.Acceptance.GameDay;
 using Holdfast.Acceptance.MediaWiki;
 using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Programs;
+using Holdfast.Acceptance.Redis.Comparison;
 using Xunit;
 
 namespace Holdfast.Acceptance.Logout;
@@ -113,6 +115,44 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         );
 
         Assert.Equal(":0\r\n", exists);
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task On_Cassandra_it_finds_a_key_in_any_database_and_searches_those_above_0()
+    {
+        await using LabWithAtomicKeys lab = new();
+        await using var holdfast = await lab.StartAsync("*_LOCK", ("HOLDFAST__REDIS__DATABASES", "64"));
+        var redis = holdfast.Redis!;
+        await redis.AskAsync("SET secret-plain in", "SELECT 63", "SET secret-high in", "SET secret-17 17", "SET secret-18 18");
+
+        Assert.Contains("final_logout", await EndAsync(holdfast, 0, "secret-plain", "--yes"));
+        await EndAsync(holdfast, 0, "secret-high", "--yes");
+        Assert.Contains("--database", await EndAsync(holdfast, 1, "--containing", "17", "--yes"));
+        await EndAsync(holdfast, 0, "--containing", "17", "--database", "63", "--yes");
+
+        Assert.Equal(0, await redis.AskNumberAsync("EXISTS secret-plain"));
+        Assert.Equal(0, await redis.AskNumberAsync("SELECT 63", "EXISTS secret-high secret-17"));
+        Assert.Equal(1, await redis.AskNumberAsync("SELECT 63", "EXISTS secret-18"));
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task In_a_move_it_ends_sessions_that_only_the_old_store_has()
+    {
+        using var old = await RealRedis.StartAsync();
+        await old.Address.AskAsync("MSET secret-one in secret:a 17 secret:b 18 foreign 17");
+        await using var holdfast = await Moves.StartEmbeddedAsync(_folder, old.Address, Listing);
+
+        await EndAsync(holdfast, 0, "secret-one", "--yes");
+        Assert.Contains("Give both", await EndAsync(holdfast, 1, "--containing", "17", "--yes"));
+        await EndAsync(holdfast, 0, "--prefix", "secret:", "--containing", "17", "--database", "0", "--yes");
+
+        foreach (var store in (Uri[])[holdfast.Redis!, old.Address])
+        {
+            Assert.Equal(0, await store.AskNumberAsync("EXISTS secret-one secret:a"));
+            Assert.Equal(2, await store.AskNumberAsync("EXISTS secret:b foreign"));
+        }
     }
 
     [Fact]
