@@ -15,7 +15,7 @@ public sealed class ChromiumTests
         var (site, example) = (await PackedSites.CreateAsync("example", "web"), RepositoryRoot.Combine("examples/aspnetcore"));
         Assert.True((await ForeignProgram.RunAsync(example, "cp", "-r", "Program.cs", "Components", site)).Succeeded);
 
-        await BrowseAsync(await PackedSites.PublishAsync(site, "-p:RootNamespace=Shop"), "devices.mjs");
+        await BrowseAsync(await PackedSites.PublishAsync(site, "-p:RootNamespace=Shop"), ["devices.mjs"]);
     }
 
     [Fact]
@@ -27,33 +27,56 @@ public sealed class ChromiumTests
         var program = $"{site}/Program.cs";
         File.WriteAllText(
             program,
-            File.ReadAllText(program).Replace("var app =", $"{line}\nvar app =", StringComparison.Ordinal)
+            File.ReadAllText(program)
+                .Replace(
+                    "var app =",
+                    $"if (builder.Configuration[\"WITHOUT_HOLDFAST\"] is null) {line}\nvar app =",
+                    StringComparison.Ordinal
+                )
         );
         var database = Directory.GetFiles(site, "app.db", SearchOption.AllDirectories).Single();
 
-        await BrowseAsync(
-            await PackedSites.PublishAsync(site),
-            "identity.mjs",
-            ("ConnectionStrings__DefaultConnection", $"DataSource={database}")
-        );
+        var built = await PackedSites.PublishAsync(site);
+        (string, string)[] shared =
+        [
+            ("ConnectionStrings__DefaultConnection", $"DataSource={database}"),
+            ("LOCALAPPDATA", site), // for the key ring
+        ];
+        using var before = await StartSiteAsync(built, new("redis://127.0.0.1:1"), [.. shared, ("WITHOUT_HOLDFAST", "1")]);
+
+        await BrowseAsync(built, ["identity.mjs", $"{before.Address}"], shared);
     }
 
-    private static async Task BrowseAsync(string built, string script, params (string, string)[] variables)
+    private static async Task<Application> StartSiteAsync(string built, Uri store, (string, string)[] variables)
+    {
+        var site = Application.OfBuild(store, built);
+        site.Variables = [("ConnectionStrings__sessions", store.Authority), ("ASPNETCORE_CONTENTROOT", built), .. variables];
+        try
+        {
+            await site.StartAsync();
+            return site;
+        }
+        catch
+        {
+            site.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The script's first argument is the site's address.</summary>
+    private static async Task BrowseAsync(string built, string[] script, params (string, string)[] variables)
     {
         ForeignProgram.SkipUnlessInstalled("/usr/bin/chromium");
         await ForeignProgram.RequireNodePackagesAsync(s_scripts);
         await using var store = KillableHoldfast.OnEmbeddedStore();
         await store.StartAsync();
-        using var site = Application.OfBuild(store.Address, built);
-        site.Variables =
-        [
-            ("ConnectionStrings__sessions", store.Address.Authority),
-            ("ASPNETCORE_CONTENTROOT", built),
-            .. variables,
-        ];
-        await site.StartAsync();
+        using var site = await StartSiteAsync(built, store.Address, variables);
 
-        var (succeeded, printed) = await ForeignProgram.RunAsync(s_scripts, "node", script, $"{site.Address}");
+        var (succeeded, printed) = await ForeignProgram.RunAsync(
+            s_scripts,
+            "node",
+            [script[0], $"{site.Address}", .. script[1..]]
+        );
 
         Assert.True(succeeded, printed);
         await store.AssertNothingRefusedAsync();

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { browser, copy, open, see, submit } from './browser.mjs';
 
 const [Email, first, second] = ['ada@example.org', 'First-passw0rd', 'Second-passw0rd'];
+const withoutHoldfast = new URL(process.argv[3]).origin; // the same site; cookies ignore the port
 const user = await open('/');
 
-async function send(form, fields, button) {
-  await user.goto(`/Identity/Account/${form}`);
+async function send(form, fields, button, site = '') {
+  await user.goto(`${site}/Identity/Account/${form}`);
   for (const [name, value] of Object.entries(fields)) {
     await user.fill(`#Input_${name}`, value);
   }
@@ -20,6 +21,13 @@ async function isLoggedIn(page) {
 await send('Register', { Email, Password: first, ConfirmPassword: first }, 'Register');
 await user.click('#confirm-link');
 await see(user, 'Thank you');
+
+await send('Login', { Email, Password: first }, 'Log in', withoutHoldfast);
+const oldCookie = await open(withoutHoldfast, { storageState: await user.context().storageState() });
+assert.ok(await isLoggedIn(user));
+await submit(user, 'Logout');
+assert.equal(await isLoggedIn(oldCookie), false);
+
 await send('Login', { Email, Password: first }, 'Log in');
 const beforeChange = await copy(user);
 assert.ok(await isLoggedIn(beforeChange));
