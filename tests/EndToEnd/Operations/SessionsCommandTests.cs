@@ -74,6 +74,10 @@ public sealed class SessionsCommandTests : IDisposable
         Assert.Contains("add --yes", error, StringComparison.Ordinal);
         Assert.Equal(1, (await RunAsync(holdfast, "end-all", "--yes", "--database")).ExitCode);
         Assert.Equal(1, (await RunAsync(holdfast, "end-all", "--yes", "--database", "16")).ExitCode);
+        await Eventually.TrueAsync(
+            async () => (await AdminAsync(holdfast, "/admin/status")).Contains("1 session in ", StringComparison.Ordinal),
+            "the first count of the sessions"
+        );
         Assert.Matches("(?s)It has 1 session in .*no session was ended", await AnswerAsync("no"));
         Assert.Equal(":1\r\n", await redis.AskAsync("DBSIZE"));
 
