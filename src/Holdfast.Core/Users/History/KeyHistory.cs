@@ -88,37 +88,13 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
         return records;
     }
 
-    /// <summary>As <see cref="ReadAsync"/>, but treats a damaged record as missing. One damaged record must not hide the records of other keys.</summary>
+    /// <summary>As <see cref="ReadAsync"/>, but treats a damaged record as missing.</summary>
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
-    public async Task<KeyRecord?[]> ReadIntactAsync(
-        IReadOnlyList<SessionKey> keys,
+    public Task<KeyRecord?[]> ReadIntactAsync(
+        IEnumerable<SessionKey> keys,
         RecordKind kind,
         CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            return await ReadAsync(keys, kind, cancellationToken);
-        }
-        catch (StoreFailedException failure) when (failure.IsDamaged && keys.Count > 1)
-        {
-            var half = keys.Count / 2;
-            return
-            [
-                .. await ReadIntactAsync([.. keys.Take(half)], kind, cancellationToken),
-                .. await ReadIntactAsync([.. keys.Skip(half)], kind, cancellationToken),
-            ];
-        }
-        catch (StoreFailedException failure) when (failure.IsDamaged)
-        {
-            if (_damageWarning.TryTake())
-            {
-                logger.RecordDamaged();
-            }
-
-            return [null];
-        }
-    }
+    ) => Damage.ReadAroundAsync([.. keys], some => ReadAsync(some, kind, cancellationToken), SkipDamaged);
 
     /// <summary>Returns the later of the delete and the expiry of each key, or null. It skips damaged records.</summary>
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
@@ -178,6 +154,16 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
     /// <summary>Without these records, other instances take a logout for a loss. So they go first, and have room of their own.</summary>
     private static bool IsOfLogout(Change put) =>
         (RecordKind)put.Key.Utf8.Span[RecordFamilies.History.Prefix.Length] is RecordKind.Deleted or RecordKind.Flushed;
+
+    private KeyRecord? SkipDamaged()
+    {
+        if (_damageWarning.TryTake())
+        {
+            logger.RecordDamaged();
+        }
+
+        return null;
+    }
 
     private KeyRecord? FindQueued(SessionKey place)
     {

@@ -74,33 +74,29 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
             .Where(one => one.IsLive && nowMs - one.CheckedAtMs > Spans.MinuteMs)
             .Take(history.LookupsPerSecond)
             .ToList();
-        if (due.Count > 0)
+        if (due.Count == 0)
         {
-            await LookForAsync(due, nowMs, cancellationToken);
+            return;
+        }
+
+        // A damaged entry counts as stored, or each check would ask for it.
+        var found = await Damage.ReadAroundAsync(
+            [.. due.Select(one => one.Key)],
+            keys => LookForAsync(keys, cancellationToken),
+            substitute: () => true
+        );
+        foreach (var (session, isStored) in due.Zip(found))
+        {
+            session.NoteCheck(isStored, nowMs);
         }
     }
 
-    private async Task LookForAsync(List<WatchedSession> due, long nowMs, CancellationToken cancellationToken)
+    /// <summary>Returns for each key whether it has an entry, even an expired one.</summary>
+    private async Task<bool[]> LookForAsync(SessionKey[] keys, CancellationToken cancellationToken)
     {
-        var read = await new RecordStore(store).ReadEntriesAsync(
-            due.ConvertAll(one => one.Key),
-            withValues: false,
-            cancellationToken
-        );
-        if (read.Result.IsDamaged && due is [var damaged])
-        {
-            damaged.NoteCheck(isStored: true, nowMs); // or each check would ask for it
-        }
-        else if (read.Result.IsDamaged)
-        {
-            await LookForAsync(due[..(due.Count / 2)], nowMs, cancellationToken);
-            await LookForAsync(due[(due.Count / 2)..], nowMs, cancellationToken);
-        }
-
-        foreach (var (index, entry) in read.Entries.Index())
-        {
-            due[index].NoteCheck(isStored: entry is not null || read.Expired?[index] is not null, nowMs);
-        }
+        var read = await new RecordStore(store).ReadEntriesAsync(keys, withValues: false, cancellationToken);
+        read.Result.ThrowIfFailed();
+        return [.. read.Entries.Select((entry, index) => entry is not null || read.Expired?[index] is not null)];
     }
 
     /// <summary>A truncation can take long, and gets its record only afterwards.</summary>

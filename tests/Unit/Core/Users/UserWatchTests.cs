@@ -111,6 +111,23 @@ public sealed class UserWatchTests : IDisposable
     }
 
     [Fact]
+    public async Task One_damaged_session_does_not_hide_that_the_others_are_gone()
+    {
+        LogIn(Enumerable.Range(0, 100));
+        await PassAsync(10);
+        Read(Enumerable.Range(0, 100));
+        await PassAsync(10);
+        _storage.Entries.Clear();
+        _storage.Damaged = KeyOf(70);
+
+        Read(Enumerable.Range(0, 10));
+        await PassAsync(30);
+
+        Assert.Equal("lost_writes", _watch.Read().Loss?.Cause);
+        Assert.Contains("99 of 100 sessions", _watch.Read().Loss!.Summary, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_queue_of_records_is_bounded_and_keeps_room_for_logouts()
     {
         var keys = Enumerable.Range(0, KeyHistory.MaxQueued + 5).Select(KeyOf).ToList();
