@@ -28,7 +28,8 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
             };
         }
 
-        var key = candidates.Where(one => one.Database == (database ?? one.Database)).MaxBy(Rank) ?? new(database ?? 0);
+        var ranked = candidates.Where(one => one.Database == (database ?? one.Database)).OrderByDescending(Rank).ToList();
+        var key = ranked.FirstOrDefault() ?? new(database ?? 0);
         var end = key.LiveUntilMs is null ? EndOf(key) : null;
         var trouble = candidates.Select(one => one.Trouble).MaxBy(record => record?.AtMs ?? 0);
         int[] others =
@@ -39,7 +40,11 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
         return new(
             state,
             summary,
-            [.. ListEvents(key, end, trouble).OrderBy(one => one.AtMs).Select(one => one.Text), .. ListAdvice(key, end, others)]
+            [
+                .. ListEvents(key, end, trouble).OrderBy(one => one.AtMs).Select(one => one.Text),
+                .. ListAdvice(key, end, others),
+                .. ListEnded(ranked.Skip(1)),
+            ]
         )
         {
             Database = key.LiveUntilMs is null && end is null ? database : key.Database,
@@ -198,6 +203,14 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
             yield return note;
         }
     }
+
+    /// <summary>A header can have the cookies of several applications. A live session must not hide one that has ended.</summary>
+    private IEnumerable<string> ListEnded(IEnumerable<KeyFacts> keys) =>
+        from key in keys
+        where key.LiveUntilMs is null && (key.End is not null || key.LastHitMs is not null)
+        let end = EndOf(key)
+        where end is not null
+        select $"The text also fits another key. {Describe(key, end).Summary}";
 
     private string[] ListAlarm() =>
         alarm is null

@@ -205,6 +205,35 @@ public sealed class SiteFactsTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false, "The session in database 1 was deleted")]
+    [InlineData(true, "flushed .* by 10.0.0.7")]
+    public async Task A_live_session_in_a_header_hides_no_ended_one(bool isFlushed, string end)
+    {
+        var django = ServerOf("django");
+        await RequestAsync(django, "login", "page");
+        var endedId = _cookies[0]!.Id;
+        Array.Clear(_cookies);
+        await RequestAsync(ServerOf("php"), "login", "page");
+        var header = $"Cookie: PHPSESSID={_cookies[0]!.Id}; sessionid={endedId}";
+        StoryReader reader = new(_storage, _watch);
+        Assert.DoesNotContain("another key", string.Concat((await reader.ReadAsync(header, null, null, default)).Notes));
+
+        if (isFlushed)
+        {
+            _storage.Flush(_watch, 1, "10.0.0.7");
+        }
+        else
+        {
+            _storage.Delete(_storage.Connect(_watch), django.KeyOf(endedId));
+        }
+
+        await PassAsync(10);
+        var story = await reader.ReadAsync(header, null, null, default);
+        Assert.Equal(("live", 0), (story.State, story.Database));
+        Assert.Matches($"^The text also fits another key.*{end}", story.Notes[^1]);
+    }
+
+    [Theory]
     [InlineData("php", "PHPREDIS_SESSION:{0}_LOCK", 0, "never expires")]
     [InlineData("laravel", "cache:session:{0}", 600, "is held until")]
     public async Task The_story_names_a_lock(string framework, string key, int ttlSeconds, string note)
