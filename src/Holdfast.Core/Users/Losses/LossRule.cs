@@ -11,15 +11,19 @@ namespace Holdfast.Users.Losses;
 internal static class LossRule
 {
     /// <summary>Returns the largest loss, or else the largest suspicion, or null.</summary>
-    public static MassLoss? Find(IEnumerable<WatchedSession> sessions, long nowMs) =>
-        Largest(
+    public static MassLoss? Find(IReadOnlyList<WatchedSession> sessions, long nowMs)
+    {
+        // An instance with very few users learns no kind of sessions, so it also watches their cache. One stray key proves nothing.
+        var least = sessions.Count(one => one.Likeness == Likeness.Certain) > 1 ? Likeness.Certain : Likeness.Likely;
+        return Largest(
             from session in sessions
-            group session by (session.Shape.Database, IsGuess: session.Likeness == Likeness.Possible) into alike
+            group session by (session.Shape.Database, IsGuess: session.Likeness < least) into alike
             let found = Find(new Population([.. alike], nowMs))
             select alike.Key.IsGuess
                 ? found?.Doubted("These keys may be no sessions: name the sessions in 'sessions.key_prefixes'.")
                 : found
         );
+    }
 
     public static MassLoss? Largest(IEnumerable<MassLoss?> losses) =>
         losses.OfType<MassLoss>().MaxBy(loss => (loss.Doubt is null, loss.Lost));

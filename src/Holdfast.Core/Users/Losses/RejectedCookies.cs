@@ -53,8 +53,11 @@ internal sealed class RejectedCookies(Population users)
 
         Loss example = new(HadOutage(cut) ? LossCause.DroppedCookies : LossCause.ChangedCookies, cut.AtMs);
         var loss = users.Judge(example, users.Sessions, silent.Count, cut.AtMs);
-        var areReplaced = LogInAgain(deviations: 2.5) && 2 * _visits.Count(one => one.BeginMs > cut.AtMs) >= silent.Count;
-        return cut.MayBeChangeOfUsers || !areReplaced ? loss?.Doubted("But they may have left, and others may have come.") : loss;
+        var areReplaced = LogInAgain(deviations: 3) && 2 * _visits.Count(one => one.BeginMs > cut.AtMs) >= silent.Count;
+        var areFew = silent.Count < 2 * Several; // this instance may have served just the users who have left
+        return cut.MayBeChangeOfUsers || !areReplaced || areFew
+            ? loss?.Doubted("But they may have left, and others may have come.")
+            : loss;
 
         // This instance may see only a part of the logins.
         bool LogInAgain(double deviations) =>
@@ -93,12 +96,7 @@ internal sealed class RejectedCookies(Population users)
         var isSticky = 2 * older.Count(one => one.Course.Pages.Count > 1) <= older.Count(one => one.Session.PageCount > 2);
         if (isSticky)
         {
-            var silent = cut.ListSilent(cut.SpanMs, client);
-            var returned = older.Count(one => one.LastPageOf(null) > cut.AtMs + (cut.SpanMs / 2));
-            var areOthersSilentToo = cut.ListSilent(cut.SpanMs).Count - silent.Count > 4 * returned;
-            return AreMissed(silent) && !areOthersSilentToo
-                ? users.Judge(example, silent, Math.Min(silent.Count, 3 * logins), cut.AtMs)
-                : null;
+            return JudgeSticky(example, cut, older, own.Count, logins);
         }
 
         // The balancer could have sent each of these pages to this client. With seven for each client, chance misses it once in a thousand times.
@@ -107,5 +105,27 @@ internal sealed class RejectedCookies(Population users)
         var loss = chances >= 7 * clients ? users.Judge(example, users.Sessions, Math.Max(Several, logins), cut.AtMs) : null;
         var isNew = !older.Exists(one => one.LastPageOf(client) > 0);
         return isNew && logins < Several ? loss?.Doubted("But the balancer may give it only new users.") : loss;
+    }
+
+    /// <summary>Each user stays with one client. So the sign is that the users of the other clients return, and those of this one are replaced.</summary>
+    private MassLoss? JudgeSticky(Loss example, Cut cut, List<Visit> older, int ownLogins, double extraLogins)
+    {
+        var (silent, allSilent) = (cut.ListSilent(cut.SpanMs, example.Client), cut.ListSilent(cut.SpanMs).Count);
+        var areOthersSilentToo = allSilent - silent.Count > 4 * CountReturnedSince(cut.AtMs + (cut.SpanMs / 2));
+        if (!AreMissed(silent) || areOthersSilentToo)
+        {
+            return null;
+        }
+
+        // In a rush or a change of shifts, all clients get new users. So find the chance that none of the returning users is this client's by luck.
+        var (returned, own) = (CountReturnedSince(cut.AtMs), silent.Count + ownLogins);
+        var all = returned + allSilent + _visits.Count(one => one.Session.LoginMs > cut.AtMs);
+        var chance = Enumerable
+            .Range(0, returned)
+            .Aggregate(1.0, (product, drawn) => product * (1 - ((double)own / (all - drawn))));
+        var loss = users.Judge(example, silent, Math.Min(silent.Count, 3 * extraLogins), cut.AtMs);
+        return chance > 1.0 / 10_000 ? loss?.Doubted("But its few users may have left by chance.") : loss;
+
+        int CountReturnedSince(long sinceMs) => older.Count(one => one.LastPageOf(null) > sinceMs);
     }
 }
