@@ -196,9 +196,9 @@ internal sealed class UserWatch
             );
             NoteFlushes();
             var loss = FindLoss(nowMs);
-            if (loss?.Example.Cause is LossCause.ChangedCookies or LossCause.LostWrites)
+            if (loss?.Example.Cause == LossCause.ChangedCookies)
             {
-                await FindHarmlessReasonsAsync(nowMs, cancellationToken);
+                await ExplainSilenceAsync(nowMs, cancellationToken);
                 loss = FindLoss(nowMs);
             }
 
@@ -218,15 +218,14 @@ internal sealed class UserWatch
         }
     }
 
-    /// <summary>Asks the history, before a new cookie secret or the storage gets the blame.</summary>
-    private async Task FindHarmlessReasonsAsync(long nowMs, CancellationToken cancellationToken)
+    /// <summary>Asks the history for harmless reasons, before a new cookie secret gets the blame.</summary>
+    private async Task ExplainSilenceAsync(long nowMs, CancellationToken cancellationToken)
     {
         try
         {
             await _inquiry.AskForLogoutsAsync(Sample.Sessions, cancellationToken);
 
             // After 'sessions end', many users log in again. The rule would take those logins as a sign of a new secret.
-            // Laravel's login also replaces the record of the operator's delete, so the miss before it looks like a lost write.
             if (
                 await History.ReadEndsAsync([s_endedByOperator], cancellationToken) is [{ } ended]
                 && nowMs - ended.AtMs < Spans.InUseMs

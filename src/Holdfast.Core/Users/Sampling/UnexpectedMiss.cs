@@ -11,7 +11,7 @@ internal sealed record UnexpectedMiss(long AtMs, long LastHitMs, ExpiredEntry? E
     /// <summary>Another instance may write its record in the background.</summary>
     public const long RecordDelayMs = 3_000;
 
-    /// <summary>Returns null for a logout, and for the operator's command.</summary>
+    /// <summary>Returns null for a logout, for the operator's command, and if the history cannot tell.</summary>
     /// <param name="end">The last delete or expiry of the key.</param>
     /// <param name="flush">The last flush of its database.</param>
     /// <param name="lastOtherWriterMs">Until then, a logout could leave no record.</param>
@@ -34,6 +34,9 @@ internal sealed record UnexpectedMiss(long AtMs, long LastHitMs, ExpiredEntry? E
                 AtMs,
                 KeyRecord.Of(Expected)
             ),
+
+            // A key has one record of a delete. A delete after the miss, as at Laravel's next login, may have replaced an earlier one.
+            null when end?.AtMs > AtMs => null,
             null => new(LossCause.LostWrites, AtMs) { IsDoubtful = LastHitMs <= lastOtherWriterMs },
         };
     }
