@@ -2,7 +2,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Records;
 
-/// <summary>One damaged entry fails a whole read. It must not hide the other entries.</summary>
+/// <summary>A store fails a whole read if one entry is damaged. This class still reads the intact entries.</summary>
 internal static class Damage
 {
     /// <summary>Halves the keys until each damaged entry is alone.</summary>

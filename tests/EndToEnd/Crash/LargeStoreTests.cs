@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Postgres;
 using Xunit;
 
@@ -40,7 +41,7 @@ public sealed class LargeStoreTests : IDisposable
                 Assert.InRange(AnonymousBytesOf(crashing), 1, MemoryBytes);
             }
 
-            await KillAsync(crashing);
+            await crashing.KillAsync();
         }
 
         await using var restarted = await StartEmbeddedAsync(settings);
@@ -70,7 +71,7 @@ public sealed class LargeStoreTests : IDisposable
                 Assert.Equal($":{users.Length}\r\n", await writer.AskAsync(add));
             }
 
-            await KillAsync(crashing);
+            await crashing.KillAsync();
         }
 
         await using var restarted = await StartAsync();
@@ -93,18 +94,12 @@ public sealed class LargeStoreTests : IDisposable
 
     private static string IdOf(int user) => $"sess:{user:x32}";
 
-    /// <summary>The kernel can drop the other resident pages, which are those of files.</summary>
+    /// <summary>Leaves out the memory that holds files, because the kernel can free it at any time.</summary>
     private static long AnonymousBytesOf(HoldfastProcess holdfast)
     {
         var line = File.ReadLines($"/proc/{holdfast.Id}/status")
             .Single(one => one.StartsWith("RssAnon:", StringComparison.Ordinal));
         return long.Parse(line["RssAnon:".Length..^"kB".Length], CultureInfo.InvariantCulture) << 10;
-    }
-
-    private static Task KillAsync(HoldfastProcess holdfast)
-    {
-        holdfast.Signal(HoldfastProcess.SigKill);
-        return holdfast.WaitForExitAsync();
     }
 
     private Task<HoldfastProcess> StartEmbeddedAsync((string, string)[] settings) =>

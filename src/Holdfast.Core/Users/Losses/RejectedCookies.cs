@@ -107,7 +107,7 @@ internal sealed class RejectedCookies(Population users)
         return isNew && logins < Several ? loss?.Doubted("But the balancer may give it only new users.") : loss;
     }
 
-    /// <summary>Each user stays with one client. So the sign is that the users of the other clients return, and those of this one are replaced.</summary>
+    /// <summary>Finds a web server whose users stop returning, while the users of other web servers return. Each user stays with one web server.</summary>
     private MassLoss? JudgeSticky(Loss example, Cut cut, List<Visit> older, int ownLogins, double extraLogins)
     {
         var (silent, allSilent) = (cut.ListSilent(cut.SpanMs, example.Client), cut.ListSilent(cut.SpanMs).Count);
