@@ -13,8 +13,7 @@ internal static class LossRule
     /// <summary>Returns the largest loss, or else the largest suspicion, or null.</summary>
     public static MassLoss? Find(IReadOnlyList<WatchedSession> sessions, long nowMs)
     {
-        // An instance with very few users learns no kind of sessions, so it also watches their cache. One stray key proves nothing.
-        var least = sessions.Count(one => one.Likeness == Likeness.Certain) > 1 ? Likeness.Certain : Likeness.Likely;
+        var least = SessionKinds.LeastToPage(sessions.Select(one => one.Likeness));
         return Largest(
             from session in sessions
             group session by (session.Shape.Database, IsGuess: session.Likeness < least) into alike

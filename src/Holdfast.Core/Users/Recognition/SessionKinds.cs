@@ -46,6 +46,11 @@ internal sealed class SessionKinds(SessionKeyOptions named)
     /// <summary>Those of the setting.</summary>
     public IReadOnlyList<string> Prefixes { get; } = named.Prefixes;
 
+    /// <summary>How sure a watched key must be for its loss to page. The loss of other keys is a suspicion.</summary>
+    /// <remarks>An instance with very few users learns no kind of sessions, so it also watches their cache. One stray key proves nothing.</remarks>
+    public static Likeness LeastToPage(IEnumerable<Likeness> watched) =>
+        watched.Count(one => one == Likeness.Certain) > 1 ? Likeness.Certain : Likeness.Likely;
+
     public bool Counts(Likeness likeness) => likeness >= _least;
 
     public Likeness Judge(in SessionKey key, Habits habits)
