@@ -137,6 +137,7 @@ internal static class OpenTransaction
             The sites with hot keys also send `INCR`, `ZADD` and `PUBLISH` {PagesPerSecond
                 / PagesPerHotWrite} times a second, each always to the same key or
             channel. They have a subscriber, and the event `expired` is on.
+            Each `INCR`, `ZADD` and `DEL` also rewrites the receipt of the proxy's link. So that row changes most often.
 
             The figures are shared blocks, hit or read, from `pg_stat_statements`, for both instances together.
             They are divided by the planned length of a round, so background work looks larger in a round that ran late.
