@@ -41,7 +41,7 @@ internal sealed class Cut(Population users, List<Visit> visits, long atMs)
     public long SpanMs => Math.Min(users.NowMs - atMs, 3 * MinuteMs);
 
     /// <summary>Whether a class may have left, and another come. That shows in logouts, in pages that dwindle, or in a break.</summary>
-    public bool MayBeChangeOfUsers => HasLogouts() || HasDwindled() || HasBreak();
+    public bool MayBeChangeOfUsers => HasLogouts() || HasLogoutsOfOldSessions() || HasDwindled() || HasBreak();
 
     /// <param name="client">Null for all.</param>
     public static IEnumerable<Cut> Find(Population users, List<Visit> visits, string? client)
@@ -103,6 +103,14 @@ internal sealed class Cut(Population users, List<Visit> visits, long atMs)
     }
 
     private static bool IsClearlyMore(int count, int other) => count - other > 2.5 * Math.Sqrt(count + other);
+
+    /// <summary>A user who was thrown out has no reason to log out. The deletes of this instance are a sample of all deletes.</summary>
+    private bool HasLogoutsOfOldSessions()
+    {
+        var ended = visits.FindAll(one => one.BeginMs <= atMs && one.Course.EndMs > atMs && !one.Session.HasSuccessor);
+        var rejections = ended.Count(one => one.MayBeRejected);
+        return ended.Count - rejections > rejections + 1;
+    }
 
     /// <summary>If all users are thrown out at once, the last pages are densest just before the cut.</summary>
     private bool HasDwindled()

@@ -30,8 +30,8 @@ internal sealed class RejectedCookies(Population users)
     }
 
     /// <summary>A user who has only just come may never return. Of several who have returned before, some would do so again.</summary>
-    private static bool AreMissed(List<WatchedSession> silent) =>
-        silent.Count(one => one.LastHitMs - (one.LoginMs ?? one.FirstUseMs) > PageMs) >= Several;
+    private static int CountMissed(List<WatchedSession> silent) =>
+        silent.Count(one => one.LastHitMs - (one.LoginMs ?? one.FirstUseMs) > PageMs);
 
     /// <summary>Other instances may have seen most of the failures.</summary>
     private static bool HadOutage(Cut cut) =>
@@ -46,15 +46,16 @@ internal sealed class RejectedCookies(Population users)
     private MassLoss? JudgeAll(Cut cut)
     {
         var silent = cut.ListSilent(cut.SpanMs);
-        if (cut.SpanMs < MinuteMs / 2 || !AreMissed(silent) || !LogInAgain(deviations: 1.5))
+        var missed = CountMissed(silent);
+        if (cut.SpanMs < MinuteMs / 2 || missed < Several || !LogInAgain(deviations: 1.5))
         {
             return null;
         }
 
         Loss example = new(HadOutage(cut) ? LossCause.DroppedCookies : LossCause.ChangedCookies, cut.AtMs);
         var loss = users.Judge(example, users.Sessions, silent.Count, cut.AtMs);
-        var areReplaced = LogInAgain(deviations: 3) && 2 * _visits.Count(one => one.BeginMs > cut.AtMs) >= silent.Count;
-        var areFew = silent.Count < 2 * Several; // this instance may have served just the users who have left
+        var areReplaced = LogInAgain(deviations: 3) && HasNewVisitsFor(silent.Count, cut);
+        var areFew = missed < 2 * Several; // this instance may have served just the users who have left
         return cut.MayBeChangeOfUsers || !areReplaced || areFew
             ? loss?.Doubted("But they may have left, and others may have come.")
             : loss;
@@ -62,6 +63,14 @@ internal sealed class RejectedCookies(Population users)
         // This instance may see only a part of the logins.
         bool LogInAgain(double deviations) =>
             users.CountExtraLogins(cut.AtMs, cut.AtMs + cut.SpanMs, deviations) >= Math.Max(Several / 2.0, silent.Count / 10.0);
+    }
+
+    /// <summary>This instance may see many logins by chance. But it sees most visits, wherever their logins were.</summary>
+    private bool HasNewVisitsFor(int silent, Cut cut)
+    {
+        List<long> beginsMs = [.. _visits.Where(one => !one.Session.HasSuccessor).Select(one => one.BeginMs)];
+        return 2 * _visits.Count(one => one.BeginMs > cut.AtMs) >= silent
+            && users.CountExtra(beginsMs, cut.AtMs, cut.AtMs + cut.SpanMs, deviations: 1.5) >= 0;
     }
 
     private MassLoss? JudgeOne(string client, Cut cut)
@@ -99,20 +108,20 @@ internal sealed class RejectedCookies(Population users)
             return JudgeSticky(example, cut, older, own.Count, logins);
         }
 
-        // The balancer could have sent each of these pages to this client. With seven for each client, chance misses it once in a thousand times.
+        // The balancer could have sent each of these pages to this client. With nine for each client, chance misses it once in 8,000 times.
         var chances = pagesOfOthers.Count + (2 * sharedWithoutIt);
         var clients = pagesOfOthers.DistinctBy(page => page.Client).Count() + 1;
-        var loss = chances >= 7 * clients ? users.Judge(example, users.Sessions, Math.Max(Several, logins), cut.AtMs) : null;
+        var loss = chances >= 9 * clients ? users.Judge(example, users.Sessions, Math.Max(Several, logins), cut.AtMs) : null;
         var isNew = !older.Exists(one => one.LastPageOf(client) > 0);
         return isNew && logins < Several ? loss?.Doubted("But the balancer may give it only new users.") : loss;
     }
 
-    /// <summary>Finds a web server whose users stop returning, while the users of other web servers return. Each user stays with one web server.</summary>
+    /// <summary>A sticky balancer keeps each user on one web server. This method blames a web server if only its users fall silent.</summary>
     private MassLoss? JudgeSticky(Loss example, Cut cut, List<Visit> older, int ownLogins, double extraLogins)
     {
         var (silent, allSilent) = (cut.ListSilent(cut.SpanMs, example.Client), cut.ListSilent(cut.SpanMs).Count);
         var areOthersSilentToo = allSilent - silent.Count > 4 * CountReturnedSince(cut.AtMs + (cut.SpanMs / 2));
-        if (!AreMissed(silent) || areOthersSilentToo)
+        if (CountMissed(silent) < Several || areOthersSilentToo)
         {
             return null;
         }
@@ -124,7 +133,7 @@ internal sealed class RejectedCookies(Population users)
             .Range(0, returned)
             .Aggregate(1.0, (product, drawn) => product * (1 - ((double)own / (all - drawn))));
         var loss = users.Judge(example, silent, Math.Min(silent.Count, 3 * extraLogins), cut.AtMs);
-        return chance > 1.0 / 10_000 ? loss?.Doubted("But its few users may have left by chance.") : loss;
+        return chance > 1.0 / 100_000 ? loss?.Doubted("But its few users may have left by chance.") : loss;
 
         int CountReturnedSince(long sinceMs) => older.Count(one => one.LastPageOf(null) > sinceMs);
     }

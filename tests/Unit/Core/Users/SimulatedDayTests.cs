@@ -8,43 +8,40 @@ namespace Holdfast.Tests.Users;
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class SimulatedDayTests(ITestOutputHelper output)
 {
-    private const int FirstSeed = 30_000_000;
+    private const int FirstSeed = 200_000_000;
     private const int SecondsBefore = 420;
-    private const int ManySites = 14;
     private const int AllSites = 98;
 
     [Fact]
     public async Task Harmless_events_do_not_page()
     {
         var sites = TestRun.Count(1, 3, AllSites);
-        List<(int Site, string Text)> alarms = [];
+        List<string> alarms = [];
         foreach (var (index, (name, happen)) in SiteEvents.Harmless.Index())
         {
             var suspicions = 0;
-            foreach (var (number, seed) in SeedsOf(index, sites).Index())
+            foreach (var seed in SeedsOf(index, sites))
             {
                 using SimulatedSite site = new(seed);
                 await site.RunAsync(SecondsBefore);
                 happen(site);
                 await site.RunAsync(360);
-                alarms.AddRange(site.Alarms.Take(1).Select(alarm => (number, $"{name}, seed {seed} ({site}): {alarm.Summary}")));
+                alarms.AddRange(site.Alarms.Take(1).Select(alarm => $"{name}, seed {seed} ({site}): {alarm.Summary}"));
                 suspicions += site.Suspicions.Any() ? 1 : 0;
             }
 
             output.WriteLine($"{name}: {suspicions} suspicions on {sites} sites");
         }
 
-        // Among thousands of small sites, a change of users can look just like a new secret. Only the further sites of a soak may have one.
-        alarms.ForEach(alarm => output.WriteLine(alarm.Text));
-        Assert.DoesNotContain(alarms, alarm => alarm.Site < ManySites);
-        Assert.InRange(alarms.Count, 0, sites * SiteEvents.Harmless.Count / 2_000);
+        alarms.ForEach(output.WriteLine);
+        Assert.Empty(alarms);
     }
 
     [Fact]
     public async Task Of_20_harmful_events_19_are_named_within_four_minutes()
     {
         // Among a few dozen events, one miss more or less decides. So a long run takes many sites.
-        var (sites, allHarmful, allFound) = (TestRun.Count(1, ManySites, AllSites), 0, 0);
+        var (sites, allHarmful, allFound) = (TestRun.Count(1, 14, AllSites), 0, 0);
         foreach (var (index, (name, (cause, happen))) in SiteEvents.Faults.Index())
         {
             List<int?> delays = [];
@@ -82,6 +79,9 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     [InlineData(658_022)]
     [InlineData(700_750)]
     [InlineData(701_653)]
+    [InlineData(30_007_069)]
+    [InlineData(110_725_273)]
+    [InlineData(110_748_702)]
     public async Task A_class_of_Django_that_logs_out_through_three_instances_is_only_a_suspicion(int seed)
     {
         using SimulatedSite site = new(seed);
@@ -102,7 +102,10 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     [InlineData("a rush", 52_005_775)]
     [InlineData("half are relieved by a new shift", 52_006_298)]
     [InlineData("half are relieved by a new shift", 10_006_072)]
+    [InlineData("half are relieved by a new shift", 100_601_432)]
+    [InlineData("half are relieved by a new shift", 100_602_052)]
     [InlineData("all leave", 52_004_194)]
+    [InlineData("all leave", 100_400_138)]
     [InlineData("the cache is flushed", 52_018_682)]
     public async Task Weak_evidence_is_only_a_suspicion(string happening, int seed)
     {
