@@ -55,7 +55,9 @@ internal sealed class RejectedCookies(Population users)
         Loss example = new(HadOutage(cut) ? LossCause.DroppedCookies : LossCause.ChangedCookies, cut.AtMs);
         var loss = users.Judge(example, users.Sessions, silent.Count, cut.AtMs);
         var areReplaced = LogInAgain(deviations: 3) && HasNewVisitsFor(silent.Count, cut);
-        var areFew = missed < 2 * Several; // this instance may have served just the users who have left
+
+        // This instance may have served just the users who have left. In the first minute, a few users may also pause together.
+        var areFew = missed < (cut.SpanMs < MinuteMs ? 4 : 2) * Several;
         return cut.MayBeChangeOfUsers || !areReplaced || areFew
             ? loss?.Doubted("But they may have left, and others may have come.")
             : loss;

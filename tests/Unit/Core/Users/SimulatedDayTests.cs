@@ -100,6 +100,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     [Theory]
     [InlineData("a rush", 52_005_038)]
     [InlineData("a rush", 52_005_775)]
+    [InlineData("a rush", 300_510_791)]
     [InlineData("half are relieved by a new shift", 52_006_298)]
     [InlineData("half are relieved by a new shift", 10_006_072)]
     [InlineData("half are relieved by a new shift", 100_601_432)]
