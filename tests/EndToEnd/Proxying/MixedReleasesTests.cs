@@ -19,6 +19,7 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
     [Theory]
     [InlineData("0.4.0", 1)]
     [InlineData("0.5.0", 0)]
+    [InlineData("0.6.0", 0)]
     public async Task Each_proxy_serves_from_an_instance_of_the_other_release_and_nothing_is_refused(string version, int warnings)
     {
         var released = ReleasedProgram.Find(version);

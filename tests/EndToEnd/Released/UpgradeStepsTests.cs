@@ -5,35 +5,40 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Released;
 
-/// <summary>The steps of docs/operate/upgrading.md, from the program of 0.5.0 to this one and back.</summary>
+/// <summary>The steps of docs/operate/upgrading.md, from a released program to this one and back.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class UpgradeStepsTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IDisposable
 {
     private static readonly string s_members = string.Join(' ', Enumerable.Range(0, 5000));
 
     private readonly TemporaryFolder _folder = new();
-    private readonly string _old = ReleasedProgram.Find("0.5.0");
     private readonly string _new = Environment.GetEnvironmentVariable("HOLDFAST_TEST_PROGRAM")
         ?? Path.Combine(AppContext.BaseDirectory, "holdfast");
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
-    public async Task The_embedded_store_and_its_backups_open_in_both_releases()
+    [Theory]
+    [InlineData("0.5.0")]
+    [InlineData("0.6.0")]
+    public async Task The_embedded_store_and_its_backups_open_in_both_releases(string version)
     {
-        await UpgradeAndGoBackAsync("storage: {embedded: {path: data}}", backsUp: true);
+        var old = ReleasedProgram.Find(version);
+        await UpgradeAndGoBackAsync(old, "storage: {embedded: {path: data}}", backsUp: true);
 
         WriteConfiguration("storage: {embedded: {path: restored}}");
-        await RunAsync(_old, "restore", _folder.Combine("after"));
-        await ServeAsync(_old, AssertAllChangesAsync);
+        await RunAsync(old, "restore", _folder.Combine("after"));
+        await ServeAsync(old, AssertAllChangesAsync);
     }
 
-    [Fact]
-    public async Task PostgreSQL_opens_in_both_releases()
+    [Theory]
+    [InlineData("0.5.0")]
+    [InlineData("0.6.0")]
+    public async Task PostgreSQL_opens_in_both_releases(string version)
     {
+        var old = ReleasedProgram.Find(version);
         var (url, _) = await postgres.NewSchemaAsync();
 
-        await UpgradeAndGoBackAsync($"postgres: {{url: '{url}', timeout: 30s}}", backsUp: false);
+        await UpgradeAndGoBackAsync(old, $"postgres: {{url: '{url}', timeout: 30s}}", backsUp: false);
     }
 
     private static async Task<string> AskAsync(Uri server, params string[] commands)
@@ -59,13 +64,13 @@ public sealed class UpgradeStepsTests(SharedPostgres postgres) : IClassFixture<S
         );
     }
 
-    private async Task UpgradeAndGoBackAsync(string storage, bool backsUp)
+    private async Task UpgradeAndGoBackAsync(string old, string storage, bool backsUp)
     {
         WriteConfiguration(storage);
-        await ServeAsync(_old, async redis =>
+        await ServeAsync(old, async redis =>
         {
             Assert.Equal("+OK :5000", await AskAsync(redis, "MSET stays in leaves in is-ended in", $"SADD index {s_members}"));
-            await BackUpAsync(_old, "before");
+            await BackUpAsync(old, "before");
         });
         await ServeAsync(_new, async redis =>
         {
@@ -78,7 +83,7 @@ public sealed class UpgradeStepsTests(SharedPostgres postgres) : IClassFixture<S
             await RunAsync(_new, "sessions", "end", "is-ended", "--yes");
             await BackUpAsync(_new, "after");
         });
-        await ServeAsync(_old, AssertAllChangesAsync);
+        await ServeAsync(old, AssertAllChangesAsync);
 
         Task BackUpAsync(string program, string name) =>
             backsUp ? RunAsync(program, "backup", _folder.Combine(name)) : Task.CompletedTask;
