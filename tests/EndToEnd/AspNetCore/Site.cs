@@ -11,7 +11,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace Holdfast.Acceptance.AspNetCore;
 
 /// <summary>A web server whose pages are the test's own code. It keeps its key ring and its clock through a new start.</summary>
-internal sealed class Site : IAsyncDisposable
+/// <param name="applicationName">That of Data Protection. By default, no other site has the same.</param>
+internal sealed class Site(string? applicationName = null) : IAsyncDisposable
 {
     private readonly TemporaryFolder _keys = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseCookies = false });
@@ -20,6 +21,8 @@ internal sealed class Site : IAsyncDisposable
     private int _requests;
 
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+
+    public string KeyRingFolder => _keys.Path;
 
     public IServiceProvider Services => _app!.Services;
 
@@ -34,7 +37,10 @@ internal sealed class Site : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = "Development" });
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         add(builder.Services.AddSingleton<TimeProvider>(Time));
-        builder.Services.AddDataProtection().PersistKeysToFileSystem(new(_keys.Path)).SetApplicationName(_keys.Path);
+        builder
+            .Services.AddDataProtection()
+            .PersistKeysToFileSystem(new(_keys.Path))
+            .SetApplicationName(applicationName ?? _keys.Path);
         builder.Services.AddRoutingCore().AddDistributedMemoryCache().AddSession().AddAuthentication().AddCookie();
         _app = builder.Build();
         _app.UseSession()

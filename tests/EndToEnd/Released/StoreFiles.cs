@@ -1,3 +1,4 @@
+using Holdfast.Acceptance.Postgres;
 using Xunit;
 
 namespace Holdfast.Acceptance.Released;
@@ -24,9 +25,24 @@ internal static class StoreFiles
             return;
         }
 
+        Copy(store, data);
+    }
+
+    /// <summary>Loads the output of <c>pg_dump</c> in a folder into an empty database.</summary>
+    public static async Task LoadDumpAsync(string folder, string url)
+    {
+        string dump = PathOf(folder, "dump.sql");
+        string psql = Path.Combine(RealPostgres.Programs, "psql");
+        (bool isLoaded, string printed) = await ForeignProgram.RunAsync(".", psql, "-v", "ON_ERROR_STOP=1", "-f", dump, url);
+        Assert.True(isLoaded, printed);
+    }
+
+    public static void Copy(string folder, string target)
+    {
+        string source = PathOf(folder);
         foreach (string file in Directory.GetFiles(source, "*", SearchOption.AllDirectories))
         {
-            string copy = Path.Combine(data, Path.GetRelativePath(source, file));
+            string copy = Path.Combine(target, Path.GetRelativePath(source, file));
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
             File.Copy(file, copy);
         }

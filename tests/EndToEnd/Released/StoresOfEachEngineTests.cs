@@ -71,10 +71,7 @@ public sealed class StoresOfEachEngineTests
     {
         await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
         string url = RealPostgres.UrlOf(postgres.Address);
-        string dump = StoreFiles.PathOf(files, "dump.sql");
-        string psql = Path.Combine(RealPostgres.Programs, "psql");
-        (bool isLoaded, string printed) = await ForeignProgram.RunAsync(".", psql, "-v", "ON_ERROR_STOP=1", "-f", dump, url);
-        Assert.True(isLoaded, printed);
+        await StoreFiles.LoadDumpAsync(files, url);
 
         await using (var store = await Stores.OpenAsync(url, new ShiftedClock(WrittenBy(release))))
         {

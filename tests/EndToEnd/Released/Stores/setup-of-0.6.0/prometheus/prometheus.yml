@@ -1,0 +1,30 @@
+# Written by 'holdfast setup'. It replaces the file of the same name in ops/prometheus, and uses the rules there.
+global:
+  scrape_interval: 5s
+  scrape_timeout: 4s
+  evaluation_interval: 5s
+
+rule_files:
+  - rules/*.yml
+
+scrape_configs:
+  - job_name: holdfast
+    scheme: https
+    tls_config: {ca_file: ca.pem}
+    static_configs:
+      - targets: [store1:8080,store2:8080,store3:8080]
+  - job_name: holdfast-patroni
+    scheme: https
+    tls_config: {ca_file: ca.pem}
+    static_configs:
+      - targets: [store1:8008,store2:8008,store3:8008]
+  - job_name: holdfast-proxy
+    scheme: https
+    tls_config: {ca_file: ca.pem, server_name: holdfast-proxy}
+    static_configs:
+      - targets: [web1:8091,web2:8091]
+
+alerting:
+  alertmanagers:
+    - file_sd_configs:
+        - files: [targets/alertmanager.yml]

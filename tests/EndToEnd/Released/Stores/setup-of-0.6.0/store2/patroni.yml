@@ -1,0 +1,91 @@
+# Written by 'holdfast setup'. The script 'install' replaces this file.
+scope: holdfast
+name: 'store2'
+
+restapi:
+  listen: 0.0.0.0:8008
+  connect_address: 'store2:8008'
+  cafile: /etc/patroni/ca.pem
+  certfile: /etc/patroni/cert.pem
+  keyfile: /etc/patroni/key.pem
+  # Prometheus may read. Each change needs the certificate of a machine.
+  verify_client: optional
+
+ctl:
+  cacert: /etc/patroni/ca.pem
+  certfile: /etc/patroni/cert.pem
+  keyfile: /etc/patroni/key.pem
+
+# Version 2 of etcd's API. With version 3, Patroni 3.0.2 can take the lock back from a new primary after a partition, and lose its writes.
+etcd:
+  # Only this machine's member, because another one may have been cut off, and still name the old primary.
+  host: 'store2:2379'
+  use_proxies: true
+  protocol: https
+  cacert: /etc/patroni/ca.pem
+  cert: /etc/patroni/cert.pem
+  key: /etc/patroni/key.pem
+
+# Only the first start reads this section. 'patronictl edit-config' changes the part dcs later.
+bootstrap:
+  dcs:
+    ttl: 30
+    loop_wait: 2
+    retry_timeout: 12
+    # A crashed primary gets so long to recover, before a standby replaces it.
+    primary_start_timeout: 20
+    # Standby reads rely on both: no commit is ever acknowledged without a standby.
+    synchronous_mode: true
+    synchronous_mode_strict: true
+    check_timeline: true
+    postgresql:
+      use_pg_rewind: true
+      parameters:
+        wal_keep_size: 1GB
+        # A machine that stays away must not fill the primary's disk.
+        max_slot_wal_keep_size: 8GB
+        # Writes wait so long for a silent standby. Patroni then makes the other one synchronous.
+        wal_sender_timeout: 5s
+        wal_receiver_timeout: 5s
+        wal_retrieve_retry_interval: 200ms
+        # The connections of a lost machine end after half a minute.
+        tcp_keepalives_idle: 15
+        tcp_keepalives_interval: 5
+        tcp_user_timeout: 30s
+  initdb: [data-checksums, {encoding: UTF8}, {locale: C}]
+  post_bootstrap: /etc/patroni/bin/psql -v ON_ERROR_STOP=1 -f /etc/patroni/holdfast.sql -d
+
+postgresql:
+  # Debian's own cluster keeps port 5432.
+  listen: 0.0.0.0:5440
+  connect_address: 'store2:5440'
+  data_dir: /var/lib/postgresql/holdfast
+  bin_dir: /etc/patroni/bin
+  pgpass: /var/lib/postgresql/holdfast.pgpass
+  use_unix_socket: true
+  use_unix_socket_repl: true
+  # The new primary has every acknowledged write, so an old one that cannot be rewound starts from a copy.
+  remove_data_directory_on_rewind_failure: true
+  basebackup: {checkpoint: fast}
+  authentication:
+    superuser:
+      username: postgres
+      password: '89e0603007fca4ccc4cf196545e9402195c9ece3164fec05dc3c4b9695712386'
+      sslmode: verify-full
+      sslrootcert: /etc/patroni/ca.pem
+    replication:
+      username: replicator
+      password: 'b37d979d852e42edc566c2513caded72a752b2d16c54ea68ec3a8f0b29ba2481'
+      sslmode: verify-full
+      sslrootcert: /etc/patroni/ca.pem
+  parameters:
+    unix_socket_directories: /run/postgresql
+    ssl: 'on'
+    ssl_cert_file: /etc/patroni/cert.pem
+    ssl_key_file: /etc/patroni/key.pem
+  pg_hba:
+    - local all postgres peer
+    - local replication replicator scram-sha-256
+    - hostssl sessions holdfast all scram-sha-256
+    - hostssl replication replicator all scram-sha-256
+    - hostssl postgres postgres,replicator all scram-sha-256
