@@ -86,7 +86,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         foreach (var (option, setting, text) in (redis?.Settings ?? []).Concat(arguments ?? []))
         {
             SettingSource source = new(option, int.MaxValue, IsExplicit: true);
-            loader.TryApply(Settings.ByPath[setting], new SettingEntry(setting, source.Line, EntryKind.Variable, text), source);
+            loader.TryApply(Settings.ByPath[setting], new SettingEntry(setting, source.Line, EntryKind.Variable, text) { IsExact = setting == "redis.password" }, source);
         }
 
         if (redis is not null)
@@ -253,7 +253,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
     private string? Apply(Setting setting, SettingEntry entry, SettingSource source)
     {
         // A file of variables that was saved on Windows leaves a carriage return at the end of each value.
-        var text = entry.Kind == EntryKind.Variable ? entry.Text.TrimEnd('\r') : entry.Text;
+        var text = entry is { Kind: EntryKind.Variable, IsExact: false } ? entry.Text.TrimEnd('\r') : entry.Text;
         if (!setting.IsPath)
         {
             _options.Secrets.Remove(setting.Path);

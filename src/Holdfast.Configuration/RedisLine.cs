@@ -5,8 +5,22 @@ namespace Holdfast.Configuration;
 /// <param name="Name">In lower case. An unknown one may be a part of a password.</param>
 internal sealed record RedisLine(string Place, string Name, string[] Values)
 {
-    /// <exception cref="FormatException">The line has more or fewer values than one.</exception>
-    public string Value => Values is [var value] ? value : throw new FormatException("needs exactly one value");
+    /// <exception cref="FormatException">The line has more or fewer values than one, or Redis would read another value.</exception>
+    public string Value =>
+        Values switch
+        {
+            // .NET puts this character in place of invalid bytes, also in the arguments of the program.
+            [var value] when value.Contains('\uFFFD', StringComparison.Ordinal) => throw new FormatException(
+                "is not valid UTF-8, or has the character U+FFFD: choose a value that is text in UTF-8"
+            ),
+            [var value] when value.Contains('\0', StringComparison.Ordinal) && Name != "requirepass" => throw new FormatException(
+                "has a NUL byte, at which Redis ends the value: remove it"
+            ),
+            [var value] => value,
+            _ => throw new FormatException(
+                "needs exactly one value: put one with spaces in quotes, and a comment on a line of its own"
+            ),
+        };
 
     /// <exception cref="FormatException">The value is neither yes nor no.</exception>
     public bool IsYes => Is("yes") || (Is("no") ? false : throw new FormatException("must be yes or no"));

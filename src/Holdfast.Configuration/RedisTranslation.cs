@@ -32,7 +32,7 @@ internal sealed class RedisTranslation
     /// <param name="isContainer">The images of Redis and Valkey have the protected mode off by default.</param>
     public RedisTranslation(RedisLineReader read, bool isContainer)
     {
-        (Errors, _folder, _isProtected) = ([.. read.Errors], read.Folder, !isContainer);
+        (Errors, Warnings, _folder, _isProtected) = ([.. read.Errors], [.. read.Warnings], read.Folder, !isContainer);
         read.Lines.ForEach(line => _last[line.Name] = line);
         foreach (var line in read.Lines.Where(line => line.Name is "rename-command" or "user" || _last[line.Name] == line))
         {
@@ -59,7 +59,7 @@ internal sealed class RedisTranslation
 
     public List<string> Errors { get; }
 
-    public List<string> Warnings { get; } = [];
+    public List<string> Warnings { get; }
 
     private bool HasTls => _last.TryGetValue("tls-port", out var port) && !port.Is("0");
 
@@ -117,6 +117,18 @@ internal sealed class RedisTranslation
             )
             : throw Refuse("to open no port, write 'port 0'");
 
+    /// <summary>Returns null unless a setting may do something else than its writer expects.</summary>
+    private static string? FindSurprise((string Path, string Text) setting) =>
+        setting switch
+        {
+            ("redis.password", var text) when text != text.Trim() =>
+                "begins or ends with white space, such as a carriage return. As in Redis, that is part of the password: remove it if the login fails",
+            ("redis.listen_address", var text)
+                when Hosts.Split(text) is var hosts && hosts.Contains("::") && !hosts.Contains("0.0.0.0") =>
+                "unlike Redis, Holdfast also serves all IPv4 addresses on the wildcard of IPv6: name each address to prevent that",
+            _ => null,
+        };
+
     private bool Has(string name, string value) => _last.TryGetValue(name, out var line) && line.Is(value);
 
     private void Translate(RedisLine line)
@@ -129,6 +141,7 @@ internal sealed class RedisTranslation
         if (SettingsOf(line) is { } settings)
         {
             Settings.AddRange(settings.Select(setting => ($"{line}", setting.Path, setting.Text)));
+            Warnings.AddRange(settings.Select(FindSurprise).OfType<string>().Select(surprise => $"{line}: {surprise}"));
         }
         else if (line.Name == "protected-mode")
         {
@@ -158,6 +171,8 @@ internal sealed class RedisTranslation
             "cluster-enabled" when line.IsYes => RedisDirectives.AdviceFor(line.Name),
             "aclfile" when !line.Is("") => RedisDirectives.AdviceFor(line.Name),
             "user" when !IsDefaultUser(line) => RedisDirectives.AdviceFor(line.Name),
+            "user" when _last.ContainsKey("requirepass") && !Has("requirepass", "") =>
+                "its 'nopass' makes Redis ignore requirepass. Remove this line to require the password, or remove requirepass",
             "sentinel" => RedisDirectives.AdviceFor(line.Name),
             "daemonize" when line.IsYes => "it stays in the foreground. Write 'daemonize no'",
             "loadmodule" => "it has no modules. Keep Redis for the data of that module",
@@ -178,7 +193,8 @@ internal sealed class RedisTranslation
 
     /// <summary>CONFIG REWRITE writes this line on a server without users.</summary>
     private static bool IsDefaultUser(RedisLine user) =>
-        user.Is("default on nopass ~* &* +@all") || user.Is("default on nopass sanitize-payload ~* &* +@all");
+        user.Values is ["default", ..]
+        && (user.Is("default on nopass ~* &* +@all") || user.Is("default on nopass sanitize-payload ~* &* +@all"));
 
     private static bool IsFlush(string command) => command.ToUpperInvariant() is "FLUSHDB" or "FLUSHALL";
 
@@ -189,8 +205,8 @@ internal sealed class RedisTranslation
             "requirepass" => line.Value == "" ? [] : [("redis.password", line.Value)],
             "port" => line.Is("0") ? [] : [("redis.listen_port", line.Value)],
             "bind" => [("redis.listen_address", AddressesOf(line))],
-            "unixsocket" => line.Is("") ? [] : [("redis.socket", Path.Combine(_folder, line.Value))],
-            "unixsocketperm" => line.Is("0") ? [] : [("redis.socket_mode", line.Value.TrimStart('0').PadLeft(3, '0'))],
+            "unixsocket" => line.Is("") ? [] : [("redis.socket", RedisPaths.Combine(_folder, line.Value))],
+            "unixsocketperm" => line.Value.TrimStart('0') is [_, ..] mode ? [("redis.socket_mode", mode.PadLeft(3, '0'))] : [],
             "dir" => _folder == "" ? [] : [("storage.embedded.path", _folder)],
             "timeout" => [("redis.idle_timeout", line.Value)],
             "maxclients" => [("limits.max_connections", line.Value), ("limits.max_connections_per_client", line.Value)],
@@ -212,9 +228,9 @@ internal sealed class RedisTranslation
             ],
             "rename-command" when IsFlush(line.Values[0]) => [("redis.allow_flush", "false")],
             "tls-port" => HasTls ? [("redis.tls_port", line.Value)] : [],
-            "tls-cert-file" => HasTls ? [("tls.cert", Path.Combine(_folder, line.Value))] : [],
-            "tls-key-file" => HasTls ? [("tls.key", Path.Combine(_folder, line.Value))] : [],
-            "tls-ca-cert-file" => NeedsClientCertificate ? [("tls.client_ca", Path.Combine(_folder, line.Value))] : [],
+            "tls-cert-file" => HasTls ? [("tls.cert", RedisPaths.Combine(_folder, line.Value))] : [],
+            "tls-key-file" => HasTls ? [("tls.key", RedisPaths.Combine(_folder, line.Value))] : [],
+            "tls-ca-cert-file" => NeedsClientCertificate ? [("tls.client_ca", RedisPaths.Combine(_folder, line.Value))] : [],
             "tls-auth-clients" or "tls-auth-clients-user" or "tls-ca-cert-dir" or "tls-key-file-pass" => [],
             "tls-protocols" or "tls-ciphers" or "tls-ciphersuites" => [],
             "replicaof" or "slaveof" or "min-replicas-to-write" or "min-slaves-to-write" or "aclfile" or "user" or "daemonize" =>

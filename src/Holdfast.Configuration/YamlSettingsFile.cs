@@ -26,6 +26,9 @@ internal sealed record SettingEntry(string Path, int Line, EntryKind Kind, strin
 
     /// <summary>Whether the value has an anchor that an alias uses.</summary>
     public bool IsAliased { get; init; }
+
+    /// <summary>Whether a carriage return at the end belongs to the value, as it does in <c>requirepass</c> of Redis.</summary>
+    public bool IsExact { get; init; }
 }
 
 /// <summary>

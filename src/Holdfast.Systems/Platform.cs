@@ -127,6 +127,25 @@ internal abstract class Platform
         return Resolve(full) ?? full;
     }
 
+    /// <summary>The absolute path that the system reaches, which follows each link before a <c>..</c>. Null if nothing is there.</summary>
+    public string? FollowLinks(string path) => Resolve(path);
+
+    /// <summary>The paths that match a pattern of the shell, sorted by their bytes. It fails for a folder that it cannot list.</summary>
+    /// <param name="folder">Where a relative pattern begins. It is no pattern itself. Empty for the working folder.</param>
+    /// <exception cref="NotSupportedException">The system has no such patterns. The message names the remedy.</exception>
+    public virtual string[] FindPaths(string folder, string pattern)
+    {
+        if (pattern.Contains('[', StringComparison.Ordinal) || Path.GetDirectoryName(pattern.AsSpan()).ContainsAny('*', '?'))
+        {
+            throw new NotSupportedException(
+                "on this system, a pattern can only have * and ? in its last part: name each file instead"
+            );
+        }
+
+        var path = Path.GetFullPath(Path.Combine(folder, pattern));
+        return [.. Directory.GetFiles(Path.GetDirectoryName(path)!, Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+    }
+
     /// <summary>Whether a path is a folder or lies below it. Both must be absolute. Links are not followed.</summary>
     public bool IsWithin(string path, string folder) => WithSeparator(path).StartsWith(WithSeparator(folder), PathComparison);
 

@@ -156,6 +156,14 @@ internal abstract partial class UnixPlatform : Platform
             : null;
     }
 
+    public override string[] FindPaths(string folder, string pattern) =>
+        Glob.Find(
+            Path.Combine(
+                string.Concat(folder.Select(letter => letter is '*' or '?' or '[' or '\\' ? $"\\{letter}" : $"{letter}")),
+                pattern
+            )
+        );
+
     protected static string SocketIn(string folder, int port) => Path.GetFullPath($"{folder}/{port}.sock");
 
     /// <summary>Opens a folder, for which .NET has no method. As with .NET's files, a child process does not inherit it.</summary>

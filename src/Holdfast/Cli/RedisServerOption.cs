@@ -11,7 +11,7 @@ internal static class RedisServerOption
 
 #pragma warning disable RS0030 // The command line may use the console.
     /// <summary>A reload needs the same text again.</summary>
-    private static readonly Lazy<string> s_input = new(() => RedisLineReader.ReadText(Console.OpenStandardInput()));
+    private static readonly Lazy<string> s_input = new(() => RedisFile.Read(Console.OpenStandardInput()));
 #pragma warning restore RS0030
 
     public static Option<string[]> Option { get; } =

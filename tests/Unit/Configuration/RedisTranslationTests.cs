@@ -32,6 +32,14 @@ public sealed class RedisTranslationTests
     [InlineData("--requirepass --appendonly yes", "exactly one value")]
     [InlineData("--requirepas hunter2", "argument 1: Holdfast knows no such")]
     [InlineData("--requirepass=hunter2", "without '='")]
+    [InlineData("--requirepass hunter2 --user default on nopass ~* &* +@all", "makes Redis ignore requirepass")]
+    [InlineData("--user DEFAULT on nopass ~* &* +@all", "access.file")]
+    [InlineData("--requirepass hunter2\uFFFD", "not valid UTF-8")]
+    [InlineData("--unixsocket hunter2\0", "NUL byte")]
+    [InlineData("--logfile --requirepass\thunter2", "would take the next flag")]
+    [InlineData("--hz\t10\nbind\t127.0.0.1", "line break")]
+    [InlineData("--\t", "expected a flag")]
+    [InlineData("hunter2*", "matches no file")]
     [InlineData("hunter2", "names a file that is missing")]
     public void What_it_cannot_honour_is_refused_without_its_values(string line, string message)
     {
@@ -81,6 +89,52 @@ public sealed class RedisTranslationTests
 
         Assert.EndsWith("files are included", Assert.Single(errors), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("conf.d/[0-9]*.conf")]
+    [InlineData("conf.d/*.conf")]
+    [InlineData("conf.?/10.conf")]
+    public void A_pattern_includes_the_files_that_a_shell_would(string pattern)
+    {
+        using TemporaryFolder folder = new();
+        Directory.CreateDirectory(folder.Combine("conf.d"));
+        folder.Write("conf.d/10.conf", "requirepass hunter2\n");
+        folder.Write("conf.d/.old.conf", "port 1\n");
+
+        var (options, errors, warnings, _) = Load(["--dir", folder.Path, "--include", pattern]);
+
+        Assert.Empty(errors.Concat(warnings));
+        Assert.True(options.Redis is { Password: "hunter2", ListenPort: 6379 });
+    }
+
+    [Theory]
+    [InlineData("*.none", "requirepass hunter2\n", false, "argument 3: include: this pattern matches no file")]
+    [InlineData("[B]*", "requirepass \"hunter2\\r\"\n", false, "part of the password")]
+    [InlineData("*.conf", "requirepass hunter2\n", false, "in the other order")]
+    [InlineData("B.conf", "bind 127.0.0.1 ::\n", false, "also serves all IPv4 addresses")]
+    [InlineData("none/*.conf", "", true, "a folder of this pattern is missing")]
+    [InlineData("c[1].txt", "", true, "has this very name")]
+    [InlineData(".", "", true, "is a folder")]
+    [InlineData("*.conf", "# the end", true, "B.conf: does not end with a line feed")]
+    [InlineData("B.conf", "# a\rrequirepass hunter2\r", true, "B.conf:1: has a carriage return")]
+    [InlineData("B.conf", "\n# \0\nrequirepass hunter2\n", true, "B.conf:2: has a NUL byte")]
+    public void An_include_that_may_lose_a_setting_is_not_silent(string name, string text, bool isRefused, string message)
+    {
+        using TemporaryFolder folder = new();
+        folder.Write("B.conf", text);
+        folder.Write("a.conf", "requirepass hunter2a\n");
+        folder.Write("c[1].txt", "requirepass hunter2c\n");
+
+        var (_, errors, warnings, _) = Load(["--dir", folder.Path, "--include", name]);
+
+        Assert.Equal(isRefused, errors.Count > 0);
+        Assert.Contains(isRefused ? errors : warnings, line => line.Contains(message, StringComparison.Ordinal));
+        Assert.DoesNotContain("hunter2", string.Concat(errors.Concat(warnings)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_empty_standard_input_is_not_silent() =>
+        Assert.StartsWith("standard input: is empty", Assert.Single(Load(["-"]).Warnings), StringComparison.Ordinal);
 
     private static LoadedConfiguration Load(string[] arguments) =>
         ConfigurationLoader.Load(

@@ -74,6 +74,65 @@ public sealed class RedisCommandLineTests
         Assert.EndsWith("--redis-server", File.ReadAllText($"/proc/{server.Id}/cmdline").TrimEnd('\0'), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(
+        """mkdir conf.d; echo requirepass hunter2 >conf.d/10-a.conf; set -- "$@" --include 'conf.d/[0-9]*.conf'""",
+        "hunter2"
+    )]
+    [InlineData("""set -- "$@" --requirepass $' hunter2\r'""", " hunter2\r")]
+    [InlineData("""set -- "$@" '--requirepass "hunter2\x00\n\xc3\xa4"'""", "hunter2\0\n\u00C3\u00A4")]
+    [InlineData("""exec 5< <(echo requirepass hunter2); set -- "$@" --include /dev/fd/5""", "hunter2")]
+    public async Task The_server_asks_for_the_very_password_that_Redis_would(string script, string password)
+    {
+        using TemporaryFolder folder = new();
+        var port = Ports.Free();
+
+        // With --listing, the configuration is read twice.
+        await using var server = Testing.HoldfastProcess.StartThrough(
+            ["bash", "-c", $"""{script}; exec "$@" """, "bash"],
+            folder.Path,
+            ["serve", "--listing", "--redis-server", "--bind", "127.0.0.1", "--port", $"{port}"],
+            [
+                ("HOME", folder.Path),
+                ("HOLDFAST__ADMIN__LISTEN_PORT", $"{Ports.Free()}"),
+                ("HOLDFAST__ADMIN__SOCKET", folder.Combine("admin")),
+            ]
+        );
+        await Eventually.TrueAsync(
+            () => server.HasExited || server.Error.Contains("Ctrl+C", StringComparison.Ordinal),
+            "the start"
+        );
+        Assert.False(server.HasExited, server.Error);
+        await using var client = await RedisSocket.ConnectAsync(new Uri($"redis://127.0.0.1:{port}"));
+
+        Assert.StartsWith("-NOAUTH", await client.AskAsync("PING"), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", await client.AskAsync("AUTH", password));
+        Assert.DoesNotContain("hunter2", server.Output + server.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--requirepass $'hunter2\\xe4'", "is not valid UTF-8")]
+    [InlineData("--include 'closed/[0-9]*.conf'", "closed to this user")]
+    [InlineData("--include '*/1.conf'", "closed to this user")]
+    public async Task A_password_that_it_cannot_read_stops_the_start(string flags, string cause)
+    {
+        using TemporaryFolder folder = new();
+        Directory.CreateDirectory(folder.Combine("closed"));
+        folder.Write("closed/1.conf", "requirepass hunter2\n");
+
+        // Without these capabilities, a folder's mode holds for root too.
+        var limit = Environment.IsPrivilegedProcess ? "setpriv --bounding-set=-dac_override,-dac_read_search" : "";
+        await using var check = Testing.HoldfastProcess.StartThrough(
+            ["bash", "-c", $"""trap 'chmod 700 closed' EXIT; chmod 0 closed; {limit} "$@" {flags}""", "bash"],
+            folder.Path,
+            ["config", "check", "--redis-server"]
+        );
+
+        Assert.Equal(78, await check.ExitAsync());
+        Assert.Contains(cause, check.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", check.Output + check.Error, StringComparison.Ordinal);
+    }
+
     private static async Task<string[]> ReadSettingsAsync(RealRedis redis, string pattern)
     {
         var cli = await ForeignProgram.RunAsync(
