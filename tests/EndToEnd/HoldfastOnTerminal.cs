@@ -29,6 +29,19 @@ internal sealed partial class HoldfastOnTerminal : IDisposable
     /// <summary>Standard input is the keyboard, and standard output is the screen.</summary>
     public Process Process { get; }
 
+    /// <summary>Returns what the screen shows next, until it has this text or the command has ended.</summary>
+    public async Task<string> ReadUntilAsync(string text)
+    {
+        var (screen, buffer) = ("", new char[4_096]);
+        while (!screen.Contains(text, StringComparison.Ordinal)
+            && await Process.StandardOutput.ReadAsync(buffer).AsTask().WithinLimitAsync() is > 0 and var count)
+        {
+            screen += new string(buffer, 0, count);
+        }
+
+        return screen;
+    }
+
     public void Dispose()
     {
         _resume.Dispose();

@@ -109,7 +109,7 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
 
     private string? FindObstacle(int[] databases) =>
         mover.Describe().IsForwarding && request is { Database: null } or { Prefix: null }
-            ? "The other store of the move may have data of other programs too. Give both --database and --prefix."
+            ? "The other store of the move may have data of other programs too. Give both --database and --starting-with."
         : service.Listing is null
         || !databases.All(database => service.Store.Supports(Databases.KeyOf(database, default), Need.WholeDatabase))
             ? "A search needs listing, and this storage cannot list all of these databases. Name one with --database, or end each session by its key."

@@ -13,7 +13,7 @@ internal static partial class EndCommand
 
     /// <inheritdoc cref="WhyCommand.Usage"/>
     public const string Usage =
-        "sessions end takes one key or cookie, or a text after --prefix or --containing, each in quotes. See 'holdfast sessions end --help'.";
+        "sessions end takes one key or cookie, or a text after --starting-with or --containing, each in quotes. See 'holdfast sessions end --help'.";
 
     public static Command Create(Terminal terminal)
     {
@@ -22,19 +22,28 @@ internal static partial class EndCommand
             Description = "A key, or one cookie. Without a key or a search, the command reads standard input.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var keyPrefix = TextOption("--key-prefix", "The application's key prefix for that cookie, if it is not the default.");
-        var prefix = TextOption("--prefix", "Searches for all keys that begin with this. Needs listing.");
+        var keyPrefix = TextOption("--key-prefix", WhyCommand.KeyPrefixDescription);
+        RenamedOption prefix = new(
+            "--starting-with",
+            "Searches for all keys that begin with this. Needs listing.",
+            olderName: "--prefix"
+        );
         var containing = TextOption(
             "--containing",
             @"Searches for all strings and hashes that contain this. \xHH is a byte. Needs listing."
         );
         var database = SessionsCommand.DatabaseOption();
-        Option<bool> yes = new("--yes") { Description = "Ends the sessions. Without this option, the command only counts." };
+        Option<bool> yes = new("--yes")
+        {
+            Description =
+                "Ends the sessions. Without this option, the command only counts. A terminal still asks before many end.",
+        };
         Command end = new(Name, "Logs out one session, or all with a prefix or a text.")
         {
             key,
             keyPrefix,
-            prefix,
+            prefix.Current,
+            prefix.Older,
             containing,
             database,
             yes,
@@ -45,7 +54,7 @@ internal static partial class EndCommand
             EndRequest request = new(
                 parsed.GetValue(key),
                 parsed.GetValue(keyPrefix),
-                parsed.GetValue(prefix),
+                prefix.GetValue(parsed),
                 text,
                 parsed.GetValue(database),
                 parsed.GetValue(yes)
@@ -57,8 +66,17 @@ internal static partial class EndCommand
                     request = request with { Key = await WhyCommand.ReadKeyAsync(terminal, cancellation) };
                 }
 
-                return request.FindMistake() is { } mistake
-                    ? terminal.Fail(mistake, ExitCode.Failure)
+                if ((prefix.FindMistake(parsed) ?? request.FindMistake()) is { } mistake)
+                {
+                    return terminal.Fail(mistake, ExitCode.Failure);
+                }
+
+                EndQuestion question = new(terminal, request, hasOlderPrefix: parsed.GetValue(prefix.Older) is not null);
+                var found = question.MayBeAsked
+                    ? await RunAsync(terminal, listener, request with { Ends = false }, cancellation)
+                    : null;
+                return found is not null && await question.FindObjectionAsync(found, cancellation) is { } objection
+                    ? terminal.Fail(objection, ExitCode.Failure)
                     : Report(terminal, request, await RunAsync(terminal, listener, request, cancellation));
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)

@@ -14,6 +14,8 @@ internal static class WhyCommand
         "sessions why takes one key or cookie, in quotes or on standard input, and a number after --database. "
         + "See 'holdfast sessions why --help'.";
 
+    public const string KeyPrefixDescription = "The application's key prefix for that cookie, if it is not the default.";
+
     public static async Task<string> ReadKeyAsync(Terminal terminal, CancellationToken cancellation) =>
         (await terminal.ReadSecretAsync("Key or cookie (not shown): ", WhyRequest.MaxLength + 1, cancellation)).TrimStart(
             '\uFEFF'
@@ -28,18 +30,26 @@ internal static class WhyCommand
                 + "out of the shell's history.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        Option<string?> prefix = new("--prefix")
-        {
-            Description = "The application's key prefix, if it is not the default.",
-            HelpName = "TEXT",
-        };
+        RenamedOption prefix = new("--key-prefix", KeyPrefixDescription, olderName: "--prefix");
         Option<bool> json = new("--json") { Description = "Prints the answer as JSON." };
         var database = SessionsCommand.DatabaseOption();
-        Command why = new(Name, "Says whether a session is live, or when and how it has ended.") { key, prefix, database, json };
+        Command why = new(Name, "Says whether a session is live, or when and how it has ended.")
+        {
+            key,
+            prefix.Current,
+            prefix.Older,
+            database,
+            json,
+        };
         return AdminListener.Attach(terminal, why, changes: true, async (listener, parsed, cancellation) =>
         {
+            if (prefix.FindMistake(parsed) is { } twice)
+            {
+                return terminal.Fail(twice, ExitCode.Failure);
+            }
+
             var text = parsed.GetValue(key) ?? await ReadKeyAsync(terminal, cancellation);
-            WhyRequest request = new(text.TrimStart('\uFEFF'), parsed.GetValue(prefix), parsed.GetValue(database));
+            WhyRequest request = new(text.TrimStart('\uFEFF'), prefix.GetValue(parsed), parsed.GetValue(database));
             if (request.FindMistake() is { } mistake)
             {
                 return terminal.Fail(mistake, ExitCode.Failure);

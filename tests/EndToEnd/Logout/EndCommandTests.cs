@@ -73,7 +73,7 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         );
         await store.AskAsync(3, "HSET", "other", "user", "17");
         await store.AskAsync(3, "SADD", "secret:set", ";user=17;");
-        string[] search = ["--prefix", "secret:", "--containing", TextOf("a hash")];
+        string[] search = ["--starting-with", "secret:", "--containing", TextOf("a hash")];
 
         Assert.Contains("found 51 sessions among 1,203 keys", await EndAsync(store.Process, 0, search));
         Assert.Contains("ended 51 sessions", await EndAsync(store.Process, 0, [.. search, "--yes"]));

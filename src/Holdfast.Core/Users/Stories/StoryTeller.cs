@@ -189,8 +189,8 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
         if (key is { LiveUntilMs: null, End: null, LastHitMs: null } && others.Length == 0)
         {
             yield return end is null
-                ? "It may have ended earlier, or a restore may have lost it. If the application has its own key prefix, add --prefix."
-                : "A flush keeps no list of its keys, so a key that never existed gets this answer too. So does a cookie that needs --prefix.";
+                ? "It may have ended earlier, or a restore may have lost it. If the application has its own key prefix, add --key-prefix."
+                : "A flush keeps no list of its keys, so a key that never existed gets this answer too. So does a cookie that needs --key-prefix.";
         }
 
         if (key.LiveUntilMs is null && end is null or { Kind: RecordKind.Flushed } && !keepsExpired)

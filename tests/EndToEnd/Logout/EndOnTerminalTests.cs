@@ -1,0 +1,142 @@
+using Holdfast.Acceptance.Move;
+using Xunit;
+
+namespace Holdfast.Acceptance.Logout;
+
+/// <summary>The two prefixes of <c>sessions why</c> and <c>sessions end</c>, and the question before many sessions end.</summary>
+public sealed class EndOnTerminalTests : IAsyncLifetime
+{
+    private const string Question = "Type yes to go on";
+
+    private readonly TemporaryFolder _folder = new();
+    private HoldfastProcess _holdfast = null!;
+    private RedisSocket _redis = null!;
+
+    /// <summary>User a has ten sessions, and user b has eleven.</summary>
+    public async ValueTask InitializeAsync()
+    {
+        _holdfast = await HoldfastProcess.StartAsync(
+            _folder.Combine("data"),
+            environment:
+            [
+                ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
+                ("HOLDFAST__LISTING__KEY_FILE", _folder.Write("listing.key", new string('k', 32))),
+            ]
+        );
+        _redis = await RedisSocket.ConnectAsync(_holdfast.Redis!);
+        await _redis.AskAsync([
+            "MSET",
+            .. Enumerable.Range(1, 21).SelectMany(id => (string[])[$"app:secret-{id}", id <= 10 ? "user=a" : "user=b"]),
+        ]);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _redis.DisposeAsync();
+        await _holdfast.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_terminal_confirms_the_number_before_a_prefix_ends_all_sessions()
+    {
+        var refused = await AnswerAsync("--prefix app: --yes", "no\n", exitCode: 1);
+        Assert.Matches("(?s)This ends 21 sessions.*--key-prefix.*no session was ended", refused);
+        await AssertLeftAsync(21);
+
+        Assert.Contains("ended 21 sessions", await AnswerAsync("--prefix app: --yes", "yes\n", exitCode: 0));
+        await AssertLeftAsync(0);
+    }
+
+    [Theory]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    [InlineData("--starting-with app:secret-2 --yes", 3, "\n")]
+    [InlineData("--containing user=b --yes", 11, "\u0003")]
+    [InlineData("--starting-with app: --containing user= --yes", 21, "\u0004")]
+    public async Task Enter_and_the_keys_that_cancel_end_nothing(string arguments, int count, string typed)
+    {
+        Assert.Matches($"(?s)This ends {count} sessions.*no session was ended", await AnswerAsync(arguments, typed, exitCode: 1));
+        await AssertLeftAsync(21);
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_terminal_at_which_nobody_answers_ends_nothing_and_names_the_way_for_scripts()
+    {
+        Assert.Contains("</dev/null", await AnswerAsync("--prefix app: --yes", typed: "", exitCode: 1));
+        await AssertLeftAsync(21);
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task A_cookie_on_standard_input_does_not_take_the_question_away()
+    {
+        var arguments = $"--prefix app: --yes <'{_folder.Write("cookie", "secret-1\n")}'";
+
+        Assert.Contains("--key-prefix", await AnswerAsync(arguments, "no\n", exitCode: 1));
+        await AssertLeftAsync(21);
+
+        await AnswerAsync(arguments, "yes\n", exitCode: 0);
+        await AssertLeftAsync(0);
+    }
+
+    [Theory]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    [InlineData("--containing user=a --yes", 11)]
+    [InlineData("--starting-with app:secret-21 --yes", 20)]
+    [InlineData("secret-1 --key-prefix app: --yes", 20)]
+    [InlineData("--starting-with app:", 21)]
+    [InlineData("--prefix app: --yes </dev/null", 0)]
+    public async Task Few_sessions_and_a_count_and_a_script_get_no_question(string arguments, int left)
+    {
+        using var terminal = Start(arguments);
+
+        Assert.DoesNotContain(Question, await terminal.ReadUntilAsync(Question));
+        await terminal.Process.EndAsync();
+        Assert.Equal(0, terminal.Process.ExitCode);
+        await AssertLeftAsync(left);
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task Each_meaning_has_one_name_and_the_released_name_still_works()
+    {
+        Assert.StartsWith("LIVE", await RunAsync(0, "why secret-1 --key-prefix app:"));
+        Assert.StartsWith("LIVE", await RunAsync(0, "why secret-1 --prefix app:"));
+        Assert.Contains("add --key-prefix", await RunAsync(0, "why secret-99"));
+        Assert.Contains("only --key-prefix", await RunAsync(1, "why secret-1 --prefix app: --key-prefix other:"));
+        Assert.Contains("only --starting-with", await RunAsync(1, "end --prefix app: --starting-with other: --yes"));
+        Assert.Contains("--key-prefix", await RunAsync(1, "end secret-1 --starting-with app: --yes"));
+        await AssertLeftAsync(21);
+
+        Assert.Equal("ended 11 sessions among 21 keys", await RunAsync(0, "end --starting-with app:secret-1 --yes"));
+        Assert.Equal("ended 10 sessions among 10 keys", await RunAsync(0, "end --prefix app: --yes"));
+    }
+
+    private async Task<string> RunAsync(int exitCode, string arguments)
+    {
+        var (code, output) = await _holdfast.RunAsync(["sessions", .. arguments.Split(' ')]);
+        Assert.True(code == exitCode, output);
+        return output.Trim();
+    }
+
+    private async Task<string> AnswerAsync(string arguments, string typed, int exitCode)
+    {
+        using var terminal = Start(arguments);
+        var screen = await terminal.ReadUntilAsync(Question);
+        Assert.Contains(Question, screen);
+        await terminal.Process.StandardInput.WriteAsync(typed);
+        await terminal.Process.StandardInput.FlushAsync();
+        screen += await terminal.Process.StandardOutput.ReadToEndAsync().WithinLimitAsync();
+        await terminal.Process.EndAsync();
+
+        Assert.True(terminal.Process.ExitCode == exitCode, screen);
+        Assert.DoesNotMatch("app:|secret-|user=", screen);
+        return screen;
+    }
+
+    private HoldfastOnTerminal Start(string arguments) =>
+        new($"sessions end --config '{_holdfast.Configuration}' {arguments}", columns: 110, rows: 40);
+
+    private async Task AssertLeftAsync(int count) => Assert.Equal($":{count}\r\n", await _redis.AskAsync("DBSIZE"));
+}
