@@ -8,12 +8,18 @@ internal static partial class RedisPaths
 {
     /// <summary>The path for .NET. The system follows a link before it goes up with <c>..</c>, but .NET would only shorten the text.</summary>
     /// <param name="folder">Where a relative path begins. Empty for the working folder.</param>
+    /// <exception cref="FormatException">The system cannot follow the path up to its last <c>..</c>.</exception>
     public static string Combine(string folder, string path)
     {
         path = Path.Combine(folder, path);
-        return UpToLastParent().Match(path) is { Success: true } start && Platform.Current.FollowLinks(start.Value) is { } real
+        if (UpToLastParent().Match(path) is not { Success: true } start)
+        {
+            return path;
+        }
+
+        return Platform.Current.FollowLinks(start.Value) is { } real
             ? Path.Join(real, path.AsSpan(start.Length).TrimStart('/'))
-            : path;
+            : throw new FormatException("a folder before '..' is missing, or is closed to this user: give the path without '..'");
     }
 
     /// <summary>Returns the files of an <c>include</c>, in their order. Only a pattern can have none.</summary>

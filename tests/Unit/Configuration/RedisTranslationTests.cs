@@ -113,6 +113,7 @@ public sealed class RedisTranslationTests
     [InlineData("*.conf", "requirepass hunter2\n", false, "in the other order")]
     [InlineData("B.conf", "bind 127.0.0.1 ::\n", false, "also serves all IPv4 addresses")]
     [InlineData("none/*.conf", "", true, "a folder of this pattern is missing")]
+    [InlineData("none/../a.conf", "", true, "a folder before '..' is missing")]
     [InlineData("c[1].txt", "", true, "has this very name")]
     [InlineData(".", "", true, "is a folder")]
     [InlineData("*.conf", "# the end", true, "B.conf: does not end with a line feed")]

@@ -95,11 +95,11 @@ public sealed class RedisConfigurationComparisonTests
 
     private static bool HasKnownCause(string error) => s_causes.Any(cause => error.Contains(cause, StringComparison.Ordinal));
 
-    /// <summary>Whether Redis has refused only a line that Holdfast does not use, because a later line replaces it.</summary>
+    /// <summary>Whether Redis has refused only a line that Holdfast does not use, because it tunes Redis or a later line replaces it.</summary>
     private static bool IsHarmless(string printed, RedisLineReader read)
     {
         var name = Regex.Match(printed, @">>> '\s*([\w-]+)").Groups[1].Value.ToLowerInvariant();
-        return read.Lines.Count(line => line.Name == name) > 1;
+        return RedisTuning.Contains(name) || read.Lines.Count(line => line.Name == name) > 1;
     }
 
     /// <summary>Returns null if Redis has refused to start.</summary>
