@@ -52,8 +52,8 @@ public sealed class EndOnTerminalTests : IAsyncLifetime
     [Trait(TestRun.Trait, TestRun.Ci)]
     [InlineData("--starting-with app:secret-2 --yes", 3, "\n")]
     [InlineData("--containing user=b --yes", 11, "\u0003")]
-    [InlineData("--starting-with app: --containing user= --yes", 21, "\u0004")]
-    public async Task Enter_and_the_keys_that_cancel_end_nothing(string arguments, int count, string typed)
+    [InlineData("--starting-with app: --containing user= --yes", 21, "y\n")]
+    public async Task Any_other_answer_and_Ctrl_C_end_nothing(string arguments, int count, string typed)
     {
         Assert.Matches($"(?s)This ends {count} sessions.*no session was ended", await AnswerAsync(arguments, typed, exitCode: 1));
         await AssertLeftAsync(21);
@@ -131,6 +131,7 @@ public sealed class EndOnTerminalTests : IAsyncLifetime
         await terminal.Process.EndAsync();
 
         Assert.True(terminal.Process.ExitCode == exitCode, screen);
+        Assert.Equal(typed == "", screen.Contains("No answer came", StringComparison.Ordinal));
         Assert.DoesNotMatch("app:|secret-|user=", screen);
         return screen;
     }
